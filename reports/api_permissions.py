@@ -17,7 +17,7 @@ ROLES = {
 """The description of each ClusterRole. ``SECRETS`` is not listed because it is a namespaced Role."""
 EVERY_KIND = "list *.*"
 """In `deploy/rbac`, stands for all list permissions of a scenario that uses API discovery."""
-_READING = frozenset({"get", "list", "watch"})
+_READ_VERBS = frozenset({"get", "list", "watch"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +50,7 @@ class Right:
         subresource = "" if self.resource.startswith("/") else self.resource.partition("/")[2]
         if f"clusterspec-{subresource}" in ROLES:
             return f"clusterspec-{subresource}"
-        if self.verb not in _READING:
+        if self.verb not in _READ_VERBS:
             return CHANGE
         if self.resource in {"secrets", "*"}:
             return SECRETS if self.credential else EVERY_SECRET

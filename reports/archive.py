@@ -35,14 +35,18 @@ def prune_runs(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE)
         evidence: The number of most recent runs that keep all their files.
 
     """
-    for runs in history.query_index(out, lambda index: [index.runs(*place) for place in index.places()]):
+    for runs in history.query_index(
+        out, lambda index: [index.runs(*cluster_and_target) for cluster_and_target in index.places()]
+    ):
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence)
         recent = {run.id for run in runs[:FINGERPRINTS]}
-        for name in to_delete:
-            shutil.rmtree(out / "runs" / name, ignore_errors=True)
-        for name in to_reduce:
+        for run_id in to_delete:
+            shutil.rmtree(out / "runs" / run_id, ignore_errors=True)
+        for run_id in to_reduce:
             with contextlib.suppress(OSError, store.UnreadableRun):
-                _keep_verdicts(out / "runs" / name, also=[store.FINGERPRINT_FILE] if name in recent else [])
+                _keep_verdicts(
+                    out / "runs" / run_id, also_keep=[store.FINGERPRINT_FILE] if run_id in recent else []
+                )
 
 
 def _find_expired(runs: Sequence[PastRun], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
@@ -79,9 +83,11 @@ def turning_points(runs: Iterable[PastRun]) -> set[str]:
     return run_ids
 
 
-def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
+def _keep_verdicts(folder: Path, also_keep: Sequence[str]) -> None:
     """Delete everything in a run's folder except ``results.json`` and the files named in ``also_keep``."""
-    if not (others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also}]):
+    if not (
+        others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also_keep}]
+    ):
         return
     if not history.has_current_results(folder):
         results = json.dumps(history.document(folder), indent=1, ensure_ascii=False)
@@ -122,15 +128,15 @@ def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]
     return new, known
 
 
-def _find_run_folders(places: Iterable[Path]) -> Iterator[Path]:
+def _find_run_folders(search_paths: Iterable[Path]) -> Iterator[Path]:
     """Yield run folders, those with a full record first, because ``out`` duplicates the newest results."""
-    for place in places:
-        root = place.parent if place.is_file() else place
+    for search_path in search_paths:
+        root = search_path.parent if search_path.is_file() else search_path
         files = {name: [*root.rglob(name)] for name in (store.RUN_FILE, store.RESULTS_FILE)}
         folders = dict.fromkeys(path.parent for name in files for path in files[name])
         if not folders:
             raise store.UnreadableRun(
-                f"{place} contains no run: neither {store.RUN_FILE} nor {store.RESULTS_FILE}."
+                f"{search_path} contains no run: neither {store.RUN_FILE} nor {store.RESULTS_FILE}."
             )
         yield from folders
 

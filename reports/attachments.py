@@ -86,15 +86,16 @@ class Evidence:
         except Exception:  # noqa: BLE001 - what cannot be unpacked cannot be checked
             return replace(attachment, note="Withheld: it could not be checked for secrets.")
         attachment = replace(attachment, size=len(content))
-        if names := self._redactor.leaks_packed(content):
+        if secret_names := self._redactor.leaks_packed(content):
             return replace(
-                attachment, note=f"Withheld because it contains a secret ({text.join_with_and(list(names))})."
+                attachment,
+                note=f"Withheld because it contains a secret ({text.join_with_and(list(secret_names))}).",
             )
         return self._write(attachment, scenario_id, content)
 
     def _write(self, attachment: Attachment, scenario_id: str, content: bytes) -> Attachment:
-        spent = self._bytes_by_scenario.get(scenario_id, 0) + len(content)
-        if spent > SCENARIO_LIMIT:
+        total_bytes = self._bytes_by_scenario.get(scenario_id, 0) + len(content)
+        if total_bytes > SCENARIO_LIMIT:
             limit = text.size(SCENARIO_LIMIT)
             return replace(attachment, note=f"Not kept: the evidence of this scenario has reached {limit}.")
         path = Path("evidence") / text.slug(scenario_id) / self._file_name(attachment)
@@ -107,7 +108,7 @@ class Evidence:
             )
         except OSError as problem:
             return replace(attachment, note=f"Not kept: it could not be written ({problem.strerror}).")
-        self._bytes_by_scenario[scenario_id] = spent
+        self._bytes_by_scenario[scenario_id] = total_bytes
         return replace(attachment, path=path.as_posix())
 
     def _file_name(self, attachment: Attachment) -> str:

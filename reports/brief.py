@@ -16,15 +16,15 @@ from clusterspec.reports.digest import Digest, Entry
 
 SCHEMA_FILE = Path(__file__).with_name("brief.schema.json")
 VERSION = 1
-_NAMES_KEPT = 3
-_GAPS_KEPT = 8
-_REASON_LENGTH = 160
+_MAX_LIST_ITEMS = 3
+_MAX_GAPS = 8
+_MAX_REASON_LENGTH = 160
 
 
 def document(run_digest: Digest) -> dict[str, Any]:
     """Return the digest as JSON values. Entries omit keys whose values are empty or false."""
-    gaps = run_digest.not_judged[:_GAPS_KEPT]
-    omitted_count = sum(gap.count for gap in run_digest.not_judged[_GAPS_KEPT:])
+    gaps = run_digest.not_judged[:_MAX_GAPS]
+    omitted_count = sum(gap.count for gap in run_digest.not_judged[_MAX_GAPS:])
     return {
         "schema": VERSION,
         "cluster": run_digest.place,
@@ -38,7 +38,7 @@ def document(run_digest: Digest) -> dict[str, Any]:
         ],
         "warnings": [_encode_entry(entry) for entry in run_digest.warnings],
         "not_judged": [
-            *(f"{gap.what}: {shorten_message(gap.why, _REASON_LENGTH)}" for gap in gaps),
+            *(f"{gap.what}: {shorten_message(gap.why, _MAX_REASON_LENGTH)}" for gap in gaps),
             *([f"{omitted_count:,} more"] if omitted_count else ()),
         ],
         "accepted": len(run_digest.accepted),
@@ -49,10 +49,10 @@ def document(run_digest: Digest) -> dict[str, Any]:
 
 def _encode_entry(entry: Entry) -> dict[str, Any]:
     cause = entry.cause
-    observations = entry.observations if cause.suspect else entry.observations[:_NAMES_KEPT]
+    observations = entry.observations if cause.suspect else entry.observations[:_MAX_LIST_ITEMS]
     fields = {
         "observed": [shorten_message(observation) for observation in observations],
-        "down": list(cause.affects[:_NAMES_KEPT]),
+        "down": list(cause.affects[:_MAX_LIST_ITEMS]),
         "object": cause.object,
         "reason": entry.reason,
         "rule": entry.rule_name,
@@ -66,6 +66,6 @@ def _encode_entry(entry: Entry) -> dict[str, Any]:
         "revert": cause.revert,
         "next": entry.step.words,
         "command": entry.step.command,
-        "scenarios": [] if cause.object else list(entry.scenarios[:_NAMES_KEPT]),
+        "scenarios": [] if cause.object else list(entry.scenarios[:_MAX_LIST_ITEMS]),
     }
     return {name: value for name, value in fields.items() if value}

@@ -59,27 +59,27 @@ def compare(
     """Compare a run's verdicts (by scenario id) and findings with its history, newest first."""
     runs = tuple(reversed(history))
     recovered = find_flipped(history[0].verdicts, verdicts, green=True) if history else ()
-    since = last_green(history)
+    baseline = last_green(history)
     previous = next((past for past in history if past.finished), None)
     findings = (
         compare_runs(previous.findings, current_findings, previous.verdicts, verdicts)
         if previous
         else FindingComparison[RunFinding]()
     )
-    if since is None:
+    if baseline is None:
         return Changes(recovered=recovered, runs=runs, findings=findings)
     return Changes(
-        since=since,
-        broke=find_flipped(since.verdicts, verdicts, green=False),
-        appeared=tuple(name for name in verdicts if name not in since.verdicts),
+        since=baseline,
+        broke=find_flipped(baseline.verdicts, verdicts, green=False),
+        appeared=tuple(name for name in verdicts if name not in baseline.verdicts),
         vanished=()
         if run.selection
-        else tuple(since.names[name] for name in since.verdicts if name not in verdicts),
+        else tuple(baseline.names[name] for name in baseline.verdicts if name not in verdicts),
         recovered=recovered,
-        versions=diff_values(since.versions, run.versions),
+        versions=diff_values(baseline.versions, run.versions),
         # Runs of an earlier version of this suite did not record their inventory.
-        settings=diff_values(since.settings, run.settings) if since.settings else (),
-        objects=diff_objects(since.objects, run.objects),
+        settings=diff_values(baseline.settings, run.settings) if baseline.settings else (),
+        objects=diff_objects(baseline.objects, run.objects),
         runs=runs,
         findings=findings,
     )
@@ -122,13 +122,13 @@ def diff_objects(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, 
     """The objects of the cluster that are new, changed or gone; none if one of the runs did not record them."""
     if not then or not now:
         return ()
-    gone = {name: f"{name}: gone" for name in then.keys() - now.keys()}
+    deleted = {name: f"{name}: gone" for name in then.keys() - now.keys()}
     edits = {
         name: f"{name}: {'changed' if name in then else 'new'}{f', {edit}' if edit else ''}"
         for name, edit in now.items()
     }
     return tuple(
         description
-        for name, description in sorted({**edits, **gone}.items())
+        for name, description in sorted({**edits, **deleted}.items())
         if then.get(name) != now.get(name)
     )

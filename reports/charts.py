@@ -20,8 +20,8 @@ NARROWEST = 30
 """Minimum chart width, in runs. A shorter history is right-aligned."""
 HEIGHT = 10
 """Height of a strip. Failed runs fill it and passed runs are lower, so they differ without colour."""
-_TOPS = {Verdict.PASS: 3.5, **dict.fromkeys(RED, 0.0)}
-_LOW = 8.0
+_BAR_TOP_BY_VERDICT = {Verdict.PASS: 3.5, **dict.fromkeys(RED, 0.0)}
+_NEUTRAL_BAR_TOP = 8.0
 _MAX_CHARTS = 6
 """Charts in one group."""
 _SEVERITY = (
@@ -60,7 +60,7 @@ def strip(verdicts: Sequence[Verdict | None]) -> Strip:
     for verdict, group in groupby(verdicts):
         length = len(list(group))
         if verdict is not None:
-            middle = (_TOPS.get(verdict, _LOW) + HEIGHT) / 2
+            middle = (_BAR_TOP_BY_VERDICT.get(verdict, _NEUTRAL_BAR_TOP) + HEIGHT) / 2
             paths[verdict] = f"{paths.get(verdict, '')}M{x} {middle:g}h{length}"
         x += length
     return Strip(
@@ -113,10 +113,10 @@ def stories(runs: Sequence[PastRun]) -> dict[str, ScenarioHistory]:
     ``runs`` is oldest first. The result is empty if there is only one run.
     """
     *history, now = runs
-    return {name: _build_story(name, now, history) for name in now.verdicts} if history else {}
+    return {name: _build_scenario_history(name, now, history) for name in now.verdicts} if history else {}
 
 
-def _build_story(name: str, now: PastRun, history: Sequence[PastRun]) -> ScenarioHistory:
+def _build_scenario_history(name: str, now: PastRun, history: Sequence[PastRun]) -> ScenarioHistory:
     recent_runs = (*history[1 - SHOWN :], now)
     reds = [now, *trends.streak(name, history[::-1])] if now.verdicts[name] in RED else []
     return ScenarioHistory(
@@ -159,25 +159,25 @@ def chart(
     None marks a run without a measurement. The latest run must have one.
     """
     known = [duration for duration in durations if duration is not None]
-    usually, now = statistics.median(known), known[-1]
+    median, latest = statistics.median(known), known[-1]
     shows_limit = bool(limit) and limit <= max(known) * _MAX_LIMIT_RATIO
     top = max(*known, limit if shows_limit else 0.0, 0.001) * 1.05
     width = max(NARROWEST, len(durations))
-    path, drawn = "", False
+    path, has_previous_point = "", False
     for x, seconds in enumerate(durations, width - len(durations)):
         if seconds is not None:
-            path += f"{'L' if drawn else 'M'}{x + 0.5:g} {HIGH * (1 - seconds / top):.3g}"
-        drawn = seconds is not None
+            path += f"{'L' if has_previous_point else 'M'}{x + 0.5:g} {HIGH * (1 - seconds / top):.3g}"
+        has_previous_point = seconds is not None
     return Chart(
         title=title,
         scenario=scenario,
-        seconds=now,
-        usually=usually,
+        seconds=latest,
+        usually=median,
         limit=limit,
         limit_at=HIGH * (1 - limit / top) if shows_limit else None,
         path=path,
         width=width,
-        slower=trends.is_slower(usually, now),
+        slower=trends.is_slower(median, latest),
     )
 
 
@@ -197,8 +197,8 @@ def durations(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]
     passed = [scenario for scenario in run.scenarios if scenario.verdict is Verdict.PASS]
     slowest = sorted(passed, key=lambda scenario: -scenario.seconds)[:_MAX_CHARTS]
     waits = [(scenario, *measure) for scenario in passed for measure in results.measures(scenario)]
-    limited = sorted((wait for wait in waits if wait[3]), key=lambda wait: -wait[2] / wait[3])
-    unlimited = sorted((wait for wait in waits if not wait[3]), key=lambda wait: -wait[2])
+    waits_with_timeout = sorted((wait for wait in waits if wait[3]), key=lambda wait: -wait[2] / wait[3])
+    waits_without_timeout = sorted((wait for wait in waits if not wait[3]), key=lambda wait: -wait[2])
     groups = [
         (
             "Builds",
@@ -220,15 +220,15 @@ def durations(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]
         (
             "Waits nearest to their time limit",
             [
-                chart_measurement(f"{scenario.id}: {what}", what, within, scenario)
-                for scenario, what, _, within in limited[:_MAX_CHARTS]
+                chart_measurement(f"{scenario.id}: {label}", label, timeout, scenario)
+                for scenario, label, _, timeout in waits_with_timeout[:_MAX_CHARTS]
             ],
         ),
         (
             "Sign-ins",
             [
-                chart_measurement(f"{scenario.id}: {what}", what, 0.0, scenario)
-                for scenario, what, _, _ in unlimited[:_MAX_CHARTS]
+                chart_measurement(f"{scenario.id}: {label}", label, 0.0, scenario)
+                for scenario, label, _, _ in waits_without_timeout[:_MAX_CHARTS]
             ],
         ),
     ]

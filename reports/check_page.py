@@ -23,12 +23,13 @@ _VERDICT_STYLES = {
 }
 """Application states, most severe first, each mapped to the verdict whose colour and icon it uses."""
 _SEVERITY = {state: number for number, state in enumerate(_VERDICT_STYLES)}
-_ALL_OPEN_UP_TO = 30
+_MAX_APPLICATIONS_TO_EXPAND_ALL = 30
 
 
 @dataclass(frozen=True, slots=True)
 class _Namespace:
     """A namespace's section of the page. `states` counts applications by state; `open` expands the section."""
+
     namespace: str
     applications: tuple[Application, ...]
     states: list[tuple[str, int]]
@@ -74,7 +75,7 @@ def _group_by_namespace(applications: Sequence[Application]) -> list[_Namespace]
     by_namespace = defaultdict[str, list[Application]](list)
     for application in sorted(applications, key=lambda application: _rank_severity(application.state)):
         by_namespace[application.namespace].append(application)
-    expand_all = len(applications) <= _ALL_OPEN_UP_TO
+    expand_all = len(applications) <= _MAX_APPLICATIONS_TO_EXPAND_ALL
     groups = (
         _Namespace(
             name,

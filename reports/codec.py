@@ -53,9 +53,9 @@ def from_json(kind: type[T], data: object) -> T:
     except ValidationError as error:
         if kind is Run:
             _require_version(document)
-        first = error.errors(include_url=False)[0]
-        place = ".".join(map(str, (kind.__name__, *first["loc"])))
-        raise Malformed(f"{place}: {first['msg']}") from None
+        first_error = error.errors(include_url=False)[0]
+        field_path = ".".join(map(str, (kind.__name__, *first_error["loc"])))
+        raise Malformed(f"{field_path}: {first_error['msg']}") from None
     if isinstance(result, Run) and result.schema > SCHEMA:
         _require_version(document)
     return result
@@ -105,19 +105,29 @@ def map_text(
     return _map(value, change, facts, spare)
 
 
-def _map(value: Any, change: Callable[[str], str], facts: Callable[[Any], Any], spare: frozenset[str]) -> Any:
+def _map(
+    value: Any,
+    map_string: Callable[[str], str],
+    map_fact: Callable[[Any], Any],
+    skipped_fields: frozenset[str],
+) -> Any:
     if isinstance(value, str):
-        return change(value)
+        return map_string(value)
     if isinstance(value, Enum | int | float) or value is None:
         return to_json(value) if type(value) is float else value
     if isinstance(value, Mapping):
-        return {change(str(key)): _map(item, change, facts, spare) for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]
+        return {
+            map_string(str(key)): _map(item, map_string, map_fact, skipped_fields)
+            for key, item in value.items()
+        }  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]
     if isinstance(value, tuple):
-        return tuple(_map(item, change, facts, spare) for item in value)  # pyright: ignore[reportUnknownVariableType]
+        return tuple(_map(item, map_string, map_fact, skipped_fields) for item in value)  # pyright: ignore[reportUnknownVariableType]
     changed = {
-        name: facts(to_json(field_value)) if name == "fact" else _map(field_value, change, facts, spare)
+        name: map_fact(to_json(field_value))
+        if name == "fact"
+        else _map(field_value, map_string, map_fact, skipped_fields)
         for name in value.__dataclass_fields__
         if (field_value := getattr(value, name)) is not None
-        and not (name in spare and isinstance(field_value, str))
+        and not (name in skipped_fields and isinstance(field_value, str))
     }
     return dataclasses.replace(value, **changed)

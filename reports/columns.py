@@ -13,9 +13,9 @@ from clusterspec.reports.console import Style
 
 _GAP = "  "
 _EMPTY = {"", "-", "?"}
-_BEFORE_A_UNIT = re.compile(r"(?<=\d) (?=(?:s|min|h)\b)")
+_SPACE_BEFORE_TIME_UNIT = re.compile(r"(?<=\d) (?=(?:s|min|h)\b)")
 _NO_BREAK = "\u00a0"
-_SHARE_OF_NAMES = 0.4
+_FIRST_COLUMN_SHARE = 0.4
 """Fraction of the terminal width for the first column. A longer name gets its own line."""
 
 
@@ -55,12 +55,12 @@ def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[
     if _measure_overflow(widths, style):
         lengths = map(len, texts[min(widths)])
         widths[min(widths)] = max(
-            length for length in (1, *lengths) if length <= style.width * _SHARE_OF_NAMES
+            length for length in (1, *lengths) if length <= style.width * _FIRST_COLUMN_SHARE
         )
-    spare = sorted((number for number in widths if columns[number].spare), key=lambda n: columns[n].spare)
+    droppable = sorted((number for number in widths if columns[number].spare), key=lambda n: columns[n].spare)
     dropped: list[int] = []
-    while spare and _measure_overflow(widths, style):
-        dropped.append(spare.pop())
+    while droppable and _measure_overflow(widths, style):
+        dropped.append(droppable.pop())
         del widths[dropped[-1]]
     _shrink_columns(widths, texts, style)
     output: list[str] = []
@@ -79,7 +79,7 @@ def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[
 
 
 def _normalize_cell(words: str) -> str:
-    return _BEFORE_A_UNIT.sub(_NO_BREAK, " ".join(text.clean(words).split()))
+    return _SPACE_BEFORE_TIME_UNIT.sub(_NO_BREAK, " ".join(text.clean(words).split()))
 
 
 def _measure_overflow(widths: Mapping[int, int], style: Style) -> int:

@@ -210,6 +210,7 @@ def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
 
 class _Writer:
     """Formats digest entries. `scenarios` lists each entry's scenarios; `uncut` disables truncation."""
+
     def __init__(self, style: Style, now: datetime, *, scenarios: bool, uncut: bool = False) -> None:
         self.style = style
         self.now = now
@@ -290,12 +291,12 @@ class _Writer:
 
     def _format_body(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause
-        if places := entry.places:
-            yield from self._format_locations(places)
+        if locations := entry.places:
+            yield from self._format_locations(locations)
         elif cause.message:
             is_whole = self.uncut or cause.reason == CHANGED
             yield from style.paragraph(cause.message if is_whole else shorten_message(cause.message))
-        if style.verbose and not places:
+        if style.verbose and not locations:
             yield from self._format_evidence(entry)
         elif cause.effects:
             max_effects = len(cause.effects) if self.uncut else _NAMES_SHOWN + 1
@@ -315,12 +316,12 @@ class _Writer:
             )
         yield from style.next_step(entry.step)
 
-    def _format_locations(self, places: Sequence[str]) -> Iterator[str]:
-        visible = places if self.style.verbose else places[:_ENTRIES_SHOWN]
-        for place in visible:
-            yield from self.style.paragraph(place, further="    ")
-        if len(places) > len(visible):
-            yield f"  and {len(places) - len(visible):,} more (use -v to list them)"
+    def _format_locations(self, locations: Sequence[str]) -> Iterator[str]:
+        visible = locations if self.style.verbose else locations[:_ENTRIES_SHOWN]
+        for location in visible:
+            yield from self.style.paragraph(location, further="    ")
+        if len(locations) > len(visible):
+            yield f"  and {len(locations) - len(visible):,} more (use -v to list them)"
 
     def _format_evidence(self, entry: Entry) -> Iterator[str]:
         style, cause = self.style, entry.cause

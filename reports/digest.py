@@ -290,8 +290,8 @@ def group_unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
     by_beginning: dict[str, list[tuple[str, str]]] = {}
     for result in scenarios:
         reason = result.reason.removesuffix(".")
-        beginning, no, noun = reason.partition(" no ")
-        by_beginning.setdefault(f"{beginning}{no}", []).append((noun, result.scenario.id))
+        beginning, separator, noun = reason.partition(" no ")
+        by_beginning.setdefault(f"{beginning}{separator}", []).append((noun, result.scenario.id))
     for beginning, group in sorted(by_beginning.items(), key=lambda item: -len(item[1])):
         nouns = [noun for noun, _ in Counter(noun for noun, _ in group if noun).most_common()]
         noun_list = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
@@ -312,13 +312,13 @@ def _collect_accepted(judged: RunEvaluation) -> tuple[Cause, ...]:
 def _format_counts(judged: RunEvaluation, left_out: int) -> str:
     passed = judged.counts[Verdict.PASS]
     decided = passed + sum(result.red for result in judged.results)
-    in_part = sum(
+    partly_checked = sum(
         result.verdict is Verdict.UNSUPPORTED and bool(result.scenario.not_judged)
         for result in judged.results
     )
     others = {
-        "partly checked": in_part,
-        "unsupported": judged.counts[Verdict.UNSUPPORTED] - in_part,
+        "partly checked": partly_checked,
+        "unsupported": judged.counts[Verdict.UNSUPPORTED] - partly_checked,
         "planned": judged.counts[Verdict.PLANNED],
         "known to fail": len(judged.known),
         "left out": left_out,

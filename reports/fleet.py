@@ -15,9 +15,9 @@ from clusterspec.reports.model import RED, Incident, Verdict
 from clusterspec.reports.past import PastRun
 
 PAGE = "fleet.html"
-_SILENT = timedelta(hours=26)
+_SILENT_AFTER = timedelta(hours=26)
 """A cluster is marked as silent if its last run is this much older than the newest run of any cluster."""
-_CAUSES = 8
+_MAX_CAUSES = 8
 """Maximum number of causes listed above the table."""
 
 
@@ -74,7 +74,7 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
                 if worst[category] in RED
             ),
             cause=_describe_cause(cause, incidents),
-            silent=bool(newest and moment and newest - moment > _SILENT),
+            silent=bool(newest and moment and newest - moment > _SILENT_AFTER),
             page=page if (out / (page := f"runs/{run.id}/index.html")).is_file() else "",
         )
 
@@ -94,7 +94,7 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
         rows=rows,
         reds=sum(not cluster_row.run.green for cluster_row in rows),
         silent=sum(cluster_row.silent for cluster_row in rows),
-        causes=causes.most_common(_CAUSES),
+        causes=causes.most_common(_MAX_CAUSES),
         newest=text.timestamp(newest) if newest else "",
         style=pages.file("shared.css"),
     )

@@ -26,8 +26,8 @@ def group_similar(entries: Sequence[Entry]) -> list[list[Entry]]:
     for number, entry in enumerate(entries):
         # Grouping would hide repository locations, and the failures listed under an unconfirmed cause.
         has_details = entry.places or (entry.cause.suspect and entry.observations)
-        can_fold = len(entries) >= MANY and entry.cause.object and not has_details
-        groups.setdefault(_make_similarity_key(entry) if can_fold else number, []).append(entry)
+        can_group = len(entries) >= MANY and entry.cause.object and not has_details
+        groups.setdefault(_make_similarity_key(entry) if can_group else number, []).append(entry)
     return list(groups.values())
 
 
@@ -57,5 +57,5 @@ def _make_similarity_key(entry: Entry) -> object:
         return ".".join(label for label in word[0].split(".") if label != namespace)
 
     texts = (_NAME.sub(strip_specifics, words) for words in (cause.message, cause.remediation, cause.change))
-    marks = (bool(cause.affects), cause.suspect, cause.latent, cause.warning, entry.is_new)
-    return kind, cause.reason, cause.revert, *texts, *marks
+    flags = (bool(cause.affects), cause.suspect, cause.latent, cause.warning, entry.is_new)
+    return kind, cause.reason, cause.revert, *texts, *flags

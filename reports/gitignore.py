@@ -8,11 +8,11 @@ from contextlib import suppress
 from pathlib import Path
 
 _FILE = ".gitignore"
-_EVERYTHING = "# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n*\n"
-_WITHOUT_A_RUN = (".pytest_cache", "samples/logins")
+_IGNORE_ALL_CONTENT = "# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n*\n"
+_LEFTOVER_PATHS = (".pytest_cache", "samples/logins")
 """Paths that a command can leave in the folder even if it saves no run."""
-_GIT_SECONDS = 10
-_NOT_IGNORED = 1
+_GIT_TIMEOUT_SECONDS = 10
+_EXIT_NOT_IGNORED = 1
 
 
 def create_ignored_folder(out: Path) -> None:
@@ -21,7 +21,7 @@ def create_ignored_folder(out: Path) -> None:
     with suppress(OSError):
         if not out.exists() or _is_left_over(out):
             out.mkdir(parents=True, exist_ok=True)
-            (out / _FILE).write_text(_EVERYTHING, encoding="utf-8")
+            (out / _FILE).write_text(_IGNORE_ALL_CONTENT, encoding="utf-8")
 
 
 def warnings(out: Path) -> tuple[str, ...]:
@@ -33,9 +33,9 @@ def warnings(out: Path) -> tuple[str, ...]:
         if (out / _FILE).exists() or not any((folder / ".git").exists() for folder in _list_ancestors(out)):
             return ()
         process = subprocess.run(
-            command, capture_output=True, check=False, timeout=_GIT_SECONDS, env=environment
+            command, capture_output=True, check=False, timeout=_GIT_TIMEOUT_SECONDS, env=environment
         )
-        if process.returncode == _NOT_IGNORED:
+        if process.returncode == _EXIT_NOT_IGNORED:
             return (
                 (
                     f"Git does not ignore {out}, and the runs there quote the cluster's logs. "
@@ -47,7 +47,7 @@ def warnings(out: Path) -> tuple[str, ...]:
 
 def _is_left_over(out: Path) -> bool:
     """Return whether the folder contains only files from a command that saved no run."""
-    leftovers = [out / name for name in _WITHOUT_A_RUN if (out / name).is_dir()]
+    leftovers = [out / name for name in _LEFTOVER_PATHS if (out / name).is_dir()]
     return bool(leftovers) and all(
         any(path.is_relative_to(folder) or folder.is_relative_to(path) for folder in leftovers)
         for path in out.rglob("*")

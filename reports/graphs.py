@@ -16,7 +16,7 @@ WIDTH, HEIGHT = 168, 26
 ACROSS, DOWN = 222, 36
 """Pixels from one box to the next."""
 TOP, LEFT = 26, 4
-_SWEEPS = 8
+_SORTING_PASSES = 8
 _MAX_LABEL_LENGTH = 22
 """Characters of a name that fit into a box."""
 
@@ -71,11 +71,11 @@ def draw(graph: Graph) -> Drawing:
             positions[node.name] = (x, y)
             title = "; ".join(filter(None, (node.name, node.note, node.wrong)))
             boxes.append(Box(node, x, y, _shorten_name(node.name), title))
-    chain = set(zip(graph.critical, graph.critical[1:], strict=False))
+    critical_edges = set(zip(graph.critical, graph.critical[1:], strict=False))
     lines = [
         Line(
             _draw_curve(positions[source], positions[target]),
-            (source, target) in chain,
+            (source, target) in critical_edges,
             f"{target} depends on {source}",
         )
         for source, target in _list_edges(graph)
@@ -97,16 +97,16 @@ def _order_columns(graph: Graph) -> list[list[GraphNode]]:
     """The nodes by column, sorted by the position of their neighbours, in several passes from both sides."""
     depth = max((node.depth for node in graph.nodes), default=-1)
     columns = [[node for node in graph.nodes if node.depth == level] for level in range(depth + 1)]
-    before: dict[str, list[str]] = {}
-    after: dict[str, list[str]] = {}
+    dependencies: dict[str, list[str]] = {}
+    dependents: dict[str, list[str]] = {}
     for source, target in _list_edges(graph):
-        before.setdefault(target, []).append(source)
-        after.setdefault(source, []).append(target)
-    for sweep in range(_SWEEPS):
+        dependencies.setdefault(target, []).append(source)
+        dependents.setdefault(source, []).append(target)
+    for sweep in range(_SORTING_PASSES):
         forward = sweep % 2 == 0
         for column in columns if forward else reversed(columns):
             rows = {node.name: row - len(nodes) / 2 for nodes in columns for row, node in enumerate(nodes)}
-            _sort(column, before if forward else after, rows)
+            _sort(column, dependencies if forward else dependents, rows)
     return columns
 
 

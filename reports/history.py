@@ -30,7 +30,7 @@ from clusterspec.state.formats import Unreadable
 T = TypeVar("T")
 FILE = "history.sqlite"
 _VERSION = 3
-_LAST = "~"
+_AFTER_ALL_IDS = "~"
 """A string that sorts after every run id."""
 _BUSY_TIMEOUT_SECONDS = 10.0
 """Seconds to wait for another process that writes the index."""
@@ -50,8 +50,8 @@ delete from texts where key not in (
     union select measures from runs union select findings from runs
 )
 """
-_LETTERS = {verdict: str(number) for number, verdict in enumerate(Verdict)}
-_VERDICTS = {letter: verdict for verdict, letter in _LETTERS.items()}
+_CODE_BY_VERDICT = {verdict: str(number) for number, verdict in enumerate(Verdict)}
+_VERDICT_BY_CODE = {letter: verdict for verdict, letter in _CODE_BY_VERDICT.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ class _Specification:
     chapters: Mapping[str, str]
 
 
-def query_index(out: Path, question: Callable[[History], T], *, before: str = _LAST) -> T:
+def query_index(out: Path, question: Callable[[History], T], *, before: str = _AFTER_ALL_IDS) -> T:
     """Index the runs with an id lower than ``before``, then return ``question(index)``."""
     file = out / FILE
     if (out / "runs").is_dir():
@@ -103,12 +103,14 @@ class History:
         self._database.commit()
         self._database.close()
 
-    def refresh(self, *, before: str = _LAST) -> None:
+    def refresh(self, *, before: str = _AFTER_ALL_IDS) -> None:
         """Index new and changed runs with an id lower than ``before``, and drop deleted runs."""
         indexed = dict(self._database.execute("select id, stamp from runs where id < ?", (before,)))
         saved = {folder.name: folder for folder in store.list_saved_runs(self._out) if folder.name < before}
         changed = {
-            name: stamp for name, folder in saved.items() if indexed.get(name) != (stamp := _stamp(folder))
+            name: stamp
+            for name, folder in saved.items()
+            if indexed.get(name) != (stamp := _get_latest_mtime(folder))
         }
         with self._database:
             stale = (indexed.keys() - saved) | (indexed.keys() & changed)
@@ -134,7 +136,7 @@ class History:
             "selection": run.selection,
             "finished": run.finished,
             "faults": _json(run.faults),
-            "verdicts": "".join(_LETTERS[run.verdicts[scenario_id]] for scenario_id in ids),
+            "verdicts": "".join(_CODE_BY_VERDICT[run.verdicts[scenario_id]] for scenario_id in ids),
             "durations": _json([run.durations[scenario_id] for scenario_id in ids]),
             "causes": _json(run.causes),
             "measured": _json(list(run.measured.values())),
@@ -151,7 +153,9 @@ class History:
         placeholders = ", ".join(f":{name}" for name in row)
         self._database.execute(f"insert or replace into runs ({', '.join(row)}) values ({placeholders})", row)  # noqa: S608 - names
 
-    def runs(self, cluster: str, target: str, *, before: str = _LAST, limit: int = -1) -> list[PastRun]:
+    def runs(
+        self, cluster: str, target: str, *, before: str = _AFTER_ALL_IDS, limit: int = -1
+    ) -> list[PastRun]:
         """The runs of a target with a lower id than ``before``, newest first."""
         rows = self._database.execute(
             "select * from runs where cluster = ? and target = ? and id < ? order by id desc limit ?",
@@ -200,7 +204,9 @@ class History:
             selection=row["selection"],
             finished=bool(row["finished"]),
             faults=tuple(json.loads(row["faults"])),
-            verdicts=dict(zip(scenarios.ids, map(_VERDICTS.__getitem__, row["verdicts"]), strict=True)),
+            verdicts=dict(
+                zip(scenarios.ids, map(_VERDICT_BY_CODE.__getitem__, row["verdicts"]), strict=True)
+            ),
             names=scenarios.names,
             chapters=scenarios.chapters,
             durations=dict(zip(scenarios.ids, json.loads(row["durations"]), strict=True)),
@@ -272,7 +278,7 @@ def has_current_results(folder: Path) -> bool:
     return bool(results_mtime) and results_mtime >= _get_mtime(folder / store.RUN_FILE)
 
 
-def _stamp(folder: Path) -> int:
+def _get_latest_mtime(folder: Path) -> int:
     return max(_get_mtime(folder / store.RESULTS_FILE), _get_mtime(folder / store.RUN_FILE))
 
 

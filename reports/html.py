@@ -49,9 +49,9 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
     if run.kind == CHECK and run.selection == HEALTH:
         return check_page.render(run, judged)
     runs = (*judged.changes.runs, parse_summary(results.results(run, judged)))
-    stories = charts.stories(runs)
+    histories = charts.stories(runs)
     categories = view.chapters(
-        judged, folder, redactor, charts.draw_category_strips(runs) if runs[1:] else {}, stories
+        judged, folder, redactor, charts.draw_category_strips(runs) if runs[1:] else {}, histories
     )
     root_causes = roots.roots(run, judged)
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
@@ -73,8 +73,8 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         empty=view.empty_chapters(categories),
         runs=runs[-charts.SHOWN :],
         strip=charts.strip([past_run.verdict for past_run in runs[-charts.SHOWN :]]),
-        stories=stories,
-        flapping=[name for name, story in stories.items() if story.tendency.kind == trends.FLAPPING],
+        stories=histories,
+        flapping=[name for name, history in histories.items() if history.tendency.kind == trends.FLAPPING],
         durations=charts.durations(run, runs[-charts.SHOWN :]) if runs[1:] else [],
         builds=timeline.builds(run.phases),
         drawings=tuple(map(graphs.draw, run.graphs)),

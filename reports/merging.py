@@ -65,7 +65,7 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
 def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selection: str) -> Run:
     first = min(runs, key=lambda run: run.id)
     started, updated = min(run.started for run in runs), max(run.updated for run in runs)
-    left_out = first.left_out + len(first.scenarios) - len(scenarios)
+    deselected_count = first.left_out + len(first.scenarios) - len(scenarios)
     return replace(
         first,
         started=started,
@@ -73,8 +73,8 @@ def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selectio
         finished=max(run.finished for run in runs) if all(run.finished for run in runs) else "",
         interrupted="; ".join(dict.fromkeys(run.interrupted for run in runs if run.interrupted)),
         seconds=(datetime.fromisoformat(updated) - datetime.fromisoformat(started)).total_seconds(),
-        selection=selection if left_out else "",
-        left_out=left_out,
+        selection=selection if deselected_count else "",
+        left_out=deselected_count,
         scenarios=scenarios,
         facts={name: value for run in runs for name, value in run.facts.items()},
         versions={name: value for run in runs for name, value in run.versions.items()},

@@ -26,11 +26,11 @@ AWAY = "optional, and away"
 EVERY_FEATURE = "steps"
 """The table in ``phrases.toml`` that applies to the steps of every feature."""
 
-_ON_THE_PLATFORM = "on the roadmap's platform, "
-_NAME = re.compile(r"\{([^{}]+)\}")
+_PLATFORM_STEP_PREFIX = "on the roadmap's platform, "
+_PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
 _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 """Matches an inventory key written directly in a feature, such as {cluster.domain}."""
-_LIMIT = re.compile(
+_TIMEOUT_IN_ERROR = re.compile(
     r"\Aexpected: .*?, within ([\d.]+) s(?:, and then for \S+ s)?\nlast observed: ", re.DOTALL
 )
 """Extracts the timeout of a failed wait, which is recorded only in its error message."""
@@ -38,7 +38,7 @@ _SECONDS = re.compile(r"\d+(?:\.\d+)?s")
 _REDACTED = "[redacted"
 _ROLES = {"worker": "worker", "controlplane": "control-plane node"}
 _ORDINALS = ("first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth", "tenth")
-_LISTED = 12
+_MAX_LIST_ITEMS = 12
 """Maximum list length in a step. The page header lists all nodes and planned websites."""
 
 
@@ -89,18 +89,18 @@ class Values:
     def step(self, scenario: Scenario, step: Step) -> Sentence:
         """Return a step's text with values, or nothing if the step does not apply to this cluster."""
         original, shipped = step.text, scenario.feature_file in _list_shipped_features()
-        if shipped and self._settings and original.startswith(_ON_THE_PLATFORM):
+        if shipped and self._settings and original.startswith(_PLATFORM_STEP_PREFIX):
             if not self.conventions:
                 return ()
-            original = original.removeprefix(_ON_THE_PLATFORM)
+            original = original.removeprefix(_PLATFORM_STEP_PREFIX)
         local_values = {
             **self._nodes_of(scenario),
             "wait": _format_common_limit(step),
             "websites": self._websites(step),
         }
-        row = scenario.id.partition("[")[2].removesuffix("]").lower()
+        example_row = scenario.id.partition("[")[2].removesuffix("]").lower()
         phrases = (*_phrases_of(scenario), *(table()[EVERY_FEATURE] if shipped else ()))
-        sentence = _apply_phrases(original, phrases, self._lookup(local_values, row))
+        sentence = _apply_phrases(original, phrases, self._lookup(local_values, example_row))
         return _replace_phrase(sentence, _KEY, lambda match: _fill_template(match[0], self._settings.get))
 
     @property
@@ -109,9 +109,9 @@ class Values:
         configured = self._settings.get("cluster.conventions")
         return "node.services" in self._settings if configured is None else configured == "true"
 
-    def _lookup(self, local_values: Mapping[str, str | None], row: str = "") -> Lookup:
+    def _lookup(self, local_values: Mapping[str, str | None], example_row: str = "") -> Lookup:
         def value(name: str) -> str | None:
-            if (setting := self._settings.get(name.replace("<row>", row))) is not None:
+            if (setting := self._settings.get(name.replace("<row>", example_row))) is not None:
                 return _format_setting(setting)
             return local_values.get(name) or self._derived.get(name)
 
@@ -136,8 +136,8 @@ class Values:
         needs = {tag.removeprefix("needs:").partition("=")[0] for tag in scenario.tags if "needs:" in tag}
         if needs.isdisjoint(ABOUT_NODES):
             return {}
-        away = {name for gap in scenario.not_judged if gap.why == AWAY for name in gap.names}
-        return _build_node_values([node for node in self.nodes if node.get("name") not in away])
+        skipped_nodes = {name for gap in scenario.not_judged if gap.why == AWAY for name in gap.names}
+        return _build_node_values([node for node in self.nodes if node.get("name") not in skipped_nodes])
 
     def _websites(self, step: Step) -> str | None:
         """List the hosts of the routes that a passed step observed, together with the inventory's hosts."""
@@ -150,7 +150,7 @@ class Values:
 
 def limits(step: Step) -> list[str]:
     """The time limit of each wait of a step."""
-    failed = [float(match[1])] if (match := _LIMIT.match(step.error)) else []
+    failed = [float(match[1])] if (match := _TIMEOUT_IN_ERROR.match(step.error)) else []
     return [
         _format_seconds(seconds)
         for seconds in (*(observation.within for observation in step.observations), *failed)
@@ -210,7 +210,7 @@ def _replace_phrase(
 def _fill_template(template: str, value: Lookup) -> Sentence | None:
     """Fill in a template's ``{name}`` placeholders. Return None unless all their values are known."""
     parts: list[Words] = []
-    for index, part in enumerate(_NAME.split(template)):
+    for index, part in enumerate(_PLACEHOLDER.split(template)):
         if index % 2 == 0:
             parts.append(Words(part))
         elif (resolved := value(part)) and _REDACTED not in resolved:
@@ -253,7 +253,7 @@ def _format_common_limit(step: Step) -> str | None:
 
 
 def _format_list(items: list[str]) -> str | None:
-    return text.join_with_and(items, _LISTED) if items else None
+    return text.join_with_and(items, _MAX_LIST_ITEMS) if items else None
 
 
 def _format_setting(setting: str) -> str:

@@ -68,8 +68,8 @@ def publish(
             store.write(folder / name, document, redactor, lambda: _find_leak_sources(run, folder, redactor))
             if name == PAGE:
                 # The pytest-html page stays in the run's folder, next to the evidence that it links to.
-                link, moved = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
-                document = document.replace(link.encode(), moved.encode())
+                link, relocated_link = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
+                document = document.replace(link.encode(), relocated_link.encode())
             for destination in copies:
                 atomic.write(destination / name, document)
         except Exception as problem:  # noqa: BLE001 - one broken document must not prevent the others
@@ -95,8 +95,10 @@ def history(out: Path, run: Run) -> list[PastRun]:
         return [past_run for past_run in runs if past_run.is_comparable(run.selection)]
 
     runs = query_index(out, list_earlier, before=run.id)
-    since = changes.last_green(runs)
-    return [load_with_objects(out, past_run) if past_run is since else past_run for past_run in runs]
+    last_passed_run = changes.last_green(runs)
+    return [
+        load_with_objects(out, past_run) if past_run is last_passed_run else past_run for past_run in runs
+    ]
 
 
 def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:

@@ -110,16 +110,21 @@ class Recorder:
         The stored record is not modified: a secret learned between redaction and scan would invalidate a verdict.
         """
         with self._lock:
-            run, since = self._snapshot(), self._scanned_generation
-            written, head = dict(self._encoded_scenarios), tuple(self._header_cache.values())
-        if since == self.redactor.generation:
+            run, scanned_generation = self._snapshot(), self._scanned_generation
+            encoded_scenarios, header_fields = (
+                dict(self._encoded_scenarios),
+                tuple(self._header_cache.values()),
+            )
+        if scanned_generation == self.redactor.generation:
             return run
         scenarios = tuple(
-            self._redact(scenario) if self.redactor.needs_rescan(written[scenario.id], since) else scenario
+            self._redact(scenario)
+            if self.redactor.needs_rescan(encoded_scenarios[scenario.id], scanned_generation)
+            else scenario
             for scenario in run.scenarios
         )
         header = replace(run, scenarios=())
-        if any(self.redactor.needs_rescan(field.encoded, since) for field in head):
+        if any(self.redactor.needs_rescan(field.encoded, scanned_generation) for field in header_fields):
             header = self._redact(header)
         return replace(header, scenarios=scenarios)
 
@@ -300,12 +305,12 @@ class Recorder:
         # Only changed scenarios are encoded and scanned, so that the cost of an event hardly grows with the run.
         for scenario in map(self._redact, scenarios):
             encoded = _encode_scenario(scenario)
-            names = self.redactor.leaks(encoded)
-            stored = self._strip_texts(scenario, names) if names else scenario
+            secret_names = self.redactor.leaks(encoded)
+            stored = self._strip_texts(scenario, secret_names) if secret_names else scenario
             self._scenarios[stored.id] = stored
-            self._encoded_scenarios[stored.id] = _encode_scenario(stored) if names else encoded
+            self._encoded_scenarios[stored.id] = _encode_scenario(stored) if secret_names else encoded
 
-    def _strip_texts(self, scenario: Scenario, names: tuple[str, ...]) -> Scenario:
+    def _strip_texts(self, scenario: Scenario, secret_names: tuple[str, ...]) -> Scenario:
         """The scenario without its texts: the final scan found a secret that redaction missed."""
 
         def mask_if_leaking(value: str) -> str:
@@ -319,7 +324,8 @@ class Recorder:
             node=mask_if_leaking(scenario.node),
             name=mask_if_leaking(scenario.name),
             verdict=Verdict.UNKNOWN,
-            reason=f"Its evidence is withheld because it contained a secret ({text.join_with_and(list(names))}).",
+            reason="Its evidence is withheld because it contained a secret "
+            f"({text.join_with_and(list(secret_names))}).",
             chapter=mask_if_leaking(scenario.chapter),
             feature_file=mask_if_leaking(scenario.feature_file),
             tags=tuple(map(mask_if_leaking, scenario.tags)),
@@ -357,37 +363,37 @@ class Recorder:
             value, cached = getattr(run, name), self._header_cache.get(name)
             if cached is None or cached.value != value:
                 encoded = _encode_json(codec.to_json(value))
-                names = self.redactor.leaks(encoded)
+                secret_names = self.redactor.leaks(encoded)
             else:
                 encoded = cached.encoded
-                names = (
+                secret_names = (
                     () if cached.generation == generation else self.redactor.leaks(encoded, cached.generation)
                 )
-            if names:
-                raise SecretFound(store.RUN_FILE, names, ["the run's own facts"])
+            if secret_names:
+                raise SecretFound(store.RUN_FILE, secret_names, ["the run's own facts"])
             self._header_cache[name] = _Field(value, encoded, generation)
             yield name, encoded
 
     def _scan_again(self) -> None:
         """Redact and rescan the parts of the record that may contain a newly registered secret."""
-        since, self._scanned_generation = self._scanned_generation, self.redactor.generation
+        scanned_generation, self._scanned_generation = self._scanned_generation, self.redactor.generation
         run = replace(self._require_run(), phases=tuple(self._phases))
         if any(
             (cached := self._header_cache.get(field.name)) is None
             or cached.value != getattr(run, field.name)
-            or self.redactor.needs_rescan(cached.encoded, since)
+            or self.redactor.needs_rescan(cached.encoded, scanned_generation)
             for field in fields(run)
             if field.name != "scenarios"
         ):
             self._run = self._redact(self._require_run())
             self._phases = [self._redact(phase) for phase in self._phases]
-        scenarios, written = self._scenarios, self._encoded_scenarios
+        scenarios, encoded_scenarios = self._scenarios, self._encoded_scenarios
         self._scenarios, self._encoded_scenarios = {}, {}
         for name, scenario in scenarios.items():
-            if self.redactor.needs_rescan(written[name], since):
+            if self.redactor.needs_rescan(encoded_scenarios[name], scanned_generation):
                 self._store_scenarios([scenario])
             else:
-                self._scenarios[name], self._encoded_scenarios[name] = scenario, written[name]
+                self._scenarios[name], self._encoded_scenarios[name] = scenario, encoded_scenarios[name]
 
     def _refresh(self) -> None:
         """Update the page during a long run, so that a killed run also has a recent page."""

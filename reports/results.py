@@ -33,7 +33,7 @@ def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) 
 
 def results(run: Run, judged: RunEvaluation) -> dict[str, Any]:
     """The document as JSON values; the schema describes each field."""
-    since, root_causes = judged.changes.since, roots.roots(run, judged)
+    baseline_run, root_causes = judged.changes.since, roots.roots(run, judged)
     return {
         "schema": VERSION,
         "run_id": run.id,
@@ -98,7 +98,7 @@ def results(run: Run, judged: RunEvaluation) -> dict[str, Any]:
         "objects": dict(run.objects),
         "faults": list(run.faults),
         "changes": {
-            "since": since.id if since else None,
+            "since": baseline_run.id if baseline_run else None,
             "broke": list(judged.changes.broke),
             "appeared": list(judged.changes.appeared),
             "vanished": list(judged.changes.vanished),
@@ -118,9 +118,9 @@ def measures(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
     every run.
     """
     for step in scenario.steps:
-        limited = [observation for observation in step.observations if observation.within]
-        if limited:
-            slowest = max(limited, key=lambda observation: observation.waited / observation.within)
+        waits_with_timeout = [observation for observation in step.observations if observation.within]
+        if waits_with_timeout:
+            slowest = max(waits_with_timeout, key=lambda observation: observation.waited / observation.within)
             yield step.text, slowest.waited, slowest.within
         yield from (
             (observation.what, observation.waited, 0.0)

@@ -169,12 +169,12 @@ def _with_consequences(root: Root, other: Root) -> Root:
 
 def _merge_node_failures(root_causes: Sequence[Root], nodes: frozenset[str]) -> list[Root]:
     """Merge the roots of a failure that occurs on every node into one."""
-    alike: dict[object, dict[str, Root]] = {}
+    roots_by_failure: dict[object, dict[str, Root]] = {}
     for root in root_causes:
         if failure := same_failure.failure_of_a_node(root.cause):
-            alike.setdefault(failure[1], {})[failure[0]] = root
+            roots_by_failure.setdefault(failure[1], {})[failure[0]] = root
     merged = list(root_causes)
-    for by_node in alike.values():
+    for by_node in roots_by_failure.values():
         if len(nodes) > 1 and nodes <= by_node.keys():
             first, *others = by_node.values()
             merged[merged.index(first)] = _combine_node_roots(first, others)
@@ -192,13 +192,15 @@ def _combine_node_roots(first: Root, others: Sequence[Root]) -> Root:
         affects=tuple(dict.fromkeys(host for root in all_roots for host in root.affects)),
     )
     results_by_id = {result.scenario.id: result for root in all_roots for result in root.shown}
-    following = {result.scenario.id: result for root in all_roots for result in root.consequences}
+    consequences_by_id = {result.scenario.id: result for root in all_roots for result in root.consequences}
     return replace(
         first,
         title=cause.headline,
         cause=cause,
         shown=tuple(results_by_id.values()),
-        consequences=tuple(result for name, result in following.items() if name not in results_by_id),
+        consequences=tuple(
+            result for name, result in consequences_by_id.items() if name not in results_by_id
+        ),
     )
 
 
@@ -257,10 +259,10 @@ def _merge_causes(causes: Sequence[Cause]) -> Cause | None:
         causes, key=lambda cause: (cause.blamed, cause.suspect, -len(cause.path), -len(cause.evidence))
     )
     others = list(dict.fromkeys(cause.object for cause in causes if cause.object != best.object))
-    likewise = [f"Also affected: {text.join_with_and(others)}"] if others else []
+    also_affected = [f"Also affected: {text.join_with_and(others)}"] if others else []
     return replace(
         best,
-        evidence=(*best.evidence, *likewise),
+        evidence=(*best.evidence, *also_affected),
         affects=tuple(dict.fromkeys(_describe_host(host) for cause in causes for host in cause.affects)),
     )
 

@@ -150,8 +150,8 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
 
 def is_planned(tags: Iterable[str]) -> bool:
     """Whether the tags mark an item that is not built yet."""
-    bare = {_strip_at_sign(tag) for tag in tags}
-    return PLANNED in bare and BUILT not in bare
+    tag_names = {_strip_at_sign(tag) for tag in tags}
+    return PLANNED in tag_names and BUILT not in tag_names
 
 
 def is_accepted(scenario: Scenario) -> bool:
@@ -162,8 +162,10 @@ def is_accepted(scenario: Scenario) -> bool:
 
 def profiles(tags: Iterable[str]) -> tuple[str, ...]:
     """The profiles of a scenario with these tags; a planned one is only planned."""
-    bare = {_strip_at_sign(tag) for tag in tags}
-    return (PLANNED,) if PLANNED in bare else tuple(profile for profile in PROFILES if profile in bare)
+    tag_names = {_strip_at_sign(tag) for tag in tags}
+    return (
+        (PLANNED,) if PLANNED in tag_names else tuple(profile for profile in PROFILES if profile in tag_names)
+    )
 
 
 def evaluate_scenario(scenario: Scenario) -> Result:
@@ -403,13 +405,15 @@ def _collect_known_causes(run: Run, results: Sequence[Result]) -> tuple[KnownCau
             blamed = {cause.reason for cause in result.scenario.diagnosis if cause.blamed}
             for tag in result.scenario.incidents if blamed.issuperset(result.scenario.causes) else ():
                 candidates.setdefault(tag, []).append(result.scenario)
-    best = Counter(
+    primary_cause_counts = Counter(
         cause for result in results if result.verdict in RED for cause in result.scenario.causes[:1]
     )
     return tuple(
         KnownCause(catalogue.get(slug) or Incident(slug), certain, tuple(scenarios))
         for certain, by_slug in ((True, confirmed), (False, candidates))
-        for slug, scenarios in sorted(by_slug.items(), key=lambda item: (-best[item[0]], -len(item[1])))
+        for slug, scenarios in sorted(
+            by_slug.items(), key=lambda item: (-primary_cause_counts[item[0]], -len(item[1]))
+        )
         if certain or slug not in confirmed
     )
 
@@ -424,8 +428,8 @@ def _group_unsupported(results: Sequence[Result]) -> dict[str, tuple[str, ...]]:
 
 
 def _capabilities(scenario: Scenario) -> tuple[str, ...]:
-    bare = (_strip_at_sign(tag) for tag in scenario.tags)
-    return tuple(tag.removeprefix(REQUIRES) for tag in bare if tag.startswith(REQUIRES))
+    tag_names = (_strip_at_sign(tag) for tag in scenario.tags)
+    return tuple(tag.removeprefix(REQUIRES) for tag in tag_names if tag.startswith(REQUIRES))
 
 
 def _strip_at_sign(tag: str) -> str:

@@ -53,8 +53,8 @@ def document(
 
     """
     rules = {decision.rule: decision for decision in (*decisions, *_BUILT_IN_RULES)}
-    order = [rule for rule in rules if any(violation.rule == rule for violation in violations)]
-    order += [decision.rule for decision in decisions if decision.rule not in order]
+    rule_ids = [rule for rule in rules if any(violation.rule == rule for violation in violations)]
+    rule_ids += [decision.rule for decision in decisions if decision.rule not in rule_ids]
     return {
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -64,7 +64,7 @@ def document(
                     "driver": {
                         "name": "clusterspec",
                         **({"version": version} if version else {}),
-                        "rules": [_encode_rule(rules.get(slug) or Decision(slug, slug)) for slug in order],
+                        "rules": [_encode_rule(rules.get(slug) or Decision(slug, slug)) for slug in rule_ids],
                     }
                 },
                 "columnKind": "unicodeCodePoints",
@@ -74,7 +74,7 @@ def document(
                         "toolExecutionNotifications": list(_notifications(violations, unjudged or {})),
                     }
                 ],
-                "results": [_encode_result(violation, order) for violation in violations],
+                "results": [_encode_result(violation, rule_ids) for violation in violations],
             }
         ],
     }
@@ -128,7 +128,7 @@ def _encode_rule(decision: Decision) -> dict[str, Any]:
     return rule
 
 
-def _encode_result(finding: Violation, order: list[str]) -> dict[str, Any]:
+def _encode_result(finding: Violation, rule_ids: list[str]) -> dict[str, Any]:
     result: dict[str, Any] = {
         "ruleId": finding.rule,
         "level": _LEVELS.get(finding.level, "warning"),
@@ -144,8 +144,8 @@ def _encode_result(finding: Violation, order: list[str]) -> dict[str, Any]:
         ],
         "partialFingerprints": {"object/v1": _fingerprint(finding)},
     }
-    if finding.rule in order:
-        result["ruleIndex"] = order.index(finding.rule)
+    if finding.rule in rule_ids:
+        result["ruleIndex"] = rule_ids.index(finding.rule)
     if finding.waived:
         result["suppressions"] = [{"kind": "external", "status": "accepted", "justification": finding.waived}]
     return result

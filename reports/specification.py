@@ -18,7 +18,7 @@ from clusterspec.reports.run_evaluation import Result, RunEvaluation
 
 PAGE = "specification.html"
 _HIDDEN_VERDICTS = (Verdict.UNSUPPORTED, Verdict.PLANNED)
-_FACTS = {
+_INVENTORY_KEYS_BY_LABEL = {
     "Domain": "cluster.domain",
     "Kubernetes": "cluster.kubernetes_version",
     "API VIP": "vips.api",
@@ -66,7 +66,9 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
     return pages.template(PAGE).render(
         run=run,
         judged=judged,
-        facts={name: run.settings[key] for name, key in _FACTS.items() if key in run.settings},
+        facts={
+            name: run.settings[key] for name, key in _INVENTORY_KEYS_BY_LABEL.items() if key in run.settings
+        },
         nodes=values.nodes,
         hosts=values.hosts,
         chapters={
@@ -99,23 +101,23 @@ def _build_features(results: Sequence[Result], values: Values) -> Iterator[Featu
     for _, feature_results in groupby(
         results, lambda result: (result.scenario.feature_file, result.scenario.feature)
     ):
-        promises = tuple(
+        requirements = tuple(
             Requirement(result, values.title(result.scenario), tuple(_build_lines(result.scenario, values)))
             for result in feature_results
         )
-        yield Feature(values.feature(promises[0].result.scenario), promises)
+        yield Feature(values.feature(requirements[0].result.scenario), requirements)
 
 
 def _build_lines(scenario: Scenario, values: Values) -> Iterator[Line]:
     # A timeout is a requirement only in a Then that follows a When. Other timeouts just tolerate slow responses.
-    keyword, acted = "", False
+    keyword, is_after_when = "", False
     for step in scenario.steps:
         keyword = step.keyword if step.keyword in {"Given", "When", "Then"} else keyword
-        acted = acted or keyword == "When"
+        is_after_when = is_after_when or keyword == "When"
         if sentence := values.step(scenario, step):
             states_limit = any(" within " in f" {words.text}" for words in sentence)
             yield Line(
                 step,
                 sentence,
-                phrases.limits(step) if acted and keyword == "Then" and not states_limit else (),
+                phrases.limits(step) if is_after_when and keyword == "Then" and not states_limit else (),
             )

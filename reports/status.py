@@ -18,7 +18,7 @@ from clusterspec.reports.past import PastRun, parse_summary
 from clusterspec.reports.run_evaluation import RunEvaluation
 
 PAGE, BADGE = "status.html", "badge.svg"
-_NAME = re.compile(r"[\w -]+")
+_PLAIN_NAME = re.compile(r"[\w -]+")
 _LETTER_WIDTH = 6.2
 """Mean width of a letter of the badge, in pixels."""
 
@@ -90,4 +90,4 @@ def _format_badge_label(run: PastRun) -> str:
 
 def _get_public_name(run: Run) -> str:
     """Return the cluster's name, or a generic label if the name could reveal a hostname or IP address."""
-    return run.cluster if _NAME.fullmatch(run.cluster) else "The cluster"
+    return run.cluster if _PLAIN_NAME.fullmatch(run.cluster) else "The cluster"

@@ -123,12 +123,12 @@ def trace_line(
         ]
     involved += [stand_in for name in executed for stand_in in environment.find_canned(name)]
     bases = [product.basis for product in products]
-    deciding = {Basis.CANNED} if products else set(Basis) - {Basis.NAMED}
-    bases += deciding.intersection(map(classify, involved))
-    replacing = [stand_in for product in products for stand_in in product.substitutes]
+    weakening_bases = {Basis.CANNED} if products else set(Basis) - {Basis.NAMED}
+    bases += weakening_bases.intersection(map(classify, involved))
+    product_substitutes = [stand_in for product in products for stand_in in product.substitutes]
     return Provenance(
         find_weakest(bases),
-        tuple(dict.fromkeys((*replacing, *involved))),
+        tuple(dict.fromkeys((*product_substitutes, *involved))),
         tuple(entry for product in products for entry in product.observed),
     )
 

@@ -15,9 +15,9 @@ from clusterspec.reports.digest import Digest
 from clusterspec.reports.model import Cause
 from clusterspec.reports.roots import Root
 
-_MARKS = {"ok": "", "broken": " [BROKEN]", "affected": " [fails]", "unknown": " [?]"}
-_SHOWN = 10
-_QUOTED = 3
+_LABEL_BY_STATE = {"ok": "", "broken": " [BROKEN]", "affected": " [fails]", "unknown": " [?]"}
+_MAX_ITEMS = 10
+_MAX_QUOTES = 3
 """Maximum number of evidence quotes, and of trailing lines in each."""
 _MAX_LINE_LENGTH = 600
 _OBSERVATION_LENGTH = 160
@@ -56,15 +56,15 @@ def sentence(root: Root) -> str:
 
 def remarks(run_digest: Digest) -> Iterator[str]:
     """Yield notification lines for the first warnings and for everything that was not checked."""
-    for entry in run_digest.warnings[:_SHOWN]:
+    for entry in run_digest.warnings[:_MAX_ITEMS]:
         yield f"warning: {shorten_message(entry.cause.headline)}"
-    if len(run_digest.warnings) > _SHOWN:
-        yield f"warning: {len(run_digest.warnings) - _SHOWN:,} more in the report"
+    if len(run_digest.warnings) > _MAX_ITEMS:
+        yield f"warning: {len(run_digest.warnings) - _MAX_ITEMS:,} more in the report"
     for gap in run_digest.gaps:
         yield f"not checked: {gap}"
 
 
-def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int = _SHOWN) -> Iterator[str]:
+def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int = _MAX_ITEMS) -> Iterator[str]:
     """Return lines for the root causes with their evidence, followed by the unrelated problems in ``others``.
 
     Each list is limited to ``most`` items. Control characters are removed.
@@ -82,7 +82,7 @@ def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int =
 def _format_observations(root: Root) -> list[str]:
     """Format what the failed steps observed. For brevity, show only one observation unless the cause is a suspect."""
     observations = root.observations
-    limit = _SHOWN if root.cause and root.cause.suspect else 1
+    limit = _MAX_ITEMS if root.cause and root.cause.suspect else 1
     return [
         f"Failed: {shorten_message(observation, _OBSERVATION_LENGTH)}" for observation in observations[:limit]
     ]
@@ -99,14 +99,18 @@ def _list_details(root: Root) -> Iterator[tuple[str, str]]:
         yield "down", ", ".join(cause.affects)
         yield (
             "path",
-            " > ".join(f"{hop.name}{_MARKS.get(hop.state, '')}" for hop in cause.path if cause.path[1:]),
+            " > ".join(
+                f"{dependency.name}{_LABEL_BY_STATE.get(dependency.state, '')}"
+                for dependency in cause.path
+                if cause.path[1:]
+            ),
         )
         # Skip evidence that only repeats the message.
         for quote in [
             candidate for candidate in cause.evidence if not candidate.endswith(cause.message or "\n")
-        ][:_QUOTED]:
+        ][:_MAX_QUOTES]:
             first, *rest = quote.splitlines() or [""]
-            yield from (("evidence", line) for line in (first, *rest[-_QUOTED:]))
+            yield from (("evidence", line) for line in (first, *rest[-_MAX_QUOTES:]))
         yield "changed", cause.change
         yield "revert", cause.revert
     yield root.advice_label.lower(), root.incident.cure if root.incident else ""

@@ -15,7 +15,7 @@ from clusterspec.reports.findings import is_among
 from clusterspec.reports.model import RED, Incident, Verdict
 from clusterspec.reports.past import PastRun
 
-_MARKS = {
+_SYMBOL_BY_VERDICT = {
     Verdict.PASS: ".",
     Verdict.FAIL: "x",
     Verdict.UNKNOWN: "?",
@@ -25,7 +25,7 @@ _MARKS = {
 }
 _RUNS_PER_LINE = 30
 """Runs in a line of the history."""
-_LINES = 3
+_MAX_HISTORY_LINES = 3
 _SCENARIOS_PER_CAUSE = 5
 """Scenarios that are named under one cause."""
 
@@ -49,7 +49,7 @@ def format_comparison(
         "Resolved findings": [*map(str, findings.mended)],
         "Findings that only one run checked for": [*map(str, findings.unknown)],
         "Broke": [
-            *_by_cause(
+            *_format_by_cause(
                 {scenario_id: now.causes.get(scenario_id, "") for scenario_id in broke}, names, incidents
             )
         ],
@@ -78,7 +78,7 @@ def format_comparison(
     return "\n\n".join([heading, *(sections or ["Nothing differs."]), *still_there])
 
 
-def _by_cause(
+def _format_by_cause(
     causes: Mapping[str, str], names: Mapping[str, str], incidents: Mapping[str, Incident]
 ) -> Iterator[str]:
     """List scenarios under their causes, starting with the cause that explains the most."""
@@ -143,15 +143,17 @@ def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
 
 def _format_history(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:
     """Yield a scenario's verdicts as lines of symbols, oldest first, each line with its start date."""
-    recent_runs = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _LINES][::-1]
+    recent_runs = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _MAX_HISTORY_LINES][
+        ::-1
+    ]
     for start in range(0, len(recent_runs), _RUNS_PER_LINE):
         line = recent_runs[start : start + _RUNS_PER_LINE]
         yield (
             f"  {text.format_display_time(line[0].started)[:10]}  "
-            f"{''.join(_MARKS[run.verdicts[scenario]] for run in line)}"
+            f"{''.join(_SYMBOL_BY_VERDICT[run.verdicts[scenario]] for run in line)}"
         )
     used = dict.fromkeys(run.verdicts[scenario] for run in recent_runs)
-    yield f"  {', '.join(f'{_MARKS[verdict]} {verdict.value}' for verdict in used)}"
+    yield f"  {', '.join(f'{_SYMBOL_BY_VERDICT[verdict]} {verdict.value}' for verdict in used)}"
 
 
 def _describe_last_failure(

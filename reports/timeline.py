@@ -15,11 +15,11 @@ from clusterspec import text
 from clusterspec.reports.model import Phase
 
 _TICKS = 6
-_ROUND = (20, 30, 60, 120, 300, 600, 900, 1800, 3600)
+_TICK_INTERVALS = (20, 30, 60, 120, 300, 600, 900, 1800, 3600)
 """Steps of the time axis in seconds; shorter ones are 1, 2 or 5 times a power of ten."""
 _FAILED = frozenset({"failed", "abandoned", "interrupted", "unknown"})
 _IDLE = frozenset({"unchanged", "kept", "cached"})
-_LABEL_SPACE = 80.0
+_LABEL_FLIP_PERCENT = 80.0
 """Percent: a bar that ends to the right of this has its label on its left."""
 
 
@@ -144,8 +144,8 @@ def _lay_out_bar(phase: Phase, begin: float, axis_seconds: float) -> Bar:
     seconds = text.duration(phase.seconds)
     end = left + width
     # Without room on the right, the label is on the left of the bar, or inside one that fills the lane.
-    crowded = end > _LABEL_SPACE
-    inside = crowded and left <= 100 - _LABEL_SPACE
+    crowded = end > _LABEL_FLIP_PERCENT
+    inside = crowded and left <= 100 - _LABEL_FLIP_PERCENT
     return Bar(
         left=left,
         width=width,
@@ -165,8 +165,10 @@ def _span(parts: list[tuple[float, float]]) -> float:
 def _choose_ticks(axis_seconds: float) -> tuple[Tick, ...]:
     """Ticks at round times, at most ``_TICKS`` after zero."""
     raw = axis_seconds / _TICKS
-    if raw > _ROUND[0]:
-        step = next((interval for interval in _ROUND if interval >= raw), math.ceil(raw / 3600) * 3600)
+    if raw > _TICK_INTERVALS[0]:
+        step = next(
+            (interval for interval in _TICK_INTERVALS if interval >= raw), math.ceil(raw / 3600) * 3600
+        )
     else:
         magnitude = 10 ** math.floor(math.log10(raw))
         step = next(factor * magnitude for factor in (1, 2, 5, 10) if factor * magnitude >= raw)

@@ -49,8 +49,8 @@ class Tendency:
         if not self.kind:
             return ""
         before = f" and in {self.reds_before} of the {self.runs_before} before" if self.runs_before else ""
-        chance = f" (p = {self.chance:.2g})" if self.kind == REGRESSED else ""
-        return f"{self.kind.capitalize()}: red in {self.reds} of the last {self.runs} runs{before}{chance}."
+        p_value = f" (p = {self.chance:.2g})" if self.kind == REGRESSED else ""
+        return f"{self.kind.capitalize()}: red in {self.reds} of the last {self.runs} runs{before}{p_value}."
 
 
 def tendency(reds: Sequence[bool]) -> Tendency:
@@ -59,12 +59,12 @@ def tendency(reds: Sequence[bool]) -> Tendency:
         return Tendency()
     recent, before = reds[-RECENT:], reds[-RECENT - BEFORE : -RECENT]
     counts = sum(recent), len(recent), sum(before), len(before)
-    chance = fisher(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
+    p_value = fisher(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
     has_increased = counts[0] * len(before) > counts[2] * len(recent)
     both = (*before, *recent)
     onsets = sum(now and not then for then, now in zip((False, *both), both, strict=False))
-    kind = REGRESSED if has_increased and chance < CERTAIN else FLAPPING if onsets > 1 and counts[0] else ""
-    return Tendency(kind, *counts, chance)
+    kind = REGRESSED if has_increased and p_value < CERTAIN else FLAPPING if onsets > 1 and counts[0] else ""
+    return Tendency(kind, *counts, p_value)
 
 
 def fisher(red: int, green: int, red_before: int, green_before: int) -> float:

@@ -24,9 +24,9 @@ EVERY = 5.0
 """Minimum seconds between page updates, and between browser reloads."""
 SILENCE = 60.0
 """If the page is this many seconds old, the run is considered stopped."""
-_UNDECIDED = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
+_STATE_BY_PLACEHOLDER_REASON = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
 _STATES = (*(verdict.value for verdict in html.SHOWN_ORDER), KNOWN, RUNNING, WAITING)
-_IN_DETAIL = 12
+_MAX_DETAILED_ITEMS = 12
 """Maximum number of causes, and of failed scenarios with steps, on the page."""
 
 
@@ -94,15 +94,15 @@ class Group:
 
 def is_decided(scenario: Scenario) -> bool:
     """Return whether a scenario has its final verdict rather than the placeholder for a killed run."""
-    return scenario.reason not in _UNDECIDED
+    return scenario.reason not in _STATE_BY_PLACEHOLDER_REASON
 
 
 def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: PastRun | None = None) -> str:
     """Render the page that is saved in the run's folder. It links to ``last``, the newest finished run."""
-    judged = evaluate_run(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
-    results = {result.scenario.id: result for result in judged.results}
+    evaluation = evaluate_run(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
+    results = {result.scenario.id: result for result in evaluation.results}
     rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]
-    root_causes = roots.roots(run, judged)
+    root_causes = roots.roots(run, evaluation)
     builds = timeline.builds(run.phases)
     failed = [row.result for row in rows if row.result and row.red and row.state != Verdict.NOT_RUN.value]
     all_rows, problems = Group("", rows), set(map(text.sentence, run.problems))
@@ -111,16 +111,18 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
         whole=all_rows,
         red=bool(all_rows.red or run.problems or (bootstrap and bootstrap.failure)),
         down=summary.describe_outage(root_causes),
-        problems=[reason for reason in roots.list_run_reasons(judged, root_causes) if reason in problems],
+        problems=[reason for reason in roots.list_run_reasons(evaluation, root_causes) if reason in problems],
         bootstrap=bootstrap,
         first_build=builds[0] if bootstrap and builds else None,
         builds=builds,
         profiles=[*_group_by_profile(rows)],
         chapters=_group_by_category(rows),
         running=[(row, _seconds_since(row.scenario.started, now)) for row in rows if row.state == RUNNING],
-        roots=root_causes[:_IN_DETAIL],
+        roots=root_causes[:_MAX_DETAILED_ITEMS],
         causes_in_all=len(root_causes),
-        in_detail={result.scenario.id: view.without_evidence(result) for result in failed[:_IN_DETAIL]},
+        in_detail={
+            result.scenario.id: view.without_evidence(result) for result in failed[:_MAX_DETAILED_ITEMS]
+        },
         last=last,
         withheld="",
     )
@@ -147,7 +149,7 @@ def _build_base_context(run: Run, now: datetime) -> dict[str, object]:
 
 def _row(scenario: Scenario, result: Result | None) -> Row:
     if result is None:
-        return Row(scenario, _UNDECIDED[scenario.reason])
+        return Row(scenario, _STATE_BY_PLACEHOLDER_REASON[scenario.reason])
     return Row(scenario, KNOWN if result.known else result.verdict.value, result)
 
 

@@ -160,8 +160,8 @@ class AttachmentReader:
                 name, size, note or ("The file no longer exists." if attachment.path else "It is empty.")
             )
         digest = hashlib.sha256(content).digest()
-        if before := self._references_by_hash.get(digest):
-            return AttachmentView(name, size, f"{note} The same as {before}.".strip())
+        if earlier_reference := self._references_by_hash.get(digest):
+            return AttachmentView(name, size, f"{note} The same as {earlier_reference}.".strip())
         text_only = attachments.is_text(attachment.media_type) and attachment.media_type not in _IMAGES
         # Base64 needs a third more.
         needed = min(len(content), _MAX_TEXT_LENGTH) if text_only else len(content) * 4 // 3
@@ -171,7 +171,9 @@ class AttachmentReader:
             return AttachmentView(name, size, f"{note} Too large for this page; see {location}.".strip())
         self._remaining_bytes -= needed
         if len(content) > _MAX_VALUE_LENGTH:
-            self._references_by_hash[digest] = f"“{name}” above" + (f", {attachment.path}" if attachment.path else "")
+            self._references_by_hash[digest] = f"“{name}” above" + (
+                f", {attachment.path}" if attachment.path else ""
+            )
         if attachment.media_type in _IMAGES:
             if attachments.is_text(attachment.media_type):
                 content = self._redactor.text(text.decode_utf8(content)[0]).encode()
@@ -199,7 +201,7 @@ def chapters(
     """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
     reds = sum(result.red for result in judged.results)
     reader = AttachmentReader(folder, redactor, reds)
-    small = len(judged.results) <= _OPEN_UP_TO and reds <= _RED_OPEN_UP_TO
+    expand_all = len(judged.results) <= _OPEN_UP_TO and reds <= _RED_OPEN_UP_TO
     by_category: dict[str, dict[tuple[str, str], list[Result]]] = {}
     for result in judged.results:
         features = by_category.setdefault(names.key(result.scenario.chapter), {})
@@ -211,7 +213,12 @@ def chapters(
             strip=strips.get(key),
             features=tuple(
                 _build_feature_view(
-                    key, feature_results, reader, stories, small=small, few=reds <= _RED_OPEN_UP_TO
+                    key,
+                    feature_results,
+                    reader,
+                    stories,
+                    expand_all=expand_all,
+                    expand_failures=reds <= _RED_OPEN_UP_TO,
                 )
                 for feature_results in by_category[key].values()
             ),
@@ -248,7 +255,7 @@ def without_evidence(result: Result) -> ScenarioView:
     """A scenario with its steps and observations, for which no file is read."""
     steps = tuple(replace(step, attachments=()) for step in result.scenario.steps)
     bare = replace(result, scenario=replace(result.scenario, steps=steps, attachments=()))
-    return _build_scenario_view(bare, AttachmentReader(Path(), Redactor(), 0), None, few=False)
+    return _build_scenario_view(bare, AttachmentReader(Path(), Redactor(), 0), None, expand_failures=False)
 
 
 def facts(run: Run) -> list[tuple[str, str]]:
@@ -272,8 +279,8 @@ def _build_feature_view(
     reader: AttachmentReader,
     stories: Mapping[str, ScenarioHistory],
     *,
-    small: bool,
-    few: bool,
+    expand_all: bool,
+    expand_failures: bool,
 ) -> FeatureView:
     first = results[0].scenario
     paragraphs, uncovered = _split_description(first.feature_description)
@@ -285,22 +292,24 @@ def _build_feature_view(
         paragraphs=paragraphs,
         not_covered=uncovered,
         scenarios=tuple(
-            _build_scenario_view(result, reader, stories.get(result.scenario.id), few=few)
+            _build_scenario_view(
+                result, reader, stories.get(result.scenario.id), expand_failures=expand_failures
+            )
             for result in results
         ),
         counts=counts,
-        open=small
+        open=expand_all
         or any(counts[verdict] for verdict in RED)
         or any(result.planned_passes for result in results),
     )
 
 
 def _build_scenario_view(
-    result: Result, reader: AttachmentReader, story: ScenarioHistory | None, *, few: bool
+    result: Result, reader: AttachmentReader, story: ScenarioHistory | None, *, expand_failures: bool
 ) -> ScenarioView:
     scenario = result.scenario
     # A scenario that was not run has only a reason, shown above.
-    is_expanded = few and result.verdict in {Verdict.FAIL, Verdict.UNKNOWN}
+    is_expanded = expand_failures and result.verdict in {Verdict.FAIL, Verdict.UNKNOWN}
     return ScenarioView(
         anchor=anchor_of(scenario),
         result=result,
@@ -341,8 +350,8 @@ def _build_observation_view(observation: Observation, started: str, vantage: str
     value = text.truncate_middle(observation.value, _MAX_VALUE_LENGTH)[0]
     waited = f"after {text.duration(observation.waited)}" if observation.waited or observation.within else ""
     limit = f" of {text.duration(observation.within)}" if observation.within else ""
-    place = observation.vantage if observation.vantage != vantage else ""
-    return ObservationView(offset, observation.what, value, place, waited + limit)
+    other_vantage = observation.vantage if observation.vantage != vantage else ""
+    return ObservationView(offset, observation.what, value, other_vantage, waited + limit)
 
 
 def _split_description(description: str) -> tuple[tuple[str, ...], str]:
