@@ -1,4 +1,8 @@
-"""A user's work is backed up before the destroy."""
+"""Steps that create a user and a Git commit, and back up both before the platform is destroyed.
+
+The steps in `restore.py` later check that the rebuilt platform can restore them. `blaming(RULE, object)` reports a
+failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,7 @@ scenarios("bootstrap/backup.feature")
 
 
 class Repository(Protocol):
-    """The user's repository."""
+    """A user's Gitea repository. `push` pushes a commit of the given size and returns its hash."""
 
     @property
     def url(self) -> str: ...
@@ -32,6 +36,7 @@ class Repository(Protocol):
 
 
 NewRepository = Callable[[Walker, str], Repository]
+"""Creates a repository, given a signed-in HTTP client (`Walker`) and Gitea's hostname."""
 
 
 @given("a user has signed in to Gitea, and pushed a commit to a private repository", target_fixture="pushed")

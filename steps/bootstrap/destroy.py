@@ -1,4 +1,9 @@
-"""Destroying the platform removes everything except layer 00."""
+"""Steps that destroy and rebuild the platform, and check that only layer 00 survives.
+
+Layer 00 is the persistent provisioning layer. It holds the data that survives a rebuild, such as the Sealed Secrets
+key pair. The `provider` fixture builds and destroys the cluster. `blaming(RULE, object)` reports a failure inside
+its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +43,15 @@ NAMESPACE = "default"
 
 @dataclass(frozen=True, slots=True)
 class OldCluster:
-    """The cluster's state before it is destroyed. `opened` maps each SealedSecret to its decrypted Secret."""
+    """The cluster's state before it is destroyed.
+
+    Attributes:
+        identity: The UID of the kube-system namespace.
+        config_map: The name of a marker ConfigMap that must not exist after the rebuild.
+        sealing_pair: The Sealed Secrets key pair, if any.
+        opened: Maps each SealedSecret to the digests of its decrypted Secret, or to None if it has no Secret.
+
+    """
 
     identity: str
     config_map: str
@@ -92,7 +105,11 @@ def _read_unsealed_secrets(api: Api, inventory: Planned) -> Mapping[str, SecretD
 
 
 def _must_have_sealed_secrets(inventory: Planned) -> bool:
-    """A lab's inventory lists all its services, whereas an owner's may omit Sealed Secrets."""
+    """Return whether the cluster is expected to use Sealed Secrets.
+
+    The inventory of the lab (the local test cluster) lists all services. A user's inventory may omit this service, so
+    the presence of layer 00 decides.
+    """
     if inventory.cluster.provider == "lab":
         return "sealed-secrets" in inventory.services
     return has_layer_00(inventory)

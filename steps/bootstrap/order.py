@@ -1,4 +1,9 @@
-"""The bootstrap starts everything after its dependencies."""
+"""Steps that check that the bootstrap started every component after its dependencies were ready.
+
+A unit is one provisioning task, such as installing one component. `bootstrap.needs` maps each unit to its
+dependencies, and `bootstrap.phases` records when each unit ran. `blaming(RULE, object)` reports a failure inside
+its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +72,7 @@ def applications_started_after(
 def _find_early_starts(
     bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recorder
 ) -> list[tuple[str, str]]:
-    """Return the pairs of which the second unit started before the first was ready, or did not start at all."""
+    """Return the (dependency, unit) pairs in which the unit started too early, or one of the two never ran."""
     phases = {phase.unit: phase for phase in bootstrap.phases}
     waited: Mapping[tuple[str, str], float] = {
         pair: _measure_gap(phases.get(pair[0]), phases.get(pair[1])) for pair in pairs

@@ -1,4 +1,10 @@
-"""A user's account and repository are restored after a rebuild."""
+"""Steps that check that a user's account and Git repository can be restored after a cluster rebuild.
+
+The steps in `backup.py` made the backups; `pushed` describes the commit that they backed up. A user's subject is
+the OIDC `sub` claim. The `provider` fixture bootstraps the cluster and is unrelated to the identity provider. A
+`Walker` is an HTTP client with cookies. `blaming(RULE, object)` reports a failure inside its block under that rule
+and object.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""A second bootstrap changes nothing."""
+"""Steps that check that the bootstrap is idempotent: running it a second time changes nothing.
+
+A unit is one provisioning task, such as installing one component. Layer 00 is the persistent provisioning layer. It
+holds the data that survives a rebuild, such as the Sealed Secrets key pair. `blaming(RULE, object)` reports a
+failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +41,15 @@ CLOCK_TOLERANCE = 5.0
 
 @dataclass(frozen=True, slots=True)
 class Platform:
-    """A snapshot of the platform. `services` is keyed by node, and `seconds` is the time taken to read them."""
+    """A snapshot of the platform.
+
+    Attributes:
+        objects: The Kubernetes objects, excluding test objects.
+        services: The system services of each node, by node name.
+        sealing_pair: The Sealed Secrets key pair, if any.
+        seconds: The time that it took to query the services of all nodes.
+
+    """
 
     objects: Mapping[str, Object]
     services: Mapping[str, tuple[NodeService, ...]]
@@ -132,7 +145,8 @@ def no_service_was_restarted(before: Platform, services_on: ServicesOn, record: 
 def _find_restarted_services(before: Platform, node: str, after: tuple[NodeService, ...]) -> list[str]:
     """Return the services of a node with a later start time than before.
 
-    The init reports an age, which is counted back from the request: a slow answer makes the start seem earlier.
+    The init system reports a service's age, which is subtracted from the time of the request. A slow response makes
+    the start seem earlier, so the duration of the first query is added to the tolerance.
     """
     pairs = zip(before.services[node], after, strict=True)
     return [

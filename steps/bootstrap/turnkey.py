@@ -1,4 +1,11 @@
-"""One command bootstraps the platform from scratch."""
+"""Steps that check that one command bootstraps a working platform from scratch.
+
+A unit is one provisioning task, such as installing one component. Units are grouped into layers. A phase is the
+record of one execution of a unit. A gate is a unit's readiness check. A `Party` is an OIDC relying party: an
+application, such as Gitea, that delegates logins to the identity provider.
+
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +60,7 @@ def layers_completed(bootstrap: Bootstrap, record: Recorder, layers: str) -> Non
 
 
 def _measure_layer_times(bootstrap: Bootstrap) -> Mapping[str, float]:
-    """Return the seconds from the first unit's start to the end of each layer, in this order."""
+    """Return the seconds from the first unit's start to the end of each layer, in order of completion."""
     start_time = min(phase.started for phase in bootstrap.phases)
     ends = [(phase.started + phase.seconds - start_time, phase.layer) for phase in bootstrap.phases]
     return {layer: round(end, 1) for end, layer in sorted(ends)}
@@ -149,7 +156,10 @@ def minutes(inventory: Planned) -> float:
 
 
 def _has_explicit_limit(inventory: Planned, minutes: float) -> bool:
-    """Return whether the user set a limit. Comparing by identity also detects one that equals the default."""
+    """Return whether the user set a bootstrap time limit.
+
+    The `is not` comparison also detects an explicit limit that has the same value as the default.
+    """
     default = DEFAULTS["bootstrap"]
     return inventory.timeouts["bootstrap"] is not default or minutes != default.within / 60
 
@@ -165,7 +175,10 @@ def check_bootstrap_duration(
 
 
 def _compare_with_benchmark(seconds: float, benchmark: float) -> Iterator[Finding]:
-    """Yield at most a warning: the lab's duration measures the host more than the platform."""
+    """Yield a warning if the bootstrap took longer than `benchmark` seconds.
+
+    This is not a failure, because the build time of the local test cluster depends mostly on the host's speed.
+    """
     if seconds > benchmark:
         message = f"Bootstrap took {math.ceil(seconds)} s; the benchmark is {benchmark:g} s."
         advice = "On a slow or busy host, no action is needed. To enforce a limit, set timeouts.bootstrap."

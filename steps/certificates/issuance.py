@@ -1,4 +1,13 @@
-"""Every website has a certificate from the selected ACME environment."""
+"""Steps that check that every website has a valid certificate from the selected ACME environment.
+
+`acme.chosen` is the ACME environment (staging or production) that the inventory selects, and `acme.other` is the
+remaining one. "Roots" are root CA certificates. "Planned" values are those that the inventory declares.
+`inventory.conventions` enables the checks that are specific to the reference platform.
+
+`existing` and `some` prevent an empty list from passing. `NOT_OURS` is a label selector that excludes test objects,
+and `scratch` is the scenario's temporary namespace. `blaming(RULE, object)` reports a failure inside its block
+under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +88,11 @@ def chains_verify(handshakes_with: HandshakesWith, acme: Acme) -> None:
 
 
 def _is_issued_by(handshake: Handshake | NetworkFailure, environment: AcmeEnvironment) -> bool:
-    """Tell whether a chain verifies; with the roots of a trust store, its issuer must be the environment's too."""
+    """Return whether the server's certificate chain verifies and comes from this ACME environment.
+
+    An environment without its own root CA file uses a general trust store, which trusts many CAs. In that case the
+    issuer's organization must match too.
+    """
     issuer = handshake.issuer if isinstance(handshake, Handshake) else ""
     return is_verified(handshake) and (
         environment.roots is not None or f"O={environment.organization}" in issuer

@@ -1,4 +1,12 @@
-"""cert-manager renews certificates before they expire."""
+"""Steps that check that cert-manager renews certificates before they expire.
+
+To observe a renewal, one scenario sets `renewBefore` to a few seconds less than the certificate's lifetime. The
+`first` fixture is the TLS handshake from before that renewal.
+
+`acme.chosen` is the ACME environment (staging or production) that the inventory selects. `existing` and `some`
+prevent an empty list from passing, and `NOT_OURS` is a label selector that excludes test objects. `blaming(RULE,
+object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +42,7 @@ from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
 scenarios("certificates/renewal.feature")
 
 GRACE = timedelta(hours=1)
-"""cert-manager retries a failed renewal after an hour."""
+"""How late a renewal may be before it is overdue. cert-manager retries a failed renewal after an hour."""
 SHORT = "short"
 HOURS = 2160
 """The lifetime of the certificates that the ACME CAs issue: 90 days."""
@@ -163,7 +171,8 @@ def _wait_for_renewal(eventually: Wait, api: Api, website: Website, first: Hands
             expected=f"the certificate of {website.host} is issued a second time",
             timeouts="certificate_issued",
         )
-        # A slow ingress controller may have served the second certificate first: this waits for the third then.
+        # With a slow ingress controller, `first` may already be the renewed certificate. In that case, this waits for
+        # the next renewal.
         stored = eventually(
             lambda: cert_manager.read_stored_certificate(api, website.namespace, website.secret),
             lambda certificate: certificate is not None and certificate.serial != first.serial,

@@ -1,4 +1,9 @@
-"""The issuer can be switched between staging and production."""
+"""Steps that check that the ClusterIssuer can be switched between ACME staging and production.
+
+The steps switch a temporary copy of the ClusterIssuer, so real websites are unaffected. `acme.chosen` is the ACME
+environment (staging or production) that the inventory selects, and `acme.other` is the remaining one.
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +34,14 @@ scenarios("certificates/switch.feature")
 
 @dataclass(frozen=True, slots=True)
 class IssuerCopy:
-    """A copy of the inventory's ClusterIssuer, named after and owned by the scenario's namespace."""
+    """A copy of the inventory's ClusterIssuer, named after and owned by the scenario's namespace.
+
+    Attributes:
+        scratch: The scenario's temporary namespace.
+        api: The Kubernetes API client.
+        planned: The name of the original ClusterIssuer in the inventory.
+
+    """
 
     scratch: Scratch
     api: Api
@@ -60,7 +72,7 @@ def _wait_for_account(
 
 @pytest.fixture
 def issuer_copy(scratch: Scratch, api: Api, acme: Acme) -> IssuerCopy:
-    """The scenario's copy of the planned issuer."""
+    """The scenario's temporary copy of the inventory's ClusterIssuer."""
     return IssuerCopy(scratch, api, acme.issuer)
 
 

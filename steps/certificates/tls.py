@@ -1,4 +1,9 @@
-"""testssl.sh finds no weakness in the websites' TLS."""
+"""Steps that scan a website with testssl.sh for TLS weaknesses, and cross-check clusterspec's own TLS probe.
+
+Both connect from the internet to the VPS, the public server in front of the cluster. `having(internet, "testssl")`
+requires that the tool is available there. `blaming(RULE, object)` reports a failure inside its block under that
+rule and object.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +38,7 @@ _CHECKS = ("cert_fingerprintSHA256", "cert_subjectAltName", "cert_chain_of_trust
 
 @dataclass(frozen=True, slots=True)
 class Scan:
-    """One website, as our own probe and as testssl.sh see it."""
+    """The results for one website: clusterspec's own TLS `handshake`, and the `report` of testssl.sh."""
 
     handshake: Handshake | NetworkFailure
     report: Report

@@ -1,4 +1,7 @@
-"""GitOps does not manage the CNI."""
+"""Steps that check that no GitOps tool manages the CNI plugin, which belongs to the infrastructure.
+
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 

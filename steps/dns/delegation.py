@@ -1,4 +1,13 @@
-"""The parent zone delegates the domain to the VPS."""
+"""Steps that check that the parent DNS zone delegates the cluster's domain to the VPS.
+
+The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
+runs the secondary name server. The `names` fixture has the addresses of both servers and queries them. "Planned"
+values are those that the inventory declares.
+
+A `Vantage` is a network location from which queries are sent. The `speaking` and `having` fixtures require that it
+supports a protocol or has a tool. `blaming(RULE, object)` reports a failure inside its block under that rule and
+object.
+"""
 
 from __future__ import annotations
 
@@ -262,12 +271,18 @@ def findings_are_known(
 
 
 def _find_root_server(internet: Vantage, parent: str) -> str | None:
-    """Return the lab's root server, which is the parent's own; None where the public ones are used."""
+    """Return the parent's name server if it also serves the root zone, as in the local test cluster.
+
+    None means that the public root servers are used.
+    """
     return parent if _is_authoritative(dns.query(internet, parent, ".", "SOA", recurse=False)) else None
 
 
 def _select_expected_findings(names: Names, table: Sequence[Sequence[str]]) -> list[tuple[str, str]]:
-    """Return the rows that apply to the VPS' kind of address: the tag of the finding, and a part of its arguments."""
+    """Return the expected Zonemaster findings from the step's table, as (tag, substring of the arguments) pairs.
+
+    Rows marked "documentation" apply only if the VPS has an address that is not globally routable.
+    """
     address = "any" if IPv4Address(names.vps).is_global else "documentation"
     return [
         (tag, argument) for tag, argument, address_kind, _why in table[1:] if address_kind in {"any", address}

@@ -1,4 +1,12 @@
-"""external-dns publishes exactly the hosts of Ingresses."""
+"""Steps that check that external-dns publishes a DNS record for every Ingress host, and for nothing else.
+
+The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
+runs the secondary name server. The `names` fixture has the addresses of both servers and queries them.
+`within_refresh` is a timeout based on the zone's SOA refresh interval.
+
+external-dns marks each record that it manages with an ownership TXT record. "Planned" values are those that the
+inventory declares. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -47,12 +55,12 @@ class Contested:
 
     @property
     def requested(self) -> str:
-        """The host with a record of another owner."""
+        """The host whose existing DNS records external-dns must not modify."""
         return self.ingress.hosts[0]
 
     @property
     def own(self) -> tuple[str, ...]:
-        """The other hosts."""
+        """The Ingress's other hosts, which external-dns should publish normally."""
         return self.ingress.hosts[1:]
 
 
@@ -71,7 +79,7 @@ def primary_has_records(
 ) -> None:
     (host,), within = ingress.hosts, Timeouts(within=timeouts["record_written"].within)
     await_at_primary(eventually, names, ingress.hosts, within)
-    # A wildcard answers before external-dns has written anything.
+    # A wildcard record can answer the A query before external-dns has written anything, so check the TXT record too.
     with blaming(RECORD_NOT_WRITTEN, subjects.host(host)):
         eventually(
             lambda: ingress.ownership_records(zone_records(), host),
@@ -93,7 +101,7 @@ def two_ingresses(
 def _wait_for_both_servers(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
     hosts = [host for ingress in pair for host in ingress.hosts]
     await_at_primary(eventually, names, hosts)
-    # Without this, an NXDOMAIN of the VPS could come from before it had the first record.
+    # Otherwise, a later NXDOMAIN from the VPS could mean that it never received the record, not that it was deleted.
     await_at_vps(eventually, names, hosts, within_refresh)
 
 
@@ -208,7 +216,7 @@ def no_orphans(
         assert published.ownership_records(zone_records()), "the zone has no ownership TXT record"
     with blaming(RECORD_LEFT_BEHIND, names.zone):
         eventually(
-            # The zone first: an Ingress deleted in between still existed when the zone was read.
+            # Read the zone before the Ingresses: one that is deleted in between still existed when the zone was read.
             lambda: _find_orphans(
                 published.ownership_records(zone_records()),
                 published.hosts_of(routes.list_http_routes(api, selector=""), names.domain),

@@ -1,4 +1,13 @@
-"""PowerDNS is the domain's primary name server."""
+"""Steps that check that PowerDNS is the domain's primary name server, and that access to it is restricted.
+
+The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
+runs the secondary name server. The `names` fixture has the addresses of both servers and queries them. "Planned"
+values are those that the inventory declares.
+
+A `Vantage` is a network location from which queries are sent, such as a pod; `speaking` requires that it supports a
+protocol. The `copy` fixture is the IP address of a temporary copy of CoreDNS that cannot reach public resolvers.
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -143,7 +152,7 @@ def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, nam
             lambda: dns.query(pod, server, website, "A"),
             lambda answer: has_only_address(answer, names.vps),
             expected=f"the copy of the cluster DNS resolves {website}",
-            # It first waits for the Kubernetes API, for some seconds.
+            # A new CoreDNS pod waits several seconds for the Kubernetes API before it responds.
             timeouts="pod_ready",
             vantage=pod.name,
         )
@@ -261,7 +270,8 @@ def api_is_not_at_vip(vps: Vantage, names: Names, record: Recorder) -> None:
         assert isinstance(record("connections to the DNS VIP", connections, vps)[DNS_PORT], Connected), (
             f"port {DNS_PORT}: {connections[DNS_PORT]}"
         )
-    # A node has no Service for the port: it refuses, drops the packet, or finds no host with the VIP's address.
+    # If no Service exposes the port, the node refuses the connection, drops the packet or reports the VIP
+    # unreachable.
     with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
         assert isinstance(connections[powerdns.API_PORT], Refused | TimedOut | Unreachable), (
             f"the API's port: {connections[powerdns.API_PORT]}"

@@ -1,4 +1,8 @@
-"""Rules reported by the DNS steps."""
+"""Rules reported by the DNS steps.
+
+The primary name server is PowerDNS in the cluster. The secondary runs on the VPS, a public server outside the
+cluster. "Planned" values are those that the inventory declares.
+"""
 
 from clusterspec.findings.rule import Rule
 

@@ -1,4 +1,16 @@
-"""The VPS serves the zone as a secondary."""
+"""Steps that check that the DNS zone is replicated from the primary to the VPS by zone transfers (AXFR).
+
+The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
+runs the secondary name server. The `names` fixture has the addresses of both servers and queries them.
+`within_refresh` is a timeout based on the zone's SOA refresh interval. "Planned" values are those that the
+inventory declares.
+
+The last steps create a path MTU black hole, in which large packets are dropped silently, and check that TCP MTU
+probing lets a transfer complete.
+
+A `Vantage` is a network location from which requests are sent. `blaming(RULE, object)` reports a failure inside its
+block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +76,7 @@ def axfr_from_primary(vantage_of: VantageOf, names: Names, record: Recorder, cli
 def axfr_is_the_zone(eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: Names) -> None:
     with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
         assert isinstance(axfr.outcome, Transferred), f"the AXFR from the DNS VIP failed: {axfr.outcome}"
-        # Others may change the zone between the AXFR and the query of the database: both are repeated then.
+        # The zone may change between the AXFR and the database query, so repeat both until they match.
         eventually(
             lambda: _compare_with_database(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
             lambda difference: isinstance(difference, Difference) and not difference,
@@ -92,7 +104,7 @@ def vps_has_serial(eventually: Wait, names: Names, inventory: Planned, within_re
 def vps_serves_every_record(
     eventually: Wait, names: Names, zone_records: ZoneRecords, within_refresh: Timeouts, timeouts: Table
 ) -> None:
-    # Others may change the zone meanwhile: the VPS gets the time to catch up.
+    # The zone may change during the comparison, so give the VPS time to catch up.
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         eventually(
             lambda: _compare_with_vps(zone_records(), names),
@@ -152,7 +164,7 @@ def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) ->
         "a connection to the VPS": tcp.connect(internet, names.vps, DNS_PORT),
         "an AXFR from the DNS VIP": request_axfr(internet, names.primary, names.domain).outcome,
     }
-    # A refused connection proves the same: only the VPS can have sent the RST.
+    # A refused connection also proves that the VPS is reachable, because only the VPS can have sent the RST.
     vps, primary = record("the name servers", outcomes, internet).values()
     with blaming(
         NAME_SERVER_ACCESS_DIFFERS,

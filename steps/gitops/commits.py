@@ -1,4 +1,9 @@
-"""Commits reach the cluster."""
+"""Steps that check that Flux applies Git commits: updates, pruning, dependency order and push webhooks.
+
+The scenarios push to a temporary branch (`git_branch`). The `own_flux` fixture creates the scenario's own
+GitRepository and Kustomizations, whereas `flux` reads the platform's real ones. `blaming(RULE, object)` reports a
+failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ def _render_config_map(text: str, name: str = NAME) -> str:
 
 
 KEPT = _render_config_map(OLD, "kept")
-"""A second ConfigMap, because Flux does not delete everything at once: a folder without manifests is an error."""
+"""A second ConfigMap that stays in Git when the first is removed, because Flux rejects a folder without manifests."""
 
 
 def _render_slow_pod(image: str) -> str:
@@ -151,6 +156,7 @@ def _get_ready_time(objects: Mapping[str, Applied], name: str) -> float:
 
 @when("a branch is pushed", target_fixture="asked")
 def push(flux: Flux, inventory: Planned, unsupported: SayUnsupported, git_branch: GitBranch) -> str:
+    """Push a branch, and return the last reconcile request that the GitRepository had handled before the push."""
     _ = inventory.gitops.webhook or unsupported("the Git server reports no push (gitops.webhook)")
     before = flux.source().asked
     return git_branch.push({}) and before
@@ -158,6 +164,7 @@ def push(flux: Flux, inventory: Planned, unsupported: SayUnsupported, git_branch
 
 @then("Flux fetches the platform's source at once")
 def is_asked(flux: Flux, eventually: Wait, asked: str) -> None:
+    """Wait until the GitRepository has handled a different reconcile request than `asked`, the one before the push."""
     with blaming(PUSH_NOT_REPORTED, Ref("GitRepository", flux.planned.namespace, flux.planned.source)):
         eventually(
             lambda: flux.source().asked,

@@ -1,4 +1,8 @@
-"""Flux reverts changes in the cluster."""
+"""Steps that check that Flux reverts manual changes (drift) in the cluster.
+
+The scenario edits the label that names an object's Kustomization, and waits for Flux to restore it. `blaming(RULE,
+object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,7 @@ from clusterspec.steps.wiring import EditOwner, Wait
 scenarios("gitops/drift.feature")
 
 _PREFERRED = ("ConfigMap ", "ServiceAccount ", "Namespace ")
-"""Objects whose labels no program reads."""
+"""The kinds that are safest to edit, because no program reads their labels."""
 
 
 @dataclass(frozen=True, slots=True)

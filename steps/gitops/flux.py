@@ -1,4 +1,9 @@
-"""Flux applies the platform's Git repository."""
+"""Steps that check that Flux is healthy and has applied the latest commit of the platform's Git repository.
+
+`flux.planned` holds the inventory's GitOps settings. `judged_objects()` returns a snapshot of the cluster objects
+to check, and `unaccepted` drops the findings that the user lists in `[[accepted]]`. `existing` and `some` prevent
+an empty list from passing. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -183,7 +188,7 @@ def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
 
 @then("every Deployment of Flux is ready")
 def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -> None:
-    # The inventory says that the cluster has Flux.
+    # The inventory declares Flux, so fail if Deployments can be listed and none belongs to Flux.
     if (snapshot := judged_objects()).knows("Deployment"):
         existing("Deployment of Flux", SCENARIOS["flux"].count(snapshot))
     no_findings(unhealthy("flux"))

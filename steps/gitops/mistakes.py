@@ -1,4 +1,9 @@
-"""Flux reports mistakes in Git."""
+"""Steps that deliberately misconfigure Flux objects, and check that Flux reports each error.
+
+The `own_flux` fixture creates the scenario's own GitRepository and Kustomization, and its `troubles` method returns
+the reasons why one is not Ready. The "website" is a test pod that receives Flux alerts. `blaming(RULE, object)`
+reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ MISTAKES: Mapping[str, Callable[[OwnFlux], None]] = {
     "an unknown path": lambda own_flux: _create_kustomization(own_flux, path="./clusterspec/unknown"),
     "an endless dependency": lambda own_flux: _create_kustomization(own_flux, needs=NAME),
 }
-"""Mistakes that need no commit."""
+"""Functions that create a misconfigured Flux object without a Git commit, keyed by the wording in the step."""
 
 
 def _create_kustomization(

@@ -1,4 +1,12 @@
-"""A test account can sign in with any identity provider."""
+"""Steps that sign a test account in to every website in a real browser, with any identity provider.
+
+A website's `entrance` is its URL and the login that it leads to, `stranger` is an unauthenticated HTTP client for
+it, and `promised` is true if the inventory lists it in `sign_in.websites`. A `Visitor` is a browser window. A login
+has `Arrived` if it succeeded, and `NeedsPerson` if it requires more than a password. A request `opens` a website if
+it is granted access. A foreign redirect goes to a URI that is not registered for the OIDC client.
+
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -105,7 +113,7 @@ def _sign_in_everywhere(
         try:
             outcome = any_login.sign_in(visitor, url, account, client.is_served)
         finally:
-            windows.learn()
+            windows.learn()  # register the browser's secrets for redaction
         record(f"the login to {strip_query(url)}", outcome, client.vantage)
         yield Session(
             website,
@@ -113,7 +121,7 @@ def _sign_in_everywhere(
             _read_cookies(visitor, url),
             _read_cookies(visitor, website.entrance.login or url),
         )
-        if account.in_doubt:
+        if account.in_doubt:  # the password was not accepted, and another attempt could lock the account
             return
         finished = visitor if isinstance(outcome, Arrived) else None
 

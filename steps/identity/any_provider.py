@@ -1,4 +1,12 @@
-"""Logins work and cannot be forged, with any provider."""
+"""Steps that check, without an account, that logins work and cannot be forged, with any identity provider.
+
+A website's `entrance` is its URL and the login that it leads to, `stranger` is an unauthenticated HTTP client for
+it, and `promised` is true if the inventory lists it in `sign_in.websites`. A foreign redirect URI is one that is
+not registered for the OIDC client. A forged request `opens` a website if it is granted access.
+
+`CannotObserve` means that a check was not possible, and `end_without_logins` stops a scenario that has nothing to
+test. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +49,7 @@ USUAL_ADMINISTRATOR = "admin"
 
 @dataclass(frozen=True, slots=True)
 class LoginReplies:
-    """The logins, and the provider's reply to each client."""
+    """All websites with their logins, and the identity provider's response to each client's login request."""
 
     logins: Logins
     replies: Sequence[tuple[Website, Reply]]
@@ -99,7 +107,10 @@ def logins_are_answered(followed: LoginReplies) -> None:
 
 
 def _find_outages(followed: LoginReplies) -> Iterator[tuple[str, str]]:
-    """Yield the host and message of each outage. Outages are not findings, so that their root cause is traced."""
+    """Yield the host and message of each outage.
+
+    The caller reports outages with an assertion rather than as findings, so that their root cause is diagnosed.
+    """
     for website in followed.logins.websites:
         if website.is_broken:
             yield website.entrance.host, str(website.entrance)
@@ -147,7 +158,7 @@ def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Se
 
 
 def _discover_providers(logins: Logins) -> list[Provider]:
-    """Discover the providers in the inventory, and the provider of each client that none of those serves."""
+    """Fetch the discovery documents of the inventory's issuers, and of any other issuer that a website uses."""
     if logins.websites and not logins.is_reached:
         return []
     clients = [party.client_id for party in logins.inventory.relying_parties.values()]

@@ -1,4 +1,9 @@
-"""An authorization code is bound to its client, single-use and short-lived."""
+"""Steps that check that an OIDC authorization code is bound to its client (PKCE), single-use and short-lived.
+
+`as_client(name)` acts as the named application's OIDC client towards the identity provider. `person` is a test
+user, and `expire` waits until a code has expired. `blaming(RULE, object)` reports a failure inside its block under
+that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,7 @@ class Exchanges:
 
     @property
     def results(self) -> dict[str, str]:
-        """For each request "tokens", or the error code."""
+        """The outcome of each request: "tokens" if it succeeded, or else the error code."""
         return {request: _summarize_exchange(answer) for request, answer in self.answers.items()}
 
 

@@ -1,4 +1,12 @@
-"""Applications and the identity provider reject forged logins."""
+"""Steps that check that applications and the identity provider reject forged OIDC logins.
+
+A `Party` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity provider.
+An `Attempt` is a login up to the point where the provider redirects back to the application. `attempt.returns()`
+follows that redirect, and `attempt.forged(...)` does so with replaced parameters. `as_client` sends requests as an
+application's OIDC client.
+
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +39,10 @@ from clusterspec.steps.wiring import SayUnsupported
 scenarios("identity/forgeries.feature")
 
 UNKNOWN_CLIENT = frozenset({"invalid_client", "unauthorized_client"})
-"""RFC 6749, section 5.2, defines the first for a wrong secret; Keycloak answers the second."""
+"""The error codes for a wrong client secret.
+
+RFC 6749, section 5.2, specifies `invalid_client`, but Keycloak returns `unauthorized_client`.
+"""
 UNAUTHORIZED = frozenset({400, 401, 403})
 REASONS = {"the state": STATE, "the code": CODE, "the audience": AUDIENCE}
 ALTERATIONS: Mapping[str, Callable[[str], str]] = {
@@ -48,7 +59,7 @@ Answers = Mapping[str, LoginPage | Callback | Denied | NetworkFailure]
 
 @dataclass(frozen=True, slots=True)
 class AlteredLogins:
-    """The provider's answers to logins of one client, by the alteration of their redirect URI."""
+    """The provider's responses to one client's login requests, keyed by how the redirect URI was altered."""
 
     client: Ref
     answers: Answers

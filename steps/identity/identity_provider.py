@@ -1,4 +1,10 @@
-"""The identity provider follows OpenID Connect for every relying party."""
+"""Steps that check the identity provider's OIDC discovery documents, signing keys and ID tokens.
+
+`as_client(name)` acts as the OIDC client of the named application (relying party), and its `described` attribute is
+its discovery document. The `described` fixture maps every application to its discovery document. A document's
+`asked` field is the issuer URL for which it was requested. `blaming(RULE, object)` reports a failure inside its
+block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +52,15 @@ Descriptions = Mapping[str, Discovery]
 
 @dataclass(frozen=True, slots=True)
 class SignedIn:
-    """The tokens for a user's code. at: when the code was exchanged, as Unix time."""
+    """The result of exchanging a user's authorization code for tokens.
+
+    Attributes:
+        as_client: The OIDC client that exchanged the code.
+        given: The authorization request, and the callback that carried the code.
+        tokens: The tokens that the provider issued.
+        at: The Unix time of the exchange.
+
+    """
 
     as_client: AsClient
     given: AuthorizationGrant
@@ -220,7 +234,7 @@ def token_is_for_the_client(signed_in: SignedIn, person: Person) -> None:
 
 
 def _check_userinfo(signed_in: SignedIn) -> tuple[bool, object]:
-    """Return whether ID token and userinfo have the same subject (Core 5.3.2), and its email address."""
+    """Return whether the ID token and userinfo have the same subject (OIDC Core 5.3.2), and the userinfo email."""
     client = signed_in.as_client
     info = tokens.userinfo(
         client.internet,
@@ -235,7 +249,7 @@ def _check_userinfo(signed_in: SignedIn) -> tuple[bool, object]:
 
 @then("the callback has the state of the request")
 def state_is_unchanged(signed_in: SignedIn) -> None:
-    # Not compared in the assertion itself: a failure would show both.
+    # Compare outside the assertion, because pytest would print both secret values on failure.
     is_unchanged = signed_in.given.callback.state == signed_in.given.request.state
     with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
         assert is_unchanged, "the callback's state differs from the request's"
@@ -263,7 +277,7 @@ def times_are_valid(signed_in: SignedIn) -> None:
     claims, now = signed_in.signed.claims, _now()
     with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):
         assert float(claims.get("exp", 0)) > now, "the ID token has expired"
-        # A second of rounding.
+        # Allow one second for rounding.
         assert (future_claims := [name for name in TIMES if float(claims.get(name, 0)) > now + 1]) == [], (
             f"ID token claims have a time in the future: {format_value(future_claims)}"
         )

@@ -1,4 +1,9 @@
-"""A login starts at the public identity provider."""
+"""Steps that check that each application starts a login by redirecting to the public identity provider.
+
+A `Party` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity provider.
+`party.planned` holds its settings from the inventory. The `begun` fixture is one started login, and `both` is a
+pair of them. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +35,15 @@ INTERNAL = (".svc", ".local", ".internal", ".localhost")
 
 @dataclass(frozen=True, slots=True)
 class StartedLogin:
-    """A login that a client has started, with the application's response."""
+    """A login that an anonymous user has started.
+
+    Attributes:
+        party: The application.
+        visitor: The user's HTTP client, which keeps the cookies.
+        answer: The application's response: the redirect to the provider (`Start`), another page, or a network
+            error.
+
+    """
 
     party: Party
     visitor: Walker
@@ -104,7 +117,7 @@ def two_clients_start_login(
 
 @then(parsers.parse("their states differ, and have at least {size:d} characters"))
 def states_differ(both: tuple[StartedLogin, StartedLogin], size: int) -> None:
-    # Only lengths are compared, so that a failure shows no state.
+    # Assert only on lengths, so that a failure does not print the secret OAuth `state` values.
     lengths = [len(state) for state in {begun.start.state for begun in both}]
     with blaming(STATE_PREDICTABLE, both[0].party.ref):
         assert len(lengths) == len(both), "both logins have the same state"

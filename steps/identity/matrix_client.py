@@ -1,4 +1,9 @@
-"""Matrix clients sign users in with SSO."""
+"""Steps that check that a Matrix client can sign a user in with SSO.
+
+After the SSO login, the homeserver issues a single-use login token, which the client exchanges for a session.
+`party` is the homeserver in its role as an OIDC relying party. `blaming(RULE, object)` reports a failure inside its
+block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +84,10 @@ def signs_in_by_client(sign_in: SignIn, relying_party: GetParty, person: Person)
 
 
 def _sign_in_client(sign_in: SignIn, party: Party, person: Person) -> Client:
-    """Sign in, and send the login token twice at once: later it would be rejected for its age."""
+    """Sign in, and exchange the login token twice in quick succession.
+
+    A later second exchange would be rejected because the token has expired, which would not prove single use.
+    """
     attempt = sign_in(party, person)
     client = Client(party, api.login_token(attempt.visitor, attempt.callback.url))
     if not isinstance(client.answer, str):

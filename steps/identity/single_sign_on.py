@@ -1,4 +1,11 @@
-"""Users sign in to every application with SSO, in a browser on the public internet."""
+"""Steps that check SSO login, admin roles and logout for every application, in a browser on the internet.
+
+A `Party` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity provider.
+`party.planned` holds its settings from the inventory. The `people` fixture manages test users at the provider. A
+`Visitor` is a browser window, and the outcome `Landed` means that the login succeeded.
+
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +72,7 @@ class Browse:
         self._provider = PROVIDERS[identity.kind]
 
     def sign_in(self, member: Member) -> Session:
-        """Sign in, in a new window without cookies; a rate limit is waited out."""
+        """Sign in from a new window without cookies. If the login is rate-limited, wait and retry."""
         try_login = partial(self._sign_in, member)
         return retry_rate_limited(
             try_login(), try_login, member.party.eventually, lambda session: session.outcome
@@ -76,7 +83,7 @@ class Browse:
         visitor, pages = self._windows.open(self._internet), party.application.pages
         password = person.password.reveal()
         outcome = login.sign_in(visitor, pages, self._provider, _build_site(party), person.username, password)
-        self._windows.learn()
+        self._windows.learn()  # register the browser's secrets for redaction
         return Session(member, visitor, self._record(f"the login to {party.name}", outcome, self._internet))
 
     def sign_out(self, session: Session) -> SignedOut | Stuck | NetworkFailure:
@@ -228,6 +235,8 @@ def _build_expected_fields(session: Session) -> dict[str, object]:
 )
 def session_has_ended(signed_out: SignedOut | Stuck | NetworkFailure, member: Member) -> None:
     with blaming(SESSION_NOT_ENDED, member.party.ref):
+        # The window has no session (`known`), the old credentials are rejected (`good`), and the provider
+        # prompts for the password again (`asked`).
         expected = SignedOut(known=False, good=False, asked=True)
         assert signed_out == expected, (
             f"after signing out: {format_value(signed_out)}; expected: {format_value(expected)}"

@@ -1,4 +1,4 @@
-"""Addresses: MetalLB announces exact pools, and the tailnet's route covers them."""
+"""Repository checks of MetalLB's address pools, and of the Tailscale subnet route that must cover them."""
 
 from __future__ import annotations
 

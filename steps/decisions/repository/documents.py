@@ -1,4 +1,4 @@
-"""Documents match the configuration."""
+"""Repository checks that the documentation contains no outdated IP addresses and no links to missing files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Layers: Flux manages neither CoreDNS nor the CNI, and no layer depends on a later one."""
+"""Repository checks of the layers, the ordered stages in which the platform is provisioned.
+
+No layer may depend on a later layer, and Flux must manage neither CoreDNS nor the CNI plugin.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""DNS: the VPS transfers the zone by AXFR, without NOTIFY."""
+"""Repository checks that the secondary DNS server on the public VPS pulls the zone by AXFR, without NOTIFY."""
 
 from __future__ import annotations
 

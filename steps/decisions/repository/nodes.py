@@ -1,4 +1,4 @@
-"""Nodes: Talos is configured at creation and pulls images without Harbor."""
+"""Repository checks that Talos nodes are configured when created, and pull images without the Harbor registry."""
 
 from __future__ import annotations
 
