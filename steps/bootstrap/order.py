@@ -74,10 +74,10 @@ def _find_early_starts(
 ) -> list[tuple[str, str]]:
     """Return the (dependency, unit) pairs in which the unit started too early, or one of the two never ran."""
     phases = {phase.unit: phase for phase in bootstrap.phases}
-    waited: Mapping[tuple[str, str], float] = {
+    gap_seconds: Mapping[tuple[str, str], float] = {
         pair: _measure_gap(phases.get(pair[0]), phases.get(pair[1])) for pair in pairs
     }
-    return [pair for pair, seconds in record("seconds between", waited).items() if seconds < -TICK]
+    return [pair for pair, seconds in record("seconds between", gap_seconds).items() if seconds < -TICK]
 
 
 def _describe_early_starts(early: list[tuple[str, str]]) -> str:
@@ -88,10 +88,10 @@ def _get_first_unit(early: list[tuple[str, str]]) -> Ref:
     return next((Ref("Unit", "", unit) for _, unit in early), BOOTSTRAP)
 
 
-def _measure_gap(earlier: Phase | None, then: Phase | None) -> float:
-    if earlier is None or then is None:
+def _measure_gap(earlier: Phase | None, later: Phase | None) -> float:
+    if earlier is None or later is None:
         return float("-inf")
-    return round(then.started - earlier.started - earlier.seconds, 2)
+    return round(later.started - earlier.started - earlier.seconds, 2)
 
 
 @then("no pod of Vault, the identity provider or an application lacked a Secret or ConfigMap")
@@ -99,13 +99,18 @@ def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesO
     namespaces = _require_pods(
         api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values())
     )
-    waited = record(
+    waits_by_namespace = record(
         "what pods lacked",
         {namespace: restarts.list_startup_waits(api, namespace) for namespace in namespaces},
     )
-    with blaming(START_NOT_CLEAN, first_named("Namespace", (name for name in waited if waited[name]))):
-        assert waited == dict.fromkeys(namespaces, ()), describe_mismatch(
-            "pods waited for a Secret or ConfigMap, by namespace", waited, dict.fromkeys(namespaces, ())
+    with blaming(
+        START_NOT_CLEAN,
+        first_named("Namespace", (name for name in waits_by_namespace if waits_by_namespace[name])),
+    ):
+        assert waits_by_namespace == dict.fromkeys(namespaces, ()), describe_mismatch(
+            "pods waited for a Secret or ConfigMap, by namespace",
+            waits_by_namespace,
+            dict.fromkeys(namespaces, ()),
         )
 
 

@@ -44,7 +44,7 @@ def commit_was_backed_up(gitea_data: GiteaData, record: Recorder) -> Pushed:
 def user_is_unknown(
     identity_data: IdentityData, gitea_data: GiteaData, pushed: Pushed, inventory: Planned, record: Recorder
 ) -> None:
-    with blaming(DATA_NOT_REBUILT, _get_provider_ref(inventory)):
+    with blaming(DATA_NOT_REBUILT, _get_identity_provider_ref(inventory)):
         subject = record("the user's subject before the restore", identity_data.subject(pushed.username))
         assert subject is None, (
             f"the identity provider already has user {pushed.username} before the restore, with subject "
@@ -56,7 +56,7 @@ def user_is_unknown(
         )
 
 
-def _get_provider_ref(inventory: Planned) -> Ref:
+def _get_identity_provider_ref(inventory: Planned) -> Ref:
     return Ref("Host", "", host_of(inventory.identity.issuer))
 
 
@@ -87,10 +87,12 @@ def bootstrap_sets_secrets(provider: Provider) -> None:
 def user_is_back(
     identity_data: IdentityData, gitea_data: GiteaData, inventory: Planned, eventually: Wait, record: Recorder
 ) -> None:
-    person, before = identity_data.backed_up()
-    with blaming(DATA_NOT_REBUILT, _get_provider_ref(inventory)):
-        assert (subject := record("the user's subject", identity_data.subject(person.username))) == before, (
-            f"the restored user's OIDC subject is {format_value(subject)}; expected {format_value(before)}"
+    person, original_subject = identity_data.backed_up()
+    with blaming(DATA_NOT_REBUILT, _get_identity_provider_ref(inventory)):
+        assert (
+            subject := record("the user's subject", identity_data.subject(person.username))
+        ) == original_subject, (
+            f"the restored user's OIDC subject is {format_value(subject)}; expected {format_value(original_subject)}"
         )
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(gitea_data.backed_up().url))):
         eventually(

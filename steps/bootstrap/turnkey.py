@@ -128,13 +128,16 @@ def _wait_for_login_page(party: Party, eventually: Wait) -> Party:
 @then("no service of a node has died")
 def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
-    died = {
+    unhealthy_services = {
         name: [service for service in node_services if service.restarts or not service.well]
         for name, node_services in services.items()
     }
-    with blaming(START_NOT_CLEAN, first_named("Node", (name for name in died if died[name]))):
-        assert died == (expected := {name: [] for name in services}), describe_mismatch(
-            "node services restarted or are unhealthy", died, expected
+    with blaming(
+        START_NOT_CLEAN,
+        first_named("Node", (name for name in unhealthy_services if unhealthy_services[name])),
+    ):
+        assert unhealthy_services == (expected := {name: [] for name in services}), describe_mismatch(
+            "node services restarted or are unhealthy", unhealthy_services, expected
         )
 
 

@@ -30,10 +30,10 @@ from clusterspec.steps.vocabulary.websites import Websites
 
 scenarios("certificates/tls.feature")
 
-_NEVER = datetime.max.replace(tzinfo=UTC)
-_NOT_COVERED = {"BREACH", "cert_expirationStatus"}
+_NO_EXPIRY = datetime.max.replace(tzinfo=UTC)
+_IGNORED_CHECKS = {"BREACH", "cert_expirationStatus"}
 """Ignored checks: compression is up to the website, and the inventory has its own expiry limit."""
-_CHECKS = ("cert_fingerprintSHA256", "cert_subjectAltName", "cert_chain_of_trust", "TLS1_3")
+_COMPARED_CHECKS = ("cert_fingerprintSHA256", "cert_subjectAltName", "cert_chain_of_trust", "TLS1_3")
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +66,7 @@ def _find_first_to_expire(
         host: tls.handshake(internet, _get_vps_address(inventory), PORT, host, roots)
         for host in websites.hosts
     }
-    host = min(handshakes, key=lambda host: (getattr(handshakes[host], "not_after", _NEVER), host))
+    host = min(handshakes, key=lambda host: (getattr(handshakes[host], "not_after", _NO_EXPIRY), host))
     return host, handshakes[host]
 
 
@@ -78,7 +78,7 @@ def _get_vps_address(inventory: Planned) -> str:
 def reports_agree(scan: Scan) -> None:
     with blaming(TESTSSL_DISAGREES, subjects.host(scan.host)):
         probe_results = _convert_to_testssl(scan.handshake)
-        expected = {check: sorted(scan.report.of(check).split()) for check in _CHECKS}
+        expected = {check: sorted(scan.report.of(check).split()) for check in _COMPARED_CHECKS}
         assert probe_results == expected, describe_mismatch(
             "the TLS probe differs from the values expected by testssl.sh", probe_results, expected
         )
@@ -91,12 +91,12 @@ def _convert_to_testssl(handshake: object) -> dict[str, list[str]]:
     trusted = "passed." if handshake.verified else "failed"
     version = "offered with final" if handshake.version == "TLSv1.3" else "not offered"
     check_values = (handshake.fingerprints[0].upper(), " ".join(handshake.sans), trusted, version)
-    return {check: sorted(words.split()) for check, words in zip(_CHECKS, check_values, strict=True)}
+    return {check: sorted(words.split()) for check, words in zip(_COMPARED_CHECKS, check_values, strict=True)}
 
 
 @then(parsers.parse("it reports no other findings of severity {severity:w} or above than these:"))
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
-    allowed_checks = _NOT_COVERED | {finding for finding, _why in datatable[1:]}
+    allowed_checks = _IGNORED_CHECKS | {finding for finding, _why in datatable[1:]}
     with blaming(TLS_WEAKNESS, subjects.host(scan.host)):
         weaknesses = [
             str(finding)

@@ -44,7 +44,7 @@ OFF = {"primary": "no", "master": "no", "also-notify": ""}
 """The settings by which PowerDNS sends NOTIFY, each with the value that turns it off."""
 NOTIFY_DELAY, MAX_CAPTURE_SECONDS = 3.0, 300.0
 """In seconds: the extra time PowerDNS needs to send NOTIFY, and the maximum duration of a packet capture."""
-_RECORD_LOST = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
+_RECORD_LOST_ADVICE = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
 
 
 @then(parsers.parse('PowerDNS has no NOTIFY settings, and the zone\'s kind is "{kind}"'))
@@ -90,7 +90,7 @@ def notify_interval_passes(
     in_powerdns: Callable[[], Vantage], eventually: Wait, names: Names, ingress: PublishedIngress
 ) -> None:
     seconds = powerdns.notify_interval(in_powerdns()) + NOTIFY_DELAY
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST_ADVICE):
         eventually(
             lambda: find_unresolved_hosts(names.workstation, names.primary, ingress.hosts, names.vps),
             lambda missing: not missing,

@@ -21,7 +21,7 @@ from clusterspec.steps.wiring import EditOwner, Wait
 
 scenarios("gitops/drift.feature")
 
-_PREFERRED = ("ConfigMap ", "ServiceAccount ", "Namespace ")
+_PREFERRED_KINDS = ("ConfigMap ", "ServiceAccount ", "Namespace ")
 """The kinds that are safest to edit, because no program reads their labels."""
 
 
@@ -42,7 +42,7 @@ def owned_object(flux: Flux, record: Recorder) -> Owned:
 
 
 def _rank_candidate(owned: Owned) -> tuple[bool, timedelta, str]:
-    return not owned.key.startswith(_PREFERRED), owned.interval, owned.key
+    return not owned.key.startswith(_PREFERRED_KINDS), owned.interval, owned.key
 
 
 @when("its label is edited")

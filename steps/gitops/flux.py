@@ -206,14 +206,17 @@ def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: 
 
 @then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
 def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
-    commit, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
+    last_fetch_time, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
     releases = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
     with blaming(
         UPGRADED_WITHOUT_COMMIT,
         subjects.first(
-            "HelmRelease", (release for release in releases if release.has_upgrade_loop(commit, since))
+            "HelmRelease",
+            (release for release in releases if release.has_upgrade_loop(last_fetch_time, since)),
         ),
     ):
         assert (
-            upgraded := [str(release) for release in releases if release.has_upgrade_loop(commit, since)]
+            upgraded := [
+                str(release) for release in releases if release.has_upgrade_loop(last_fetch_time, since)
+            ]
         ) == [], f"HelmReleases were upgraded without a commit: {format_value(upgraded)}"

@@ -30,7 +30,7 @@ scenarios("gitops/mistakes.feature")
 
 NAME, WEBSITE = "mistaken", "website"
 NOWHERE = "https://git.invalid/nothing"
-_BROKEN = {"map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: [not, an, object]\n"}
+_INVALID_MANIFEST_FILES = {"map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: [not, an, object]\n"}
 MISTAKES: Mapping[str, Callable[[OwnFlux], None]] = {
     "an unknown server": lambda own_flux: own_flux.source(NAME, url=NOWHERE),
     "an unknown deploy key": lambda own_flux: own_flux.source(NAME, login=UNKNOWN_LOGIN),
@@ -55,7 +55,7 @@ def mistake_of_an_object(own_flux: OwnFlux, kind: str, mistake: str) -> str:
 
 @given("a Kustomization with an invalid manifest", target_fixture="kind")
 def invalid_manifest(own_flux: OwnFlux, git_branch: GitBranch) -> str:
-    git_branch.push(_BROKEN)
+    git_branch.push(_INVALID_MANIFEST_FILES)
     _create_kustomization(own_flux, git_branch.name)
     return "Kustomization"
 

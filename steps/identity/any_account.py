@@ -104,10 +104,10 @@ def _select_websites(logins: Logins) -> list[Website]:
 def _sign_in_everywhere(
     account: Account, websites: Sequence[Website], windows: Windows, record: Recorder
 ) -> Iterator[Session]:
-    finished: Visitor | None = None
+    window_to_close: Visitor | None = None
     for website in websites:
-        if finished is not None:
-            finished.page.close()  # dozens of open applications would fill the memory
+        if window_to_close is not None:
+            window_to_close.page.close()  # dozens of open applications would fill the memory
         client, url = website.stranger, website.entrance.url
         visitor = windows.open(client.vantage)
         try:
@@ -123,7 +123,7 @@ def _sign_in_everywhere(
         )
         if account.in_doubt:  # the password was not accepted, and another attempt could lock the account
             return
-        finished = visitor if isinstance(outcome, Arrived) else None
+        window_to_close = visitor if isinstance(outcome, Arrived) else None
 
 
 def _read_cookies(visitor: Visitor, url: str) -> Cookies:

@@ -89,11 +89,12 @@ def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginR
 
 def _record_logins(followed: LoginReplies, record: Recorder) -> LoginReplies:
     if not (followed.replies or any(_find_outages(followed)) or any(_check_logins(followed))):
-        others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
-        elsewhere = (
-            f"logins lead only to {', '.join(others)}; set sign_in.issuer to a provider that may be tested"
+        other_providers = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
+        other_providers_reason = (
+            f"logins lead only to {', '.join(other_providers)}; set sign_in.issuer to a provider that may "
+            "be tested"
         )
-        followed.logins.end_without_logins(elsewhere if others else NO_LOGIN)
+        followed.logins.end_without_logins(other_providers_reason if other_providers else NO_LOGIN)
     for website, reply in followed.replies:
         record(f"the answer to the login of {website.entrance.host}", str(reply), website.stranger.vantage)
     return followed
@@ -259,7 +260,7 @@ def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Fo
 
 
 def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
-    def present(website: Website) -> Sequence[Tried]:
+    def send_to_website(website: Website) -> Sequence[Tried]:
         entrance = website.entrance
         forged = forgeries.build_forged_headers(entrance, _guess_username(inventory, entrance.host))
         return [
@@ -268,7 +269,7 @@ def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: R
 
     # A forged token belongs to no user, so its rejection cannot lock an account.
     with refusals.allow_retries():
-        attempts = _probe_websites(_catch_unobservable(present), websites)
+        attempts = _probe_websites(_catch_unobservable(send_to_website), websites)
     for website, result in attempts:
         answers = str(result) if isinstance(result, CannotObserve) else [str(answer) for answer in result]
         record(f"forgeries at {strip_query(website.entrance.url)}", answers, website.stranger.vantage)

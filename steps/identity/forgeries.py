@@ -51,7 +51,7 @@ ALTERATIONS: Mapping[str, Callable[[str], str]] = {
     "no TLS": lambda uri: uri.replace("https:", "http:", 1),
     "a longer path": lambda uri: f"{uri}/more",
 }
-_EXACT_URIS = (
+_EXACT_URIS_ADVICE = (
     "Check that the client has only exact redirect URIs at the provider, and read the provider's log."
 )
 Answers = Mapping[str, LoginPage | Callback | Denied | NetworkFailure]
@@ -143,7 +143,7 @@ def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
         for alteration, answer in altered.answers.items()
         if not isinstance(answer, Denied) or answer.why != REDIRECT_URI
     }
-    with blaming(INVALID_LOGIN_NOT_REJECTED, altered.client, _EXACT_URIS):
+    with blaming(INVALID_LOGIN_NOT_REJECTED, altered.client, _EXACT_URIS_ADVICE):
         assert accepted == {}, f"the provider did not reject altered redirect URIs: {format_value(accepted)}"
 
 
