@@ -1,4 +1,4 @@
-"""Lays out a dependency graph for the HTML report: boxes in columns by depth, lines from each dependency to its dependents.
+"""Lays out a dependency graph for the HTML report: boxes in columns by depth, connected by lines.
 
 Graphviz would draw the same, but is a program that a workstation may not have.
 """
