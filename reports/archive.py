@@ -4,6 +4,9 @@ For each target, ``results.json`` is kept for the last 400 runs and for the last
 runs still leave a long history. The record, evidence and pages are kept for the last 20 runs, for every run in which
 a scenario started failing, and for the run in which that scenario last passed. The fingerprint is kept for those runs
 and for the last 100.
+
+A target is the tested cluster. The record is ``run.json``, and the fingerprint is a snapshot of the cluster's
+desired state. ``out`` is the output folder that holds all saved runs.
 """
 
 from __future__ import annotations
@@ -24,15 +27,26 @@ _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
 def prune_runs(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
-    """Delete the files that are past retention. Files that cannot be deleted are retried next time."""
-    for runs in history.query_index(out, lambda index: [index.runs(*place) for place in index.places()]):
+    """Delete the files that are past retention. Files that cannot be deleted are retried next time.
+
+    Args:
+        out: The folder of saved runs.
+        verdicts: The number of runs, and of days, for which ``results.json`` is kept.
+        evidence: The number of most recent runs that keep all their files.
+
+    """
+    for runs in history.query_index(
+        out, lambda index: [index.runs(*cluster_and_target) for cluster_and_target in index.places()]
+    ):
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence)
         recent = {run.id for run in runs[:FINGERPRINTS]}
-        for name in to_delete:
-            shutil.rmtree(out / "runs" / name, ignore_errors=True)
-        for name in to_reduce:
+        for run_id in to_delete:
+            shutil.rmtree(out / "runs" / run_id, ignore_errors=True)
+        for run_id in to_reduce:
             with contextlib.suppress(OSError, store.UnreadableRun):
-                _keep_verdicts(out / "runs" / name, also=[store.FINGERPRINT_FILE] if name in recent else [])
+                _keep_verdicts(
+                    out / "runs" / run_id, also_keep=[store.FINGERPRINT_FILE] if run_id in recent else []
+                )
 
 
 def _find_expired(runs: Sequence[PastRun], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
@@ -69,8 +83,11 @@ def turning_points(runs: Iterable[PastRun]) -> set[str]:
     return run_ids
 
 
-def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
-    if not (others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also}]):
+def _keep_verdicts(folder: Path, also_keep: Sequence[str]) -> None:
+    """Delete everything in a run's folder except ``results.json`` and the files named in ``also_keep``."""
+    if not (
+        others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also_keep}]
+    ):
         return
     if not history.has_current_results(folder):
         results = json.dumps(history.document(folder), indent=1, ensure_ascii=False)
@@ -83,10 +100,11 @@ def _keep_verdicts(folder: Path, also: Sequence[str]) -> None:
 
 
 def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:
-    """Copy runs that were recorded elsewhere: every folder with a record or ``results.json`` in these places.
+    """Import every run folder found under the paths in ``places`` into ``out``.
 
-    Returns the ids of the new runs, and those of runs that are here already. Raises ``store.UnreadableRun``, or OSError
-    if a run cannot be copied.
+    A run folder is one that contains ``run.json`` or ``results.json``. Returns the ids of the imported runs, and
+    the ids of the runs that ``out`` already had. Raises ``store.UnreadableRun``, or OSError if a run cannot be
+    copied.
     """
     new: list[str] = []
     known: list[str] = []
@@ -110,15 +128,15 @@ def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]
     return new, known
 
 
-def _find_run_folders(places: Iterable[Path]) -> Iterator[Path]:
+def _find_run_folders(search_paths: Iterable[Path]) -> Iterator[Path]:
     """Yield run folders, those with a full record first, because ``out`` duplicates the newest results."""
-    for place in places:
-        root = place.parent if place.is_file() else place
+    for search_path in search_paths:
+        root = search_path.parent if search_path.is_file() else search_path
         files = {name: [*root.rglob(name)] for name in (store.RUN_FILE, store.RESULTS_FILE)}
         folders = dict.fromkeys(path.parent for name in files for path in files[name])
         if not folders:
             raise store.UnreadableRun(
-                f"{place} contains no run: neither {store.RUN_FILE} nor {store.RESULTS_FILE}."
+                f"{search_path} contains no run: neither {store.RUN_FILE} nor {store.RESULTS_FILE}."
             )
         yield from folders
 

@@ -1,4 +1,4 @@
-"""``fleet.html``: one row for each cluster whose runs are in the same folder, red ones first."""
+"""Renders ``fleet.html``, an overview of all clusters whose runs share a folder, failing clusters first."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from clusterspec.reports.model import RED, Incident, Verdict
 from clusterspec.reports.past import PastRun
 
 PAGE = "fleet.html"
-_SILENT = timedelta(hours=26)
+_SILENT_AFTER = timedelta(hours=26)
 """A cluster is marked as silent if its last run is this much older than the newest run of any cluster."""
-_CAUSES = 8
+_MAX_CAUSES = 8
 """Maximum number of causes listed above the table."""
 
 
@@ -25,8 +25,16 @@ _CAUSES = 8
 class Row:
     """A cluster and its last finished run.
 
-    ``every`` counts passed and failed scenarios. ``red`` lists the failing categories, and ``cause`` explains the
-    most failures. ``page`` is the path of the run's report, or "".
+    Attributes:
+        run: The last finished run.
+        strip: A bar chart of the verdicts of recent runs.
+        passed: The number of scenarios that passed.
+        every: The number of scenarios that passed, failed, are unknown or were not run.
+        red: The titles of the failing categories.
+        cause: The cause that explains the most failures.
+        silent: Whether the cluster has not reported a run recently.
+        page: The relative path of the run's report, or "" if there is none.
+
     """
 
     run: PastRun
@@ -45,7 +53,7 @@ class Row:
 
 
 def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
-    """The page, for the folder ``out`` of the runs."""
+    """Render the page for the runs saved in ``out``. ``incidents`` has the known issues, keyed by slug."""
     runs = index.latest(finished=True)
     verdicts = index.verdicts()
     newest = max((moment for past in runs if (moment := text.moment(past.started))), default=None)
@@ -66,7 +74,7 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
                 if worst[category] in RED
             ),
             cause=_describe_cause(cause, incidents),
-            silent=bool(newest and moment and newest - moment > _SILENT),
+            silent=bool(newest and moment and newest - moment > _SILENT_AFTER),
             page=page if (out / (page := f"runs/{run.id}/index.html")).is_file() else "",
         )
 
@@ -86,7 +94,7 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
         rows=rows,
         reds=sum(not cluster_row.run.green for cluster_row in rows),
         silent=sum(cluster_row.silent for cluster_row in rows),
-        causes=causes.most_common(_CAUSES),
+        causes=causes.most_common(_MAX_CAUSES),
         newest=text.timestamp(newest) if newest else "",
         style=pages.file("shared.css"),
     )

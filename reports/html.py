@@ -1,4 +1,4 @@
-"""``index.html``: one self-contained page that works offline."""
+"""Renders ``index.html``, the report of a finished run, as one self-contained page that works offline."""
 
 from __future__ import annotations
 
@@ -38,13 +38,20 @@ SHOWN_ORDER = (
 
 
 def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) -> str:
-    """Render the report page. Evidence is read from ``folder`` and redacted again."""
+    """Render the report page. Evidence is read from ``folder`` and redacted again.
+
+    ``judged`` is the evaluation of the run: its verdict and the result of each scenario.
+
+    In the template's variables, ``chapters`` are scenario categories, ``stories`` are the scenarios' histories,
+    ``strip`` is a bar chart of recent verdicts, ``pinned`` counts the expected scenarios, ``data`` is the backup
+    table, and ``mood`` selects the page's colour.
+    """
     if run.kind == CHECK and run.selection == HEALTH:
         return check_page.render(run, judged)
     runs = (*judged.changes.runs, parse_summary(results.results(run, judged)))
-    stories = charts.stories(runs)
+    histories = charts.stories(runs)
     categories = view.chapters(
-        judged, folder, redactor, charts.draw_category_strips(runs) if runs[1:] else {}, stories
+        judged, folder, redactor, charts.draw_category_strips(runs) if runs[1:] else {}, histories
     )
     root_causes = roots.roots(run, judged)
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
@@ -66,8 +73,8 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         empty=view.empty_chapters(categories),
         runs=runs[-charts.SHOWN :],
         strip=charts.strip([past_run.verdict for past_run in runs[-charts.SHOWN :]]),
-        stories=stories,
-        flapping=[name for name, story in stories.items() if story.tendency.kind == trends.FLAPPING],
+        stories=histories,
+        flapping=[name for name, history in histories.items() if history.tendency.kind == trends.FLAPPING],
         durations=charts.durations(run, runs[-charts.SHOWN :]) if runs[1:] else [],
         builds=timeline.builds(run.phases),
         drawings=tuple(map(graphs.draw, run.graphs)),

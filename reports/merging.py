@@ -1,4 +1,7 @@
-"""Merges the shards of a run into one run, as if a single process had recorded all events."""
+"""Merges the shards of a run into one run, as if a single process had recorded all events.
+
+A shard is a separate run of a subset of the scenarios.
+"""
 
 from __future__ import annotations
 
@@ -17,9 +20,18 @@ from clusterspec.state import atomic
 def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: Iterable[Path] = ()) -> Run:
     """Merge the runs in several folders, save the result and its reports in ``out``, and return it.
 
-    ``parts`` maps each folder to the options that should have selected its scenarios, and ``selection`` selects all
-    of them. ``broken_off`` lists shards that were killed and then repeated; failures that they observed still count.
-    The result takes the id of the first shard, so merging again replaces it. Raises ``store.UnreadableRun``.
+    The result takes the id of the first shard, so merging again replaces it.
+
+    Args:
+        out: The folder of saved runs.
+        parts: Maps each shard's folder to the pytest options that should have selected its scenarios.
+        selection: The pytest options that select the scenarios of all shards together.
+        broken_off: The folders of shards that were killed and then repeated. Failures that they observed still
+            count.
+
+    Raises:
+        store.UnreadableRun: A shard cannot be read.
+
     """
     runs = {folder: store.load(folder) for folder in parts}
     by_id = {record.id: (folder, record) for folder, run in runs.items() for record in run.scenarios}
@@ -53,7 +65,7 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
 def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selection: str) -> Run:
     first = min(runs, key=lambda run: run.id)
     started, updated = min(run.started for run in runs), max(run.updated for run in runs)
-    left_out = first.left_out + len(first.scenarios) - len(scenarios)
+    deselected_count = first.left_out + len(first.scenarios) - len(scenarios)
     return replace(
         first,
         started=started,
@@ -61,8 +73,8 @@ def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selectio
         finished=max(run.finished for run in runs) if all(run.finished for run in runs) else "",
         interrupted="; ".join(dict.fromkeys(run.interrupted for run in runs if run.interrupted)),
         seconds=(datetime.fromisoformat(updated) - datetime.fromisoformat(started)).total_seconds(),
-        selection=selection if left_out else "",
-        left_out=left_out,
+        selection=selection if deselected_count else "",
+        left_out=deselected_count,
         scenarios=scenarios,
         facts={name: value for run in runs for name, value in run.facts.items()},
         versions={name: value for run in runs for name, value in run.versions.items()},

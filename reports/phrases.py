@@ -1,7 +1,8 @@
-"""Puts the values of one cluster into the sentences of features: "the planned issuer" becomes its name.
+"""Replaces generic phrases in Gherkin text with one cluster's values, for ``specification.html``.
 
-``phrases.toml`` says which words stand for which value. Every value comes from the record of the run, which has no
-secrets. Words whose value the record lacks stay as they are.
+For example, "the planned issuer" becomes the name of the issuer in the inventory. ``phrases.toml`` maps each phrase
+to a template. All values come from the run record, which contains no secrets. A phrase stays unchanged if the
+record lacks its value.
 """
 
 from __future__ import annotations
@@ -25,11 +26,11 @@ AWAY = "optional, and away"
 EVERY_FEATURE = "steps"
 """The table in ``phrases.toml`` that applies to the steps of every feature."""
 
-_ON_THE_PLATFORM = "on the roadmap's platform, "
-_NAME = re.compile(r"\{([^{}]+)\}")
+_PLATFORM_STEP_PREFIX = "on the roadmap's platform, "
+_PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
 _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 """Matches an inventory key written directly in a feature, such as {cluster.domain}."""
-_LIMIT = re.compile(
+_TIMEOUT_IN_ERROR = re.compile(
     r"\Aexpected: .*?, within ([\d.]+) s(?:, and then for \S+ s)?\nlast observed: ", re.DOTALL
 )
 """Extracts the timeout of a failed wait, which is recorded only in its error message."""
@@ -37,7 +38,7 @@ _SECONDS = re.compile(r"\d+(?:\.\d+)?s")
 _REDACTED = "[redacted"
 _ROLES = {"worker": "worker", "controlplane": "control-plane node"}
 _ORDINALS = ("first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth", "tenth")
-_LISTED = 12
+_MAX_LIST_ITEMS = 12
 """Maximum list length in a step. The page header lists all nodes and planned websites."""
 
 
@@ -53,7 +54,7 @@ Lookup = Callable[[str], str | None]
 
 
 class Values:
-    """The values of one run. settings: the keys of its inventory, as in `Run.settings`."""
+    """Fills one run's values into titles and steps. ``settings`` is the flattened inventory (`Run.settings`)."""
 
     def __init__(self, settings: Mapping[str, str]) -> None:
         self._settings = settings
@@ -75,11 +76,11 @@ class Values:
             "pools": _format_list(pools),
             "directory": settings.get(f"acme.{settings.get('acme.environment')}.directory"),
         }
-        self._of_all_nodes = _build_node_values(self.nodes)
+        self._all_node_values = _build_node_values(self.nodes)
 
     def feature(self, scenario: Scenario) -> Sentence:
         """Return the title of a scenario's feature with this cluster's values."""
-        return _apply_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._of_all_nodes))
+        return _apply_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._all_node_values))
 
     def title(self, scenario: Scenario) -> Sentence:
         """Return a scenario's title with values. Common phrases such as "the API VIP" are filled only in steps."""
@@ -88,18 +89,18 @@ class Values:
     def step(self, scenario: Scenario, step: Step) -> Sentence:
         """Return a step's text with values, or nothing if the step does not apply to this cluster."""
         original, shipped = step.text, scenario.feature_file in _list_shipped_features()
-        if shipped and self._settings and original.startswith(_ON_THE_PLATFORM):
+        if shipped and self._settings and original.startswith(_PLATFORM_STEP_PREFIX):
             if not self.conventions:
                 return ()
-            original = original.removeprefix(_ON_THE_PLATFORM)
+            original = original.removeprefix(_PLATFORM_STEP_PREFIX)
         local_values = {
             **self._nodes_of(scenario),
             "wait": _format_common_limit(step),
             "websites": self._websites(step),
         }
-        row = scenario.id.partition("[")[2].removesuffix("]").lower()
+        example_row = scenario.id.partition("[")[2].removesuffix("]").lower()
         phrases = (*_phrases_of(scenario), *(table()[EVERY_FEATURE] if shipped else ()))
-        sentence = _apply_phrases(original, phrases, self._lookup(local_values, row))
+        sentence = _apply_phrases(original, phrases, self._lookup(local_values, example_row))
         return _replace_phrase(sentence, _KEY, lambda match: _fill_template(match[0], self._settings.get))
 
     @property
@@ -108,16 +109,16 @@ class Values:
         configured = self._settings.get("cluster.conventions")
         return "node.services" in self._settings if configured is None else configured == "true"
 
-    def _lookup(self, local_values: Mapping[str, str | None], row: str = "") -> Lookup:
+    def _lookup(self, local_values: Mapping[str, str | None], example_row: str = "") -> Lookup:
         def value(name: str) -> str | None:
-            if (setting := self._settings.get(name.replace("<row>", row))) is not None:
+            if (setting := self._settings.get(name.replace("<row>", example_row))) is not None:
                 return _format_setting(setting)
             return local_values.get(name) or self._derived.get(name)
 
         return value
 
     def _tables(self, section: str) -> list[dict[str, str]]:
-        """The tables of a section, in the file's order. Their names may have dots."""
+        """Return the TOML tables of an inventory section, in file order. Table names may contain dots."""
         tables: dict[str, dict[str, str]] = {}
         for key, value in self._settings.items():
             if key.startswith(f"{section}."):
@@ -126,17 +127,20 @@ class Values:
         return list(tables.values())
 
     def _nodes_of(self, scenario: Scenario) -> Mapping[str, str | None]:
-        """Return a scenario's node placeholders, or none if it may have skipped optional nodes unrecorded."""
+        """Return the placeholder values for the nodes that a scenario checked.
+
+        The result is empty if the cluster has optional nodes and the scenario does not record which ones it skipped.
+        """
         if self._settings.get("cluster.optional_nodes", "[]") == "[]":
-            return self._of_all_nodes
+            return self._all_node_values
         needs = {tag.removeprefix("needs:").partition("=")[0] for tag in scenario.tags if "needs:" in tag}
         if needs.isdisjoint(ABOUT_NODES):
             return {}
-        away = {name for gap in scenario.not_judged if gap.why == AWAY for name in gap.names}
-        return _build_node_values([node for node in self.nodes if node.get("name") not in away])
+        skipped_nodes = {name for gap in scenario.not_judged if gap.why == AWAY for name in gap.names}
+        return _build_node_values([node for node in self.nodes if node.get("name") not in skipped_nodes])
 
     def _websites(self, step: Step) -> str | None:
-        """The hosts of the routes that a step has listed, and the planned ones."""
+        """List the hosts of the routes that a passed step observed, together with the inventory's hosts."""
         match step.observations:
             case [first, *_] if step.verdict is Verdict.PASS and (published := {*_hosts_in(first.fact)}):
                 return _format_list(sorted({*published, *self.hosts}))
@@ -146,7 +150,7 @@ class Values:
 
 def limits(step: Step) -> list[str]:
     """The time limit of each wait of a step."""
-    failed = [float(match[1])] if (match := _LIMIT.match(step.error)) else []
+    failed = [float(match[1])] if (match := _TIMEOUT_IN_ERROR.match(step.error)) else []
     return [
         _format_seconds(seconds)
         for seconds in (*(observation.within for observation in step.observations), *failed)
@@ -206,7 +210,7 @@ def _replace_phrase(
 def _fill_template(template: str, value: Lookup) -> Sentence | None:
     """Fill in a template's ``{name}`` placeholders. Return None unless all their values are known."""
     parts: list[Words] = []
-    for index, part in enumerate(_NAME.split(template)):
+    for index, part in enumerate(_PLACEHOLDER.split(template)):
         if index % 2 == 0:
             parts.append(Words(part))
         elif (resolved := value(part)) and _REDACTED not in resolved:
@@ -249,7 +253,7 @@ def _format_common_limit(step: Step) -> str | None:
 
 
 def _format_list(items: list[str]) -> str | None:
-    return text.join_with_and(items, _LISTED) if items else None
+    return text.join_with_and(items, _MAX_LIST_ITEMS) if items else None
 
 
 def _format_setting(setting: str) -> str:

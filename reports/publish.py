@@ -1,4 +1,8 @@
-"""Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``."""
+"""Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``.
+
+``out`` is the output folder that holds all saved runs. "The page" is ``index.html``, and evidence is the files that
+scenarios attached.
+"""
 
 from __future__ import annotations
 
@@ -64,8 +68,8 @@ def publish(
             store.write(folder / name, document, redactor, lambda: _find_leak_sources(run, folder, redactor))
             if name == PAGE:
                 # The pytest-html page stays in the run's folder, next to the evidence that it links to.
-                link, moved = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
-                document = document.replace(link.encode(), moved.encode())
+                link, relocated_link = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
+                document = document.replace(link.encode(), relocated_link.encode())
             for destination in copies:
                 atomic.write(destination / name, document)
         except Exception as problem:  # noqa: BLE001 - one broken document must not prevent the others
@@ -91,14 +95,17 @@ def history(out: Path, run: Run) -> list[PastRun]:
         return [past_run for past_run in runs if past_run.is_comparable(run.selection)]
 
     runs = query_index(out, list_earlier, before=run.id)
-    since = changes.last_green(runs)
-    return [load_with_objects(out, past_run) if past_run is since else past_run for past_run in runs]
+    last_passed_run = changes.last_green(runs)
+    return [
+        load_with_objects(out, past_run) if past_run is last_passed_run else past_run for past_run in runs
+    ]
 
 
 def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
-    """Redact evidence that holds a secret which its writer did not know, such as another process' session in a log.
+    """Redact secrets from evidence files that were written by a process that did not know those secrets.
 
-    A file that cannot be redacted is removed; yields a sentence for each.
+    An example is a log that contains another worker's session cookie. A file that cannot be redacted is deleted,
+    and a message is yielded for each deleted file.
     """
     owners = {
         attachment.path: (scenario.name, attachment.media_type)

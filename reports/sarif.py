@@ -1,7 +1,9 @@
 """SARIF 2.1.0: the findings of repository checks, for tools that display them beside the code.
 
-A violation is an error, a check that was not possible a warning. GitHub ignores that a result is suppressed, so the
-files of ``--sarif`` leave out what is waived.
+A violation is reported as an error, and a check that was not possible as a warning. A finding is "waived" if the
+user has exempted it from its rule. GitHub ignores SARIF suppressions, so files written by ``--sarif`` omit waived
+findings.
+
 Source: OASIS, Static Analysis Results Interchange Format 2.1.0.
 """
 
@@ -27,7 +29,7 @@ _BUILT_IN_RULES = (
 
 
 def sarif(run: Run) -> dict[str, Any]:
-    """The document of a run, with its waived findings as suppressed."""
+    """Return the SARIF document of a run. Waived findings are marked as suppressed."""
     finished = bool(run.finished) and not run.interrupted
     return document(
         run.decisions, list(findings(run)), run.versions.get("specification", ""), finished=finished
@@ -42,10 +44,19 @@ def document(
     finished: bool = True,
     unjudged: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
-    """The document as JSON values. unjudged: why a rule could not be checked in full, by its name."""
+    """Build a SARIF document as JSON values.
+
+    Args:
+        decisions: The rules that the repository was checked against.
+        violations: The findings.
+        version: The clusterspec version, or "" to omit it.
+        finished: Whether the check ran to completion.
+        unjudged: Maps the name of each rule that could not be fully checked to the reason.
+
+    """
     rules = {decision.rule: decision for decision in (*decisions, *_BUILT_IN_RULES)}
-    order = [rule for rule in rules if any(violation.rule == rule for violation in violations)]
-    order += [decision.rule for decision in decisions if decision.rule not in order]
+    rule_ids = [rule for rule in rules if any(violation.rule == rule for violation in violations)]
+    rule_ids += [decision.rule for decision in decisions if decision.rule not in rule_ids]
     return {
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -55,7 +66,7 @@ def document(
                     "driver": {
                         "name": "clusterspec",
                         **({"version": version} if version else {}),
-                        "rules": [_encode_rule(rules.get(slug) or Decision(slug, slug)) for slug in order],
+                        "rules": [_encode_rule(rules.get(slug) or Decision(slug, slug)) for slug in rule_ids],
                     }
                 },
                 "columnKind": "unicodeCodePoints",
@@ -65,7 +76,7 @@ def document(
                         "toolExecutionNotifications": list(_notifications(violations, unjudged or {})),
                     }
                 ],
-                "results": [_encode_result(violation, order) for violation in violations],
+                "results": [_encode_result(violation, rule_ids) for violation in violations],
             }
         ],
     }
@@ -119,7 +130,7 @@ def _encode_rule(decision: Decision) -> dict[str, Any]:
     return rule
 
 
-def _encode_result(finding: Violation, order: list[str]) -> dict[str, Any]:
+def _encode_result(finding: Violation, rule_ids: list[str]) -> dict[str, Any]:
     result: dict[str, Any] = {
         "ruleId": finding.rule,
         "level": _LEVELS.get(finding.level, "warning"),
@@ -135,8 +146,8 @@ def _encode_result(finding: Violation, order: list[str]) -> dict[str, Any]:
         ],
         "partialFingerprints": {"object/v1": _fingerprint(finding)},
     }
-    if finding.rule in order:
-        result["ruleIndex"] = order.index(finding.rule)
+    if finding.rule in rule_ids:
+        result["ruleIndex"] = rule_ids.index(finding.rule)
     if finding.waived:
         result["suppressions"] = [{"kind": "external", "status": "accepted", "justification": finding.waived}]
     return result

@@ -1,4 +1,9 @@
-"""The geometry of a build's timeline, in percent of its wall-clock time."""
+"""Lays out the Gantt chart of a cluster build for the HTML report.
+
+A unit is one provisioning task, such as installing one component. Units are grouped into layers. A phase is the
+record of one execution of a unit. The chart has a band for each layer, a lane for each unit and a bar for each
+phase. Positions are percentages of the build's wall-clock time.
+"""
 
 from __future__ import annotations
 
@@ -10,20 +15,26 @@ from clusterspec import text
 from clusterspec.reports.model import Phase
 
 _TICKS = 6
-_ROUND = (20, 30, 60, 120, 300, 600, 900, 1800, 3600)
+_TICK_INTERVALS = (20, 30, 60, 120, 300, 600, 900, 1800, 3600)
 """Steps of the time axis in seconds; shorter ones are 1, 2 or 5 times a power of ten."""
 _FAILED = frozenset({"failed", "abandoned", "interrupted", "unknown"})
 _IDLE = frozenset({"unchanged", "kept", "cached"})
-_LABEL_SPACE = 80.0
+_LABEL_FLIP_PERCENT = 80.0
 """Percent: a bar that ends to the right of this has its label on its left."""
 
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """One phase.
+    """The bar of one phase.
 
-    ``left``, ``width`` and ``label_at`` are percentages; ``kind`` is ``ready``, ``idle`` or ``failed``. The label
-    starts at ``label_at``, or ends there; ``inside`` if it is drawn on the bar.
+    Attributes:
+        left: The start of the bar, in percent.
+        width: The length of the bar, in percent.
+        kind: ``ready``, ``idle`` (there was nothing to do) or ``failed``.
+        label_at: The position of the label, in percent.
+        label_end: True if the label ends at ``label_at``, and false if it starts there.
+        inside: True if the label is drawn on the bar.
+
     """
 
     left: float
@@ -63,7 +74,7 @@ class Tick:
 
 @dataclass(frozen=True, slots=True)
 class Build:
-    """One build: ``seconds`` of wall-clock time, ``work`` the sum of all phases.
+    """The chart of one build. ``seconds`` is its wall-clock time, and ``work`` the total seconds of all phases.
 
     ``idle`` is the number of units that were ready already.
     """
@@ -133,8 +144,8 @@ def _lay_out_bar(phase: Phase, begin: float, axis_seconds: float) -> Bar:
     seconds = text.duration(phase.seconds)
     end = left + width
     # Without room on the right, the label is on the left of the bar, or inside one that fills the lane.
-    crowded = end > _LABEL_SPACE
-    inside = crowded and left <= 100 - _LABEL_SPACE
+    crowded = end > _LABEL_FLIP_PERCENT
+    inside = crowded and left <= 100 - _LABEL_FLIP_PERCENT
     return Bar(
         left=left,
         width=width,
@@ -154,8 +165,10 @@ def _span(parts: list[tuple[float, float]]) -> float:
 def _choose_ticks(axis_seconds: float) -> tuple[Tick, ...]:
     """Ticks at round times, at most ``_TICKS`` after zero."""
     raw = axis_seconds / _TICKS
-    if raw > _ROUND[0]:
-        step = next((interval for interval in _ROUND if interval >= raw), math.ceil(raw / 3600) * 3600)
+    if raw > _TICK_INTERVALS[0]:
+        step = next(
+            (interval for interval in _TICK_INTERVALS if interval >= raw), math.ceil(raw / 3600) * 3600
+        )
     else:
         magnitude = 10 ** math.floor(math.log10(raw))
         step = next(factor * magnitude for factor in (1, 2, 5, 10) if factor * magnitude >= raw)

@@ -1,4 +1,7 @@
-"""Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping."""
+"""Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping.
+
+A scenario is "red" in a run if it failed or could not be checked.
+"""
 
 from __future__ import annotations
 
@@ -24,8 +27,15 @@ REGRESSED, FLAPPING = "regressed", "flapping"
 class Tendency:
     """How often a scenario was red in the latest runs, compared with the runs before.
 
-    kind: ``regressed`` if that is more than before and not by chance, ``flapping`` if it became red several times
-    without such a change, "" for neither.
+    Attributes:
+        kind: ``regressed`` if the failure rate rose significantly, ``flapping`` if the scenario started failing
+            several times without such a rise, or else "".
+        reds: The number of recent runs in which the scenario was red.
+        runs: The number of recent runs.
+        reds_before: The number of earlier runs in which the scenario was red.
+        runs_before: The number of earlier runs.
+        chance: The p-value of the difference between the two failure rates.
+
     """
 
     kind: str = ""
@@ -39,8 +49,8 @@ class Tendency:
         if not self.kind:
             return ""
         before = f" and in {self.reds_before} of the {self.runs_before} before" if self.runs_before else ""
-        chance = f" (p = {self.chance:.2g})" if self.kind == REGRESSED else ""
-        return f"{self.kind.capitalize()}: red in {self.reds} of the last {self.runs} runs{before}{chance}."
+        p_value = f" (p = {self.chance:.2g})" if self.kind == REGRESSED else ""
+        return f"{self.kind.capitalize()}: red in {self.reds} of the last {self.runs} runs{before}{p_value}."
 
 
 def tendency(reds: Sequence[bool]) -> Tendency:
@@ -49,12 +59,12 @@ def tendency(reds: Sequence[bool]) -> Tendency:
         return Tendency()
     recent, before = reds[-RECENT:], reds[-RECENT - BEFORE : -RECENT]
     counts = sum(recent), len(recent), sum(before), len(before)
-    chance = fisher(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
+    p_value = fisher(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
     has_increased = counts[0] * len(before) > counts[2] * len(recent)
     both = (*before, *recent)
     onsets = sum(now and not then for then, now in zip((False, *both), both, strict=False))
-    kind = REGRESSED if has_increased and chance < CERTAIN else FLAPPING if onsets > 1 and counts[0] else ""
-    return Tendency(kind, *counts, chance)
+    kind = REGRESSED if has_increased and p_value < CERTAIN else FLAPPING if onsets > 1 and counts[0] else ""
+    return Tendency(kind, *counts, p_value)
 
 
 def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
@@ -71,9 +81,9 @@ def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
 
 
 def tendency_of(scenario: str, runs: Iterable[PastRun], now: Verdict | None = None) -> Tendency:
-    """The tendency of a scenario over runs, oldest first, and its verdict in a run after them.
+    """Classify a scenario's trend over ``runs`` (oldest first), followed by its current verdict ``now``, if given.
 
-    Only observations count: no verdict of a run that was interrupted, and no scenario that was not run.
+    Interrupted runs, and runs that did not execute the scenario, are ignored.
     """
     verdicts = [run.verdicts.get(scenario) for run in runs if run.finished]
     observed_verdicts = (Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN)
@@ -94,7 +104,10 @@ def streak(scenario: str, history: Sequence[PastRun]) -> list[PastRun]:
 
 
 def red_since(scenario: str, history: Sequence[PastRun]) -> str:
-    """How long a scenario that is red now has been red, in words; ``""`` without history, which is newest first."""
+    """Return a sentence that says how long a currently failing scenario has been red.
+
+    ``history`` has the earlier runs, newest first. If it is empty, the result is "".
+    """
     if red := streak(scenario, history):
         return f"Red for {len(red) + 1} runs, since {text.format_display_time(red[-1].started)}."
     if any(scenario in run.verdicts for run in history):

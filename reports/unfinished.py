@@ -24,15 +24,18 @@ EVERY = 5.0
 """Minimum seconds between page updates, and between browser reloads."""
 SILENCE = 60.0
 """If the page is this many seconds old, the run is considered stopped."""
-_UNDECIDED = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
+_STATE_BY_PLACEHOLDER_REASON = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
 _STATES = (*(verdict.value for verdict in html.SHOWN_ORDER), KNOWN, RUNNING, WAITING)
-_IN_DETAIL = 12
+_MAX_DETAILED_ITEMS = 12
 """Maximum number of causes, and of failed scenarios with steps, on the page."""
 
 
 @dataclass(frozen=True, slots=True)
 class Bootstrap:
-    """The build with which a run begins: its number of units, whether it has ended, and why it has failed."""
+    """The state of the cluster build at the start of a run.
+
+    `units` is the number of provisioning tasks. `failure` is the error message if the build failed.
+    """
 
     units: int
     is_over: bool = False
@@ -49,7 +52,7 @@ class Row:
 
     @property
     def red(self) -> bool:
-        """Whether it makes the run red."""
+        """Whether this scenario fails the run."""
         return self.result is not None and self.result.red
 
 
@@ -74,12 +77,12 @@ class Group:
 
     @property
     def red(self) -> int:
-        """The number of red scenarios."""
+        """The number of scenarios that fail the run."""
         return sum(row.red for row in self.rows)
 
     @property
     def state(self) -> str:
-        """The group's state: red on the first failure, but pass only once all have finished and one has passed."""
+        """The group's state. One failure decides it at once, but it is "pass" only after all scenarios finish."""
         counts = self.counts
         red = {row.state for row in self.rows if row.red}
         if red:
@@ -91,15 +94,15 @@ class Group:
 
 def is_decided(scenario: Scenario) -> bool:
     """Return whether a scenario has its final verdict rather than the placeholder for a killed run."""
-    return scenario.reason not in _UNDECIDED
+    return scenario.reason not in _STATE_BY_PLACEHOLDER_REASON
 
 
 def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: PastRun | None = None) -> str:
-    """The page, for the folder of the run. last: the newest run that has finished, to which it links."""
-    judged = evaluate_run(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
-    results = {result.scenario.id: result for result in judged.results}
+    """Render the page that is saved in the run's folder. It links to ``last``, the newest finished run."""
+    evaluation = evaluate_run(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
+    results = {result.scenario.id: result for result in evaluation.results}
     rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]
-    root_causes = roots.roots(run, judged)
+    root_causes = roots.roots(run, evaluation)
     builds = timeline.builds(run.phases)
     failed = [row.result for row in rows if row.result and row.red and row.state != Verdict.NOT_RUN.value]
     all_rows, problems = Group("", rows), set(map(text.sentence, run.problems))
@@ -108,16 +111,18 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
         whole=all_rows,
         red=bool(all_rows.red or run.problems or (bootstrap and bootstrap.failure)),
         down=summary.describe_outage(root_causes),
-        problems=[reason for reason in roots.list_run_reasons(judged, root_causes) if reason in problems],
+        problems=[reason for reason in roots.list_run_reasons(evaluation, root_causes) if reason in problems],
         bootstrap=bootstrap,
         first_build=builds[0] if bootstrap and builds else None,
         builds=builds,
         profiles=[*_group_by_profile(rows)],
         chapters=_group_by_category(rows),
         running=[(row, _seconds_since(row.scenario.started, now)) for row in rows if row.state == RUNNING],
-        roots=root_causes[:_IN_DETAIL],
+        roots=root_causes[:_MAX_DETAILED_ITEMS],
         causes_in_all=len(root_causes),
-        in_detail={result.scenario.id: view.without_evidence(result) for result in failed[:_IN_DETAIL]},
+        in_detail={
+            result.scenario.id: view.without_evidence(result) for result in failed[:_MAX_DETAILED_ITEMS]
+        },
         last=last,
         withheld="",
     )
@@ -144,7 +149,7 @@ def _build_base_context(run: Run, now: datetime) -> dict[str, object]:
 
 def _row(scenario: Scenario, result: Result | None) -> Row:
     if result is None:
-        return Row(scenario, _UNDECIDED[scenario.reason])
+        return Row(scenario, _STATE_BY_PLACEHOLDER_REASON[scenario.reason])
     return Row(scenario, KNOWN if result.known else result.verdict.value, result)
 
 

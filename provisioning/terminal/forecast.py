@@ -13,7 +13,7 @@ from typing import Protocol
 
 _PRIOR_WEIGHT_SECONDS = 20.0
 """The weight of the previous slowness estimate, in seconds of observed computation."""
-_FASTEST, _SLOWEST = 0.1, 20.0
+_MIN_SLOWNESS, _MAX_SLOWNESS = 0.1, 20.0
 
 
 class Stage(Protocol):
@@ -40,7 +40,13 @@ class Stage(Protocol):
         ...
 
     def rest(self, elapsed: float, stretch: float) -> float:
-        """Seconds still ahead, ``elapsed`` real seconds after its start, if work takes ``stretch`` times as long."""
+        """Return the remaining work, in seconds at a slowness of 1.
+
+        Args:
+            elapsed: The wall-clock seconds since the stage started.
+            stretch: The factor by which the stage currently takes longer than expected.
+
+        """
         ...
 
 
@@ -65,7 +71,11 @@ class Span:
 
 @dataclass(slots=True, eq=False)
 class Units:
-    """A stage that builds units. ends: the time at which each unit became ready in an earlier build."""
+    """A stage whose progress is measured by the number of provisioning tasks (units) that are ready.
+
+    `ends` maps each unit to the seconds after which it was ready in an earlier build. `total` is the number of
+    units in this build. `Stage` describes the other public fields.
+    """
 
     name: str
     expected: float
@@ -87,16 +97,22 @@ class Units:
 
     def rest(self, elapsed: float, stretch: float) -> float:
         """Estimate the remaining time from when the earlier build had the same number of units ready."""
-        marks = [0.0, *sorted(self.ends.values()), self.expected]
-        number = len(self._ready & self.ends.keys())
-        if number != self._counted:
-            self._counted, self._counted_at = number, elapsed
-        reached = min(marks[number] + (elapsed - self._counted_at) / stretch, marks[number + 1])
+        milestones = [0.0, *sorted(self.ends.values()), self.expected]
+        ready_count = len(self._ready & self.ends.keys())
+        if ready_count != self._counted:
+            self._counted, self._counted_at = ready_count, elapsed
+        reached = min(
+            milestones[ready_count] + (elapsed - self._counted_at) / stretch, milestones[ready_count + 1]
+        )
         return max(self.expected - reached, 0.0)
 
 
 class Outlook:
-    """The stages of a command, and the seconds left. Not safe for several threads; ``Display`` guards it."""
+    """Tracks the stages of a command and estimates the remaining time.
+
+    `stage` is the current stage, and `ahead` lists the stages that have not started. This class is not thread-safe;
+    ``Display`` guards it with a lock.
+    """
 
     def __init__(
         self, stages: Iterable[Stage] = (), slowness: float = 1.0, clock: Callable[[], float] = time.monotonic
@@ -105,36 +121,48 @@ class Outlook:
         self.stage: Stage | None = None
         self.slowness = slowness
         self.guessed = False
-        """Whether too few durations are known to name a time."""
+        """True if too few durations are known to show a remaining time."""
         self._clock = clock
-        self._before = slowness
-        self._begun = clock()
+        self._slowness_at_stage_start = slowness
+        self._stage_started_at = clock()
 
     @property
     def elapsed(self) -> float:
         """Seconds since the current stage began."""
-        return self._clock() - self._begun
+        return self._clock() - self._stage_started_at
 
     def begin(self, stage: Stage) -> None:
         """Start a stage, and drop any planned stages before it."""
         if stage in self.ahead:
             del self.ahead[: self.ahead.index(stage) + 1]
-        self.stage, self._begun, self._before = stage, self._clock(), self.slowness
+        self.stage, self._stage_started_at, self._slowness_at_stage_start = (
+            stage,
+            self._clock(),
+            self.slowness,
+        )
 
     def left(self) -> float:
         """Seconds until the last stage has ended. Each call improves the estimate of the slowness."""
-        rest = 0.0
+        remaining_seconds = 0.0
         if (stage := self.stage) is not None:
             elapsed = self.elapsed
-            rest = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
+            remaining_seconds = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
             if stage.expected:
-                done = max(stage.expected - rest, 0.0)
-                computing = elapsed - done * stage.idle + _PRIOR_WEIGHT_SECONDS * self._before
-                self.slowness = min(
-                    max(computing / (done * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS), _FASTEST), _SLOWEST
+                done_seconds = max(stage.expected - remaining_seconds, 0.0)
+                computing_seconds = (
+                    elapsed
+                    - done_seconds * stage.idle
+                    + _PRIOR_WEIGHT_SECONDS * self._slowness_at_stage_start
                 )
-            rest *= compute_slowdown(stage.idle, self.slowness)
-        return rest + sum(
+                self.slowness = min(
+                    max(
+                        computing_seconds / (done_seconds * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS),
+                        _MIN_SLOWNESS,
+                    ),
+                    _MAX_SLOWNESS,
+                )
+            remaining_seconds *= compute_slowdown(stage.idle, self.slowness)
+        return remaining_seconds + sum(
             later_stage.expected * compute_slowdown(later_stage.idle, self.slowness)
             for later_stage in self.ahead
         )

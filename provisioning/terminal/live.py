@@ -1,4 +1,4 @@
-"""Draws the state of a command below its output. All text is drawn as it is, never as markup."""
+"""Draws a command's progress below its terminal output. Text is never interpreted as `rich` markup."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from rich.text import Text
 
 from clusterspec.provisioning.terminal.status import Status, minutes
 
-_ROWS = 6
-_BAR = 8
+_MAX_TASK_ROWS = 6
+_MIN_BAR_WIDTH = 8
 """The narrowest bar that is worth drawing."""
 
 
 class Screen:
-    """The last lines of a terminal. For one thread at a time."""
+    """The status area at the bottom of a terminal, which is redrawn in place. Not thread-safe."""
 
     def __init__(self, stream: TextIO, *, colours: bool = True) -> None:
         self._console = Console(
@@ -44,7 +44,7 @@ class Screen:
         self._measure()
         if not self._live.is_started:
             self._live.start()
-            # A command that is killed or suspended could not show the cursor again.
+            # rich hides the cursor. Keep it visible, because a killed or suspended command could not restore it.
             self._console.show_cursor()
         width, height = self._console.size
         self._live.update(render_status(status, width, height), refresh=True)
@@ -58,7 +58,7 @@ class Screen:
         self._live.stop()
 
     def _measure(self) -> None:
-        """Follow the size of this terminal; rich would ask the standard streams, which pytest has captured."""
+        """Read the terminal size from our own stream. rich would use the standard streams, which pytest captures."""
         try:
             width, height = os.get_terminal_size(self._console.file.fileno())
         except (OSError, ValueError):
@@ -73,7 +73,7 @@ def render_status(status: Status, width: int, height: int) -> RenderableType:
         _render_line((status.stage, "bold"), f": {status.count}" if status.count else ""),
         _render_bar(status, width),
     ]
-    max_rows = max(min(_ROWS, height - 4), 0)
+    max_rows = max(min(_MAX_TASK_ROWS, height - 4), 0)
     # Prefer waiting tasks, which have more informative rows.
     visible_rows = sorted(status.rows, key=lambda row: not row.detail)[:max_rows]
     for row in (candidate for candidate in status.rows if candidate in visible_rows):
@@ -89,7 +89,7 @@ def render_status(status: Status, width: int, height: int) -> RenderableType:
 def _render_bar(status: Status, width: int) -> RenderableType:
     times = ", ".join(filter(None, (minutes(status.elapsed), status.left)))
     length = min(width - len(times) - 1, 50)
-    if status.done is None or length < _BAR:
+    if status.done is None or length < _MIN_BAR_WIDTH:
         return _render_line(times)
     grid = Table.grid(padding=(0, 1))
     grid.add_column(width=length)

@@ -1,4 +1,12 @@
-"""PowerDNS sends no NOTIFY."""
+"""Steps that check that PowerDNS sends no DNS NOTIFY messages, by its settings, a packet capture and metrics.
+
+The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
+runs the secondary name server. The `names` fixture has the addresses of both servers and queries them.
+
+A `Vantage` is a location where commands run; `in_powerdns()` returns the one inside the PowerDNS pod.
+`CannotObserve` means that a check was not possible, not that it failed. `blaming(RULE, object)` reports a failure
+inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +44,7 @@ OFF = {"primary": "no", "master": "no", "also-notify": ""}
 """The settings by which PowerDNS sends NOTIFY, each with the value that turns it off."""
 NOTIFY_DELAY, MAX_CAPTURE_SECONDS = 3.0, 300.0
 """In seconds: the extra time PowerDNS needs to send NOTIFY, and the maximum duration of a packet capture."""
-_RECORD_LOST = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
+_RECORD_LOST_ADVICE = "Read the logs of PowerDNS and of external-dns from the time when the record was lost."
 
 
 @then(parsers.parse('PowerDNS has no NOTIFY settings, and the zone\'s kind is "{kind}"'))
@@ -82,7 +90,7 @@ def notify_interval_passes(
     in_powerdns: Callable[[], Vantage], eventually: Wait, names: Names, ingress: PublishedIngress
 ) -> None:
     seconds = powerdns.notify_interval(in_powerdns()) + NOTIFY_DELAY
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST_ADVICE):
         eventually(
             lambda: find_unresolved_hosts(names.workstation, names.primary, ingress.hosts, names.vps),
             lambda missing: not missing,

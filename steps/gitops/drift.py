@@ -1,4 +1,8 @@
-"""Flux reverts changes in the cluster."""
+"""Steps that check that Flux reverts manual changes (drift) in the cluster.
+
+The scenario edits the label that names an object's Kustomization, and waits for Flux to restore it. `blaming(RULE,
+object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -17,8 +21,8 @@ from clusterspec.steps.wiring import EditOwner, Wait
 
 scenarios("gitops/drift.feature")
 
-_PREFERRED = ("ConfigMap ", "ServiceAccount ", "Namespace ")
-"""Objects whose labels no program reads."""
+_PREFERRED_KINDS = ("ConfigMap ", "ServiceAccount ", "Namespace ")
+"""The kinds that are safest to edit, because no program reads their labels."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +42,7 @@ def owned_object(flux: Flux, record: Recorder) -> Owned:
 
 
 def _rank_candidate(owned: Owned) -> tuple[bool, timedelta, str]:
-    return not owned.key.startswith(_PREFERRED), owned.interval, owned.key
+    return not owned.key.startswith(_PREFERRED_KINDS), owned.interval, owned.key
 
 
 @when("its label is edited")

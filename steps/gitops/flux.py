@@ -1,4 +1,9 @@
-"""Flux applies the platform's Git repository."""
+"""Steps that check that Flux is healthy and has applied the latest commit of the platform's Git repository.
+
+`flux.planned` holds the inventory's GitOps settings. `judged_objects()` returns a snapshot of the cluster objects
+to check, and `unaccepted` drops the findings that the user lists in `[[accepted]]`. `existing` and `some` prevent
+an empty list from passing. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -183,7 +188,7 @@ def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
 
 @then("every Deployment of Flux is ready")
 def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -> None:
-    # The inventory says that the cluster has Flux.
+    # The inventory declares Flux, so fail if Deployments can be listed and none belongs to Flux.
     if (snapshot := judged_objects()).knows("Deployment"):
         existing("Deployment of Flux", SCENARIOS["flux"].count(snapshot))
     no_findings(unhealthy("flux"))
@@ -201,14 +206,17 @@ def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: 
 
 @then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
 def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
-    commit, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
+    last_fetch_time, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
     releases = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
     with blaming(
         UPGRADED_WITHOUT_COMMIT,
         subjects.first(
-            "HelmRelease", (release for release in releases if release.has_upgrade_loop(commit, since))
+            "HelmRelease",
+            (release for release in releases if release.has_upgrade_loop(last_fetch_time, since)),
         ),
     ):
         assert (
-            upgraded := [str(release) for release in releases if release.has_upgrade_loop(commit, since)]
+            upgraded := [
+                str(release) for release in releases if release.has_upgrade_loop(last_fetch_time, since)
+            ]
         ) == [], f"HelmReleases were upgraded without a commit: {format_value(upgraded)}"

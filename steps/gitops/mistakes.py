@@ -1,4 +1,9 @@
-"""Flux reports mistakes in Git."""
+"""Steps that deliberately misconfigure Flux objects, and check that Flux reports each error.
+
+The `own_flux` fixture creates the scenario's own GitRepository and Kustomization, and its `troubles` method returns
+the reasons why one is not Ready. The "website" is a test pod that receives Flux alerts. `blaming(RULE, object)`
+reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -25,14 +30,14 @@ scenarios("gitops/mistakes.feature")
 
 NAME, WEBSITE = "mistaken", "website"
 NOWHERE = "https://git.invalid/nothing"
-_BROKEN = {"map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: [not, an, object]\n"}
+_INVALID_MANIFEST_FILES = {"map.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: [not, an, object]\n"}
 MISTAKES: Mapping[str, Callable[[OwnFlux], None]] = {
     "an unknown server": lambda own_flux: own_flux.source(NAME, url=NOWHERE),
     "an unknown deploy key": lambda own_flux: own_flux.source(NAME, login=UNKNOWN_LOGIN),
     "an unknown path": lambda own_flux: _create_kustomization(own_flux, path="./clusterspec/unknown"),
     "an endless dependency": lambda own_flux: _create_kustomization(own_flux, needs=NAME),
 }
-"""Mistakes that need no commit."""
+"""Functions that create a misconfigured Flux object without a Git commit, keyed by the wording in the step."""
 
 
 def _create_kustomization(
@@ -50,7 +55,7 @@ def mistake_of_an_object(own_flux: OwnFlux, kind: str, mistake: str) -> str:
 
 @given("a Kustomization with an invalid manifest", target_fixture="kind")
 def invalid_manifest(own_flux: OwnFlux, git_branch: GitBranch) -> str:
-    git_branch.push(_BROKEN)
+    git_branch.push(_INVALID_MANIFEST_FILES)
     _create_kustomization(own_flux, git_branch.name)
     return "Kustomization"
 

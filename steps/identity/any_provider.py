@@ -1,4 +1,12 @@
-"""Logins work and cannot be forged, with any provider."""
+"""Steps that check, without an account, that logins work and cannot be forged, with any identity provider.
+
+A website's `entrance` is its URL and the login that it leads to, `stranger` is an unauthenticated HTTP client for
+it, and `promised` is true if the inventory lists it in `sign_in.websites`. A foreign redirect URI is one that is
+not registered for the OIDC client. A forged request `opens` a website if it is granted access.
+
+`CannotObserve` means that a check was not possible, and `end_without_logins` stops a scenario that has nothing to
+test. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +49,7 @@ USUAL_ADMINISTRATOR = "admin"
 
 @dataclass(frozen=True, slots=True)
 class LoginReplies:
-    """The logins, and the provider's reply to each client."""
+    """All websites with their logins, and the identity provider's response to each client's login request."""
 
     logins: Logins
     replies: Sequence[tuple[Website, Reply]]
@@ -81,11 +89,12 @@ def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginR
 
 def _record_logins(followed: LoginReplies, record: Recorder) -> LoginReplies:
     if not (followed.replies or any(_find_outages(followed)) or any(_check_logins(followed))):
-        others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
-        elsewhere = (
-            f"logins lead only to {', '.join(others)}; set sign_in.issuer to a provider that may be tested"
+        other_providers = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
+        other_providers_reason = (
+            f"logins lead only to {', '.join(other_providers)}; set sign_in.issuer to a provider that may "
+            "be tested"
         )
-        followed.logins.end_without_logins(elsewhere if others else NO_LOGIN)
+        followed.logins.end_without_logins(other_providers_reason if other_providers else NO_LOGIN)
     for website, reply in followed.replies:
         record(f"the answer to the login of {website.entrance.host}", str(reply), website.stranger.vantage)
     return followed
@@ -99,7 +108,10 @@ def logins_are_answered(followed: LoginReplies) -> None:
 
 
 def _find_outages(followed: LoginReplies) -> Iterator[tuple[str, str]]:
-    """Yield the host and message of each outage. Outages are not findings, so that their root cause is traced."""
+    """Yield the host and message of each outage.
+
+    The caller reports outages with an assertion rather than as findings, so that their root cause is diagnosed.
+    """
     for website in followed.logins.websites:
         if website.is_broken:
             yield website.entrance.host, str(website.entrance)
@@ -147,7 +159,7 @@ def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Se
 
 
 def _discover_providers(logins: Logins) -> list[Provider]:
-    """Discover the providers in the inventory, and the provider of each client that none of those serves."""
+    """Fetch the discovery documents of the inventory's issuers, and of any other issuer that a website uses."""
     if logins.websites and not logins.is_reached:
         return []
     clients = [party.client_id for party in logins.inventory.relying_parties.values()]
@@ -248,7 +260,7 @@ def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Fo
 
 
 def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
-    def present(website: Website) -> Sequence[Tried]:
+    def send_to_website(website: Website) -> Sequence[Tried]:
         entrance = website.entrance
         forged = forgeries.build_forged_headers(entrance, _guess_username(inventory, entrance.host))
         return [
@@ -257,7 +269,7 @@ def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: R
 
     # A forged token belongs to no user, so its rejection cannot lock an account.
     with refusals.allow_retries():
-        attempts = _probe_websites(_catch_unobservable(present), websites)
+        attempts = _probe_websites(_catch_unobservable(send_to_website), websites)
     for website, result in attempts:
         answers = str(result) if isinstance(result, CannotObserve) else [str(answer) for answer in result]
         record(f"forgeries at {strip_query(website.entrance.url)}", answers, website.stranger.vantage)
