@@ -1,4 +1,8 @@
-"""The types of the fixtures that steps use."""
+"""Type aliases and protocols for the pytest fixtures that step definitions use.
+
+The target is the cluster under test, and the inventory is the file that describes it. A vantage point (`Vantage`)
+is a machine or pod in which commands run and from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -24,19 +28,22 @@ T = TypeVar("T")
 At: TypeAlias = Callable[[str], Vantage]
 """Takes a node's name; returns the vantage point in that node's network."""
 Away: TypeAlias = frozenset[str]
-"""The names of the optional nodes that were away when the scenario began."""
+"""The names of the optional nodes that were NotReady or absent when the scenario began."""
+# Takes a node's name; returns a testinfra host for inspecting that node.
 OnNode: TypeAlias = Callable[[str], Host]
 ServicesOn: TypeAlias = Callable[[str], tuple[NodeService, ...]]
 """Takes a node's name; returns the services that its init supervises, sorted by name."""
 BeingRemoved: TypeAlias = Callable[[], list[str]]
 """Returns the namespaces and volumes of this run's finished scenarios that are still being deleted."""
+# Takes the name of a credential in the inventory; returns the path of a file with its value.
 CredentialFile: TypeAlias = Callable[[str], Path]
 EditOwner: TypeAlias = Callable[[str], None]
 """Takes an object as "KIND.GROUP NAMESPACE/NAME", and edits the label that names its Kustomization."""
 KillPod: TypeAlias = Callable[[str, str], None]
-"""Takes a namespace and a pod's name."""
+"""Takes a namespace and a pod's name, and deletes the pod without a grace period."""
 Inject: TypeAlias = Callable[[str], AbstractContextManager[None]]
-"""Takes a fault's slug; the target has the fault inside the `with` block."""
+"""Takes a fault's name; returns a context manager that injects the fault and reverts it on exit."""
+# Takes a reason, and stops the scenario as unsupported on this cluster.
 SayUnsupported: TypeAlias = Callable[[str], NoReturn]
 
 
@@ -47,7 +54,7 @@ class InPod(Protocol):
 
 
 class Wait(Protocol):
-    """`probes.waiting.eventually` or `holds`. timeouts: a name in the inventory, or a bound that a feature states."""
+    """The type of the polling fixtures: `eventually` waits for a condition, and `holds` requires it to stay true."""
 
     def __call__(
         self,
@@ -58,7 +65,19 @@ class Wait(Protocol):
         timeouts: str | Timeouts,
         abort_if: Callable[[T], str | None] = never,
         vantage: str = "",
-    ) -> T: ...
+    ) -> T:
+        """Poll a condition and return the last observed value.
+
+        Args:
+            observe: A function that reads the current value.
+            until: The condition that the value must meet.
+            expected: A description of the condition, for the report.
+            timeouts: The name of a timeout in the inventory, or explicit limits.
+            abort_if: A function that returns a reason to give up early, or None to continue.
+            vantage: The name of the vantage point, for the report.
+
+        """
+        ...
 
 
 class Unhealthy(Protocol):
@@ -68,19 +87,19 @@ class Unhealthy(Protocol):
 
 
 class JudgedObjects(Protocol):
-    """Returns the snapshot that the scenarios about objects share."""
+    """Returns the shared snapshot of cluster objects that the health checks evaluate."""
 
     def __call__(self) -> Snapshot: ...
 
 
 class Observed(Protocol):
-    """Records `value` as the observation of `what`."""
+    """Adds `value` to the report under the label `what`."""
 
     def __call__(self, what: str, value: object, vantage: str | Vantage = ...) -> None: ...
 
 
 class Attach(Protocol):
-    """Keeps evidence that is longer than a line."""
+    """Attaches longer evidence, such as a log, to the scenario's report."""
 
     def __call__(self, name: str, content: str | bytes, media_type: str = ...) -> None: ...
 
@@ -111,9 +130,14 @@ class Router(Protocol):
 
 
 class Scratch(Protocol):
-    """The scenario's own namespace. `apply` takes the name of a template in `steps/manifests/`, `create` an object.
+    """The scenario's temporary namespace.
 
-    host_label: the end of the host names of its Ingresses, before the domain.
+    `apply` takes the name of a manifest template in `steps/manifests/`, and `create` takes a complete object.
+
+    Attributes:
+        namespace: The name of the namespace.
+        host_label: A suffix that makes the scenario's hostnames unique, as in "web-<host_label>.<domain>".
+
     """
 
     namespace: str
@@ -140,7 +164,10 @@ EditFile: TypeAlias = Callable[[str, str, Callable[[str], str]], None]
 
 
 class GitBranch(Protocol):
-    """The scenario's own branch in the platform's Git repository; `push` replaces all its files, by path."""
+    """The scenario's temporary branch in the platform's Git repository.
+
+    `push` replaces all files on the branch with `files`, which maps paths to contents.
+    """
 
     name: str
 
@@ -148,7 +175,17 @@ class GitBranch(Protocol):
 
 
 class Phase(Protocol):
-    """One unit of one bootstrap. started: Unix time; outcome: "ready" when its gate passed."""
+    """The record of running one unit, a single provisioning task, during a bootstrap.
+
+    Attributes:
+        layer: The provisioning layer that contains the unit.
+        unit: The name of the unit.
+        started: The start time, as a Unix timestamp.
+        seconds: The duration.
+        outcome: The result, which is "ready" if the unit's readiness check passed.
+        detail: An explanation of the outcome.
+
+    """
 
     layer: str
     unit: str
@@ -159,7 +196,16 @@ class Phase(Protocol):
 
 
 class Bootstrap(Protocol):
-    """One bootstrap. planned: its units; needs: the units that each unit needs."""
+    """The record of one run that provisioned the cluster.
+
+    Attributes:
+        from_nothing: Whether the run started without an existing cluster.
+        phases: The records of the units that ran.
+        planned: The names of the units that were supposed to run.
+        needs: The dependencies of each unit, keyed by unit name.
+        finished: The time at which the run finished.
+
+    """
 
     from_nothing: bool
     phases: Sequence[Phase]
@@ -169,9 +215,13 @@ class Bootstrap(Protocol):
 
 
 class Provider(Protocol):
-    """Builds and destroys the target. generation: identifies this build; "" when there is none."""
+    """Builds and destroys the cluster under test."""
 
     def build(self) -> Target: ...
     def destroy(self) -> None: ...
-    def generation(self) -> str: ...
-    def persistent(self) -> Mapping[str, str]: ...
+    def generation(self) -> str:
+        """Return an identifier for the current build of the cluster, or "" if the cluster is not built."""
+        ...
+    def persistent(self) -> Mapping[str, str]:
+        """Return the state fingerprint of each provisioning layer that survives a rebuild, keyed by layer name."""
+        ...

@@ -1,4 +1,9 @@
-"""Cilium connects every node, pod and Service."""
+"""Steps that check that Cilium connects every node, pod and Service.
+
+`settles(check, expected)` polls a check until it returns no findings. `some(kind, objects)` returns the objects,
+and stops the scenario if there are none to check. `inventory.conventions` is true on the reference platform, where
+additional platform-specific checks apply.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +22,7 @@ from clusterspec.steps.wiring import At, InPod
 scenarios("networking/cilium.feature")
 
 SOON = "service_answers"
-"""The timeout for agents to catch up with the pods and Services that other scenarios create and delete."""
+"""The name of the timeout for agents to catch up with pods and Services changed by other scenarios."""
 
 
 @pytest.fixture

@@ -1,4 +1,9 @@
-"""Pods reach each other on every node."""
+"""Steps that check pod-to-pod traffic, Service routing and cluster DNS on every node.
+
+A "greeter", or echo pod, is a test pod that responds to HTTP requests with its own name. Its response is a
+`Greeting`. `Balanced` summarizes repeated requests to a Service: the pods that responded, and the first failure. A
+vantage point is a machine or pod from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -34,12 +39,13 @@ scenarios("networking/cni.feature")
 
 CLIENT = "client"
 Call = Callable[[], "Greeting | NetworkFailure"]
+# The host to request for a Service, keyed by the wording of the step.
 HOSTS: Mapping[str, Callable[[Service], str]] = {
     "cluster IP": lambda service: service.cluster_ip,
     "DNS name": lambda service: f"{service.name}.{service.namespace}",
 }
 DNS_SERVICE = "kube-dns"
-"""The name of the Service of cluster DNS in most distributions, also in front of CoreDNS."""
+"""The name of the cluster DNS Service in most distributions, even where the server is CoreDNS."""
 DNS_PORT = 53
 ZONE = "svc.cluster.local"
 """The default domain of Services."""
@@ -47,7 +53,13 @@ ZONE = "svc.cluster.local"
 
 @dataclass(frozen=True, slots=True)
 class Resolver:
-    """Cluster DNS at its cluster IP, queried from one pod."""
+    """A client that queries cluster DNS.
+
+    Attributes:
+        vantage: The pod that sends the queries.
+        server: The cluster IP of the DNS Service.
+
+    """
 
     vantage: Vantage
     server: str
@@ -170,7 +182,7 @@ def _serves_dns(service: Service) -> bool:
 @then("the echo Service resolves to its cluster IP")
 def service_resolves(eventually: Wait, resolver: Resolver, api: Api, greeters: Greeters) -> None:
     address = _get_service(api, greeters).cluster_ip
-    # CoreDNS watches Services: a new one is in its answers a moment later.
+    # CoreDNS watches Services, so a new Service resolves only after a short delay.
     with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
         eventually(
             lambda: resolver.resolve(greeters.service, greeters.namespace),

@@ -1,4 +1,9 @@
-"""One ingress controller serves every website."""
+"""Steps that check that one ingress controller serves every website.
+
+"Planned" means declared in the inventory, the file that describes the expected cluster. The VPS is the rented
+server that connects the cluster to the public internet. The `NOT_OURS` label selector excludes objects that test
+scenarios created.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +50,7 @@ from clusterspec.websites import routes
 scenarios("networking/ingress.feature")
 
 PORTS = (80, 443)
+# The inventory's name for each client machine (vantage point), keyed by the wording of the step.
 VANTAGES = {"the operator's workstation": "workstation", "the VPS": "vps"}
 Answers = tuple[Handshake | NetworkFailure, Response | NetworkFailure]
 """The outcome of a TLS handshake, and the response to a plain HTTP request, both for one host."""
@@ -52,7 +58,7 @@ Answers = tuple[Handshake | NetworkFailure, Response | NetworkFailure]
 
 @then("the ingress controller has all planned pods, each on another node")
 def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
-    # A rollout may be replacing one of them.
+    # Poll, because a rollout may be replacing one of the pods.
     with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
         eventually(
             lambda: controller_pods(api, inventory),

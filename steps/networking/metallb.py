@@ -1,4 +1,9 @@
-"""MetalLB assigns addresses to LoadBalancer Services."""
+"""Steps that check how MetalLB assigns and announces the addresses of LoadBalancer Services.
+
+"Planned" means declared in the inventory, the file that describes the expected cluster. A "greeter", or echo pod,
+is a test pod that responds to HTTP requests with its own name. The VPS is the rented server that connects the
+cluster to the public internet.
+"""
 
 from __future__ import annotations
 
@@ -30,13 +35,21 @@ scenarios("networking/metallb.feature")
 
 Ranges = frozenset[tuple[IPv4Address | IPv6Address, IPv4Address | IPv6Address]]
 AUTO_ASSIGN = {"only on request": False, "automatically": True}
+# Names of the test Services. NEXT is created after the pool has been exhausted.
 FIRST, SECOND, NEXT = "first", "second", "next"
 _METALLB = Ref("MetalLB", "", "")
 
 
 @dataclass(frozen=True, slots=True)
 class Announced:
-    """A Service that answers, its pods, and the node that announced its address before the failure."""
+    """A working LoadBalancer Service, recorded before a node is powered off.
+
+    Attributes:
+        address: The Service's external IP address.
+        greeters: The echo pods behind the Service.
+        announcer: The node that announced the address at that time.
+
+    """
 
     address: str
     greeters: Greeters

@@ -1,4 +1,8 @@
-"""NetworkPolicies are enforced."""
+"""Steps that check that NetworkPolicies are enforced.
+
+Each scenario starts three test pods ("greeters"): a server, a client that a policy may allow, and a second client,
+named "stranger", that no policy allows. The `guarded` fixture holds these pods.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +28,7 @@ from clusterspec.steps.wiring import InPod, Scratch, Wait
 scenarios("networking/policies.feature")
 
 SERVER, CLIENT, STRANGER = "server", "client", "stranger"
+# The client pods that must get a response, keyed by the wording of the step.
 ANSWERED: Mapping[str, tuple[str, ...]] = {
     "neither": (),
     "both": (CLIENT, STRANGER),
@@ -35,13 +40,22 @@ HOLD_SECONDS = 5.0
 
 @dataclass(frozen=True, slots=True)
 class PolicyTestPods:
-    """A server, and the pods that call it, by their labels."""
+    """The server pod that a NetworkPolicy protects, and its clients.
+
+    Attributes:
+        server: The server pod.
+        callers: A handle for running commands in each client pod, keyed by the pod's label.
+
+    """
 
     server: Pod
     callers: Mapping[str, Vantage]
 
     def find_violations(self, answered: Collection[str]) -> Iterator[Finding]:
-        """Call the server from every pod, and yield a finding for each call that is wrongly allowed or blocked."""
+        """Call the server from every client, and yield a finding for each wrongly allowed or blocked call.
+
+        `answered` names the clients that must get a response. All other clients must be blocked.
+        """
         node, pod = Ref("Node", "", self.server.node), f"{self.server.namespace}/{self.server.name}"
         for name, outcome in map_concurrently(self._call, self.callers).items():
             if outcome.pods and name not in answered:
@@ -54,6 +68,7 @@ class PolicyTestPods:
                 )
 
     def _call(self, name: str) -> Balanced:
+        """Send one request from the named client. The result's `pods` is empty if the server did not respond."""
         # The time limit is inside the pod: a slow `kubectl exec` would look like a dropped packet.
         url = f"http://{self.server.ip}:{greeting.PORT}/"
         return parse_responses(self.callers[name].run(["sh", "-c", REPEATED, "call", url, "1"], timeout=60.0))
@@ -62,7 +77,7 @@ class PolicyTestPods:
 def _start_pods(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> PolicyTestPods:
     first, last = inventory.pod_nodes[0].name, inventory.pod_nodes[-1].name
     server = start_greeters([last], SERVER).pods[last]
-    # Both on one node, so that only their labels tell them apart.
+    # Run both clients on one node, so that they differ only in their labels.
     pods = {name: start_greeters([first], name).pods[first] for name in (CLIENT, STRANGER)}
     return PolicyTestPods(server, {name: in_pod(pod.namespace, pod.name) for name, pod in pods.items()})
 

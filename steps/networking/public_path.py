@@ -1,4 +1,12 @@
-"""An Ingress makes a website public."""
+"""Steps that check that an Ingress makes a website reachable from the public internet.
+
+A new website passes four stages, which the steps call hops. First, its DNS record appears on the primary, the
+cluster's authoritative name server. Second, the record reaches the VPS, the public server that acts as secondary
+name server and proxy. Third, cert-manager issues a certificate. Finally, the website responds to a public client.
+
+"Planned" means declared in the inventory, the file that describes the expected cluster. `own_answers` distinguishes
+a website's own response from the ingress controller's default response.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +78,7 @@ from clusterspec.steps.wiring import Scratch, Wait
 scenarios("networking/public_path.feature")
 
 WITHDRAWN = Timeouts(within=15.0, every=1.0)
-"""Another scenario's host still has its record and its route for a moment after its Ingress was deleted."""
+"""How long to wait for the DNS record and route of another scenario's deleted Ingress to disappear."""
 HOPS = ("resolved by the primary", "resolved by the VPS", "certificate issued", "answers the public internet")
 SECRET = "new-tls"  # noqa: S105 - a Secret's name
 GONE = "NXDOMAIN"
@@ -79,7 +87,14 @@ MEGABYTE = 10**6
 
 @dataclass(frozen=True, slots=True)
 class Publication:
-    """A website being published. `passed` maps each completed stage to the seconds since its creation."""
+    """The progress of a new website through the publication stages.
+
+    Attributes:
+        website: The test website.
+        began: The clock reading, in seconds, when the website was created.
+        passed: The seconds from `began` until each completed stage, keyed by stage name.
+
+    """
 
     website: Website
     began: float = field(default_factory=SYSTEM.now)
@@ -95,7 +110,13 @@ class Publication:
 
 @dataclass(frozen=True, slots=True)
 class Neighbours:
-    """A website to delete, and the records of all other hosts before that, by (server, host and type)."""
+    """A website to delete, and the DNS records of other hosts, which must not change.
+
+    Attributes:
+        first: The website whose Ingress the scenario deletes.
+        before: The other hosts' record data before the deletion, keyed by (server address, "HOST TYPE").
+
+    """
 
     first: Website
     before: Mapping[tuple[str, str], tuple[str, ...]]
@@ -410,7 +431,7 @@ def _list_served_hosts(
 def _request_by_sni(
     vps: Pinned, websites: Websites, hosts: Iterable[str]
 ) -> Mapping[str, Response | NetworkFailure]:
-    """Request hosts from the VPS, which forwards a host without a DNS record as well."""
+    """Request each host directly at the VPS, which forwards by SNI even if the host has no DNS record."""
     return map_concurrently(
         lambda host: anonymous.get(vps, f"https://{host}{websites.path(host)}", timeout=5.0), hosts
     )
@@ -419,7 +440,7 @@ def _request_by_sni(
 def _list_unplanned_hosts(
     websites: Websites, records: Iterable[Record], test_ingresses: Iterable[Ingress]
 ) -> list[str]:
-    """Return the hosts with an Ingress or an A record, without the planned ones and those of scenarios."""
+    """Return the hosts that have an Ingress or an A record, except inventory hosts and test hosts."""
     hosts = {
         expand_wildcard(dns_record.name.rstrip(".")) for dns_record in records if dns_record.rdtype == "A"
     } | {*websites.hosts}
@@ -433,7 +454,7 @@ def _list_unplanned_hosts(
 @when("an anonymous client requests those that need a login, through the VPS", target_fixture="visits")
 def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
     visits = visit_paths(Pinned(internet, _get_vps_address(inventory)), inventory.logins, websites.ingresses)
-    # Record text, not typed facts: the expected responses would otherwise hide the root cause.
+    # Record plain text. As structured observations, these expected responses would mislead root cause analysis.
     record("the answers to anonymous requests", describe_visits(visits), internet)
     return visits
 

@@ -1,4 +1,10 @@
-"""The route survives the loss of a router and of the control server."""
+"""Steps that check that the Tailscale subnet route survives the loss of a router or the control server.
+
+The tailnet is the private Tailscale network that links the cluster to its public server, the VPS. The control-plane
+nodes are its subnet routers. The checks of the `tailnet` fixture return findings; for example, `holder()` checks
+the router that currently serves the route. A `Place` is an (address, port) pair. The `breaking` fixture injects and
+reverts faults.
+"""
 
 from __future__ import annotations
 
@@ -24,12 +30,18 @@ scenarios("networking/tailnet_resilience.feature")
 WITHDRAWN, STOPPED = "route_not_approved", "control_server_stopped"
 """Names of faults in the fault catalogue."""
 SETTLES = Timeouts(within=120.0, every=1.0, hold=2.0)
-"""A client waits up to 30 s between its attempts to connect."""
+"""How long the tailnet may take to recover. A Tailscale client waits up to 30 s between connection attempts."""
 
 
 @dataclass(frozen=True, slots=True)
 class Loss:
-    """A router, and when it was lost, by `time.monotonic`."""
+    """The loss of a subnet router.
+
+    Attributes:
+        router: The node that was powered off or lost its route approval.
+        at: The value of `time.monotonic()` at that moment.
+
+    """
 
     router: Node
     at: float

@@ -1,4 +1,7 @@
-"""Large responses and egress traffic work on every node."""
+"""Steps that check that large responses and egress traffic work on every node.
+
+`greeters` holds one HTTP test pod per node. `outside_clients` uses the same pods to connect to external servers.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ HTTPS_PORT = 443
 
 @pytest.fixture
 def senders(greeters: Greeters, in_pod: InPod) -> dict[str, Vantage]:
-    """The vantage point in the test pod of each node."""
+    """A handle for running commands in each test pod, keyed by node name."""
     return {node: in_pod(pod.namespace, pod.name) for node, pod in greeters.pods.items()}
 
 

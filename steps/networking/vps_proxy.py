@@ -1,4 +1,9 @@
-"""The VPS forwards TLS by SNI without terminating it."""
+"""Steps that check that the VPS forwards TLS to the cluster by SNI without terminating it.
+
+The VPS is the rented server that connects the cluster to the public internet. It also hosts some websites itself
+(`own_sites`), which it must not forward. The steps compare what a public client receives from the VPS with what the
+workstation receives directly from the ingress VIP.
+"""
 
 from __future__ import annotations
 
@@ -44,14 +49,21 @@ scenarios("networking/vps_proxy.feature")
 
 _UNKNOWN = "unknown.example"
 HANDSHAKE = 5.0
-"""Seconds by which a wait for an idle connection may be late."""
+"""Seconds added to the idle period to get the timeout of the idle connection check."""
 Chains = dict[str, "tuple[str, ...] | str"]
-"""The SHA-256 of each certificate of a host's chain, the leaf first; or the failure."""
+"""For each host, the SHA-256 fingerprints of its certificate chain (leaf first), or an error message."""
 
 
 @dataclass(frozen=True, slots=True)
 class Handshakes:
-    """TLS handshakes with one SNI (None: without) at the VPS and at the ingress VIP."""
+    """The results of the same TLS handshake at the VPS and at the ingress VIP.
+
+    Attributes:
+        sni: The server name that the client sent, or None if it sent none.
+        vps: The result at the VPS.
+        ingress: The result at the ingress VIP.
+
+    """
 
     sni: str | None
     vps: Handshake | NetworkFailure
@@ -59,7 +71,7 @@ class Handshakes:
 
     @property
     def forwarded(self) -> bool:
-        """Whether both certificates are the cluster's.
+        """Whether the VPS forwarded the connection, so that the client received a cluster certificate.
 
         Each ingress pod generates its own default certificate, so the issuer is compared as well.
         """
@@ -187,7 +199,7 @@ def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme
 
 
 def _find_expiring(handshakes: HandshakesByHost, days: int) -> dict[str, str]:
-    """Return the hosts without a certificate that is valid for so many days, each with what it presents."""
+    """Describe the handshake of each host whose certificate is missing or expires within `days` days."""
     until = datetime.now(UTC) + timedelta(days=days)
     return {
         host: str(handshake)

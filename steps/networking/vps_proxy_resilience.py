@@ -1,4 +1,9 @@
-"""Websites recover from lost pods, nodes and routes."""
+"""Steps that check that public websites recover after an ingress pod, a node or the tailnet route is lost.
+
+The tailnet is the private Tailscale network that links the cluster to its public server, the VPS. `monitor`
+requests every website from the internet and measures the downtime. `switched` holds the nodes that the scenario
+powered off. The `breaking` fixture injects and reverts faults.
+"""
 
 from __future__ import annotations
 
@@ -32,9 +37,9 @@ from clusterspec.steps.wiring import KillPod, Power, Wait
 scenarios("networking/vps_proxy_resilience.feature")
 
 HOLD = 5.0
-"""Seconds for which all websites must stay up: every second connection may still go to the lost pod or node."""
+"""Seconds for which all websites must stay up, because half of the connections may still go to the lost pod or node."""
 FAULT = "advertised_route_missing"
-"""The fault of the catalogue that removes the tailnet route from the VPS."""
+"""The name of the injectable fault that removes the tailnet route from the VPS."""
 WITH_TAILSCALE = "routes_not_accepted"
 """The fault that removes the route through the Tailscale client, which also works on a live cluster."""
 

@@ -1,4 +1,9 @@
-"""The control plane is complete and rejects anonymous requests."""
+"""Steps that check that the control plane is healthy and rejects unauthorized requests.
+
+"The operator" is the administrator whose kubeconfig the tests use. A rejected request is repeated as the operator
+to prove that the server works. `some(kind, objects)` returns the objects, and stops the scenario if there are none
+to check.
+"""
 
 from __future__ import annotations
 
@@ -39,16 +44,23 @@ from clusterspec.steps.wiring import Target, Wait
 scenarios("nodes/control_plane.feature")
 
 NOBODY = "clusterspec-nobody"
-"""A service account that no binding names; it need not exist to be impersonated."""
+"""The name of a ServiceAccount without RBAC bindings. It need not exist to be impersonated."""
 KUBELETS = "the kubelet of every node"
 _CLOSED = (Refused, True)
-"""A kubelet that refuses the connection, and answers the API server."""
+"""The expected (connection result, is healthy) pair: the port is closed, but the kubelet is healthy."""
 PATHS = {"the cluster's secrets": "/api/v1/secrets", "its own health": "/readyz", "its pods": "/pods"}
 
 
 @dataclass(frozen=True, slots=True)
 class AnonymousRequest:
-    """An anonymous request and its responses, keyed by a kubelet's node name or an API server's address."""
+    """An anonymous request that was sent to one or more servers.
+
+    Attributes:
+        endpoint: The servers as the step describes them, such as "the kubelet of every node".
+        path: The requested URL path.
+        answers: The responses, keyed by a kubelet's node name or an API server's address.
+
+    """
 
     endpoint: str
     path: str
@@ -170,7 +182,10 @@ def only_the_operator_is_authorized(
 def _get_expected_statuses(
     answers: Mapping[str, int | NetworkFailure], status: int, inventory: Inventory
 ) -> dict[str, int]:
-    """Return the status that is expected of each server with these answers."""
+    """Return the HTTP status that each server must give an anonymous client.
+
+    This is normally `status`. If platform-specific checks are off, 403 Forbidden is accepted too.
+    """
     forbidding = [
         name for name in answers if answers[name] == HTTPStatus.FORBIDDEN and not inventory.conventions
     ]
@@ -194,7 +209,7 @@ def component_has_leader(eventually: Wait, api: Api, inventory: Planned, some: S
     before = some(f"lease of the {component}", leadership.get_leadership(api, component))
     with blaming(LEASE_NOT_RENEWED, Ref("Lease", "kube-system", component)):
         assert before is not None
-        # The lease of a dead leader stays; only a live one renews it.
+        # A Lease outlives a crashed leader, so only a renewal proves that the leader is running.
         eventually(
             lambda: leadership.get_leadership(api, component),
             lambda lease: (

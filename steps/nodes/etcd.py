@@ -1,4 +1,4 @@
-"""etcd has the expected members and requires client certificates."""
+"""Steps that check that etcd has the expected members and requires client certificates."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def members_are_planned(
 
 
 def _get_started_address(member: Member) -> str:
-    """Return the address of a member; "" if it has never started."""
+    """Return a member's peer address, or "" if the member has never started."""
     return etcd.get_peer_address(member) if member.name else ""
 
 

@@ -1,4 +1,8 @@
-"""The control plane survives the loss of one control-plane node."""
+"""Steps that check how the control plane behaves when nodes are powered off.
+
+The API must stay writable without one control-plane node, and must reject writes when etcd has lost quorum. The
+steps test writes by updating a Lease. `switched` holds the nodes that the scenario powered off.
+"""
 
 from __future__ import annotations
 
@@ -131,7 +135,7 @@ def quorum_is_lost(
 
 
 def _list_leaders(states: etcd.States) -> list[str]:
-    """Return the leader that each answering member names; "" where it names none."""
+    """Return the leader that each responding etcd member reports, or "" for a member without a leader."""
     return [status.leader for status in states.values() if isinstance(status, Status)]
 
 
@@ -152,7 +156,7 @@ def no_write_is_accepted(
 
 
 def _list_refusing_servers(outcomes: Mapping[str, Outcome]) -> list[str]:
-    """Return the API servers that answer and refuse a write; none if any of them accepts it."""
+    """Return the API servers that responded but rejected the write, or an empty list if any accepted it."""
     if any(isinstance(outcome, Written) for outcome in outcomes.values()):
         return []
     return [name for name, outcome in outcomes.items() if isinstance(outcome, WriteRefused)]

@@ -1,4 +1,8 @@
-"""Nodes have the expected sysctls, clocks and services."""
+"""Steps that check each node's sysctls, clock, system services and IP addresses.
+
+"Planned" means declared in the inventory, the file that describes the expected cluster. `greeters.yaml` is the
+manifest template for test pods.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,10 @@ from clusterspec.steps.wiring import InPod, OnNode, Scratch, ServicesOn, Wait
 scenarios("nodes/kernel.feature")
 
 VITAL = {"s6": frozenset({"containerd", "kubelet"}), "talos": frozenset({"cri", "kubelet"})}
-"""The container runtime and the kubelet, as each init calls them; Talos' "containerd" runs its own services only."""
+"""The service names of the container runtime and the kubelet, keyed by init system.
+
+On Talos the runtime for pods is "cri"; the "containerd" service runs only Talos's own services.
+"""
 Setting = tuple[str, str]
 """A sysctl and its value."""
 
@@ -42,6 +49,7 @@ Setting = tuple[str, str]
 def pods_set_sysctls(
     scratch: Scratch, inventory: Planned, pod_image: str, one: str, value: str, other: str, its_value: str
 ) -> tuple[Setting, Setting]:
+    """Start two pods per node: the first sets sysctl `one` to `value`, the second `other` to `its_value`."""
     nodes = [machine.name for machine in inventory.nodes]
     for key, sysctl_value in ((one, value), (other, its_value)):
         scratch.apply(
@@ -55,12 +63,12 @@ def pods_set_sysctls(
 
 
 def _build_pod_prefix(sysctl: str) -> str:
-    """Return the name that the pods with a sysctl have in common."""
+    """Return the name prefix of the test pods that set this sysctl."""
     return sysctl.replace(".", "-").replace("_", "-")
 
 
 def _list_pods(api: Api, scratch: Scratch, sysctl: str) -> Mapping[str, Pod]:
-    """Return the pods with a sysctl, by their nodes."""
+    """Return the test pods that set this sysctl, keyed by node name."""
     return {
         pod.node: pod for pod in kubernetes.pods(api, scratch.namespace, f"app={_build_pod_prefix(sysctl)}")
     }
@@ -100,7 +108,7 @@ def first_runs(
 
 
 def _require_value(pods: Mapping[str, Pod], in_pod: InPod, sysctl: str, value: str) -> None:
-    """Require the value of a sysctl in the kernel of each pod."""
+    """Assert that the sysctl has this value inside each pod."""
     command = ["cat", f"/proc/sys/{sysctl.replace('.', '/')}"]
     values = {name: in_pod(pod.namespace, pod.name).run(command).stdout.strip() for name, pod in pods.items()}
     expected = dict.fromkeys(pods, value)
@@ -165,7 +173,10 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
 
 
 def _measure_offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
-    """Return the offset of each node's clock. Raises CannotObserve if one may be on either side of `seconds`."""
+    """Return each node's clock offset from the workstation.
+
+    Raises CannotObserve if a measurement is too imprecise to tell whether the offset exceeds `seconds`.
+    """
     offsets = {machine.name: node.clock(api, machine.name) for machine in inventory.nodes}
     slow = [f"{name}: {offset}" for name, offset in offsets.items() if is_inconclusive(offset, seconds)]
     if slow:
@@ -175,7 +186,7 @@ def _measure_offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str,
 
 
 def is_inconclusive(offset: ClockOffset, seconds: int) -> bool:
-    """Return whether the uncertainty of an offset covers this limit."""
+    """Return whether the measurement is too imprecise to tell if the offset exceeds `seconds`."""
     return abs(abs(offset.seconds) - seconds) <= offset.uncertainty
 
 
@@ -210,7 +221,7 @@ def _find_unhealthy_nodes(services: Mapping[str, tuple[NodeService, ...]], init:
 
 
 def _find_stopped_services(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
-    """Return the vital services that do not run."""
+    """Return the essential services that are not running. `init` names the node's init system."""
     return VITAL[init] - {service.name for service in services if service.state is ServiceState.RUNNING}
 
 

@@ -1,4 +1,12 @@
-"""The cluster's nodes match the inventory."""
+"""Steps that check the nodes' readiness, addresses, roles, versions, pod CIDRs and DNS resolvers.
+
+"Planned" means declared in the inventory, the file that describes the expected cluster. "The roadmap's platform" is
+the reference platform that this suite specifies; `inventory.conventions` is true there and enables stricter checks.
+
+`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. `judged_objects()`
+returns the snapshot of cluster objects that the health checks evaluate. A "greeter", or echo pod, is a test pod
+that responds to HTTP requests with its own name.
+"""
 
 from __future__ import annotations
 
@@ -48,6 +56,7 @@ Resolvers = Mapping[str, tuple[resolvers.Resolver, ...]]
 """DNS resolvers by node name."""
 Addresses = Mapping[str, tuple[str, ...]]
 """IP addresses by node name."""
+# The key of the API server's version in a mapping that is otherwise keyed by node name.
 API = "the API"
 CONTROL_PLANE = "control-plane"
 NEUTRAL = node_risks.NEUTRAL
@@ -66,6 +75,7 @@ def stay_ready(
 def _require_stable_readiness(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None:
     """Require the non-optional nodes to stay Ready, because a flapping node may be Ready in a single snapshot."""
     required_nodes = [node.name for node in inventory.nodes if not is_optional_node(snapshot, node.name)]
+    # `patience` is the inventory's table of timeouts, and `hold` is how many seconds a condition must stay true.
     if inventory.patience["stays_ready"].hold:
         holds(
             lambda: [
@@ -112,6 +122,7 @@ def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Address
 
 
 def _expect_all_nodes(inventory: Planned) -> dict[str, bool]:
+    """Map every inventory node to True, the expected result of a per-node check."""
     return {machine.name: True for machine in inventory.nodes}
 
 
@@ -154,7 +165,7 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
 
 
 def _read_interface_addresses(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
-    """Return the IPv4 addresses of each node's network card; none where there is no such card."""
+    """Return the IPv4 addresses of each node's configured interface, or () if the interface is missing."""
     interfaces = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
     return {
         name: next(
@@ -178,7 +189,7 @@ def _locate_stray_address(extra_addresses: Mapping[str, set[str]], vip: str) -> 
 
 
 def _find_extra_addresses(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[str, set[str]]:
-    """Return the addresses beside the planned ones, of the nodes that have any."""
+    """Return each node's addresses other than its inventory address, omitting nodes that have no others."""
     extra_addresses = {
         machine.name: {*cards[machine.name]} - {str(machine.address)} for machine in inventory.nodes
     }
@@ -199,7 +210,7 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
 
 
 def _get_expected_roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, ...]]]:
-    """Return whether each node is of the control plane, and its taints."""
+    """Return the expected (is a control-plane node, taints) pair for each node."""
     return {
         machine.name: (True, (TAINT,)) if machine in inventory.controlplanes else (False, ())
         for machine in inventory.nodes
@@ -234,7 +245,7 @@ def _read_versions(api: Api, inventory: Planned) -> Mapping[str, str]:
 
 
 def _locate_version_mismatch(versions: Mapping[str, str], planned: str, kubelets: Iterable[str]) -> Ref:
-    """Return the cluster if its API has another version than planned; else the first of these nodes."""
+    """Return the object to report: the cluster if the API version is wrong, else the first of `kubelets`."""
     return first_named("Node", kubelets) if versions[API] == planned else CLUSTER
 
 

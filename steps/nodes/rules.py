@@ -1,4 +1,7 @@
-"""Rules reported by the node and control plane steps."""
+"""Rules reported by the node and control plane steps.
+
+"Planned" means declared in the inventory, the file that describes the expected cluster.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Talos is healthy, matches the inventory and rejects anonymous clients."""
+"""Steps that check that Talos is healthy, matches the inventory and rejects anonymous clients.
+
+"Planned" means declared in the inventory, the file that describes the expected cluster. `Stranger` is the result of
+connecting without a client certificate, and `Unanswered` means that the Talos API did not respond.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +50,7 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True)
 class Machines:
-    """The nodes of the inventory, as talosctl on the workstation reaches them."""
+    """Runs talosctl queries from the workstation against every node in the inventory."""
 
     nodes: tuple[Node, ...]
     workstation: Vantage
@@ -59,7 +63,7 @@ class Machines:
         probe: Callable[[Vantage, str, Path | None], T],
         evaluate: Callable[[Node, T], Iterable[Finding]],
     ) -> list[Finding]:
-        """Probe and evaluate every node, and return the findings.
+        """Probe and evaluate every node, and return the findings. `what` labels the observations in the report.
 
         If there are no findings but a node could not be observed, raise its CannotObserve instead of passing.
         """
@@ -93,6 +97,7 @@ def machines(
 
 @pytest.fixture
 def planned_image(inventory: Planned) -> Talos:
+    """The inventory's [talos] table, with the expected version and system extensions."""
     return cast("Talos", inventory.talos)  # these scenarios run only if [talos] is set
 
 
@@ -243,7 +248,14 @@ def _check_anonymous_access(node: Node, access: Stranger) -> Iterator[Finding]:
 
 @dataclass(frozen=True, slots=True)
 class Rebooted:
-    """A node, the id of its boot before the request, and the time of the request."""
+    """A reboot request for one node.
+
+    Attributes:
+        node: The node to reboot.
+        boot: The node's boot ID before the reboot.
+        asked: The time at which the reboot was requested.
+
+    """
 
     node: Node
     boot: str
@@ -291,7 +303,7 @@ def _check_node_recovered(api: Api, rebooted: Rebooted) -> list[Finding]:
     ]:
         message = f"it has returned at {', '.join(addresses) or 'no address'}, not at {node.address}"
         return [Finding.of(NODE_ADDRESS_CHANGED, _get_node_ref(node), message)]
-    # Otherwise the next scenario would see dead pods with the condition Ready.
+    # Also wait for fresh pod statuses. Otherwise the next scenario would see dead pods that still appear Ready.
     pending = [
         reported.reason for reported in matching_nodes if not reported.ready
     ] or stale_status.find_stale_status(api, node.name, rebooted.asked)

@@ -1,4 +1,10 @@
-"""Pod logs are collected and retained."""
+"""Steps that check that pod logs are collected and retained.
+
+A "printer" is a test pod that writes known lines, which the steps then look up in the log store, such as Loki.
+`Printed` records which pods were started and when. `past` holds earlier measurements for comparison.
+`settles(check, expected)` polls a check until it returns no findings. `requires` marks a scenario as unsupported if
+the cluster lacks an optional prerequisite.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +55,7 @@ class Printers:
     def __call__(self, nodes: Iterable[str], command: str) -> Printed:
         """Run a shell command in a pod on each of these nodes."""
         pods, dropped = {node: f"printer-{number}" for number, node in enumerate(nodes)}, dict[str, float]()
+        # Save the store's counters of dropped lines as a baseline, retrying until the store responds.
         self.settles(lambda: dropped.update(self.pipeline().store.dropped()) or (), "the log store answers")
         printed = Printed(self.scratch.namespace, pods, time.time(), dropped)
         self.scratch.apply("printers.yaml", pods=pods, image=self.image, command=command)
@@ -178,7 +185,7 @@ def _check_capacity(
 ) -> Iterator[Finding]:
     settings = monitoring.inventory.logs
     store = logs.store(settings.kind, monitoring.logs())
-    # Loki does not know its size.
+    # Loki does not report its disk usage, so read the kubelet's volume metrics from Prometheus if available.
     metrics = (
         None
         if settings.kind != "loki" or explain_first_unmet(monitoring.inventory, ["metrics"])

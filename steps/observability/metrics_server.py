@@ -1,4 +1,7 @@
-"""kubectl top works."""
+"""Steps that check that the Metrics API and `kubectl top` report resource usage.
+
+`greeters` holds the test pods that an earlier step started.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Traces are collected."""
+"""Steps that send a test trace to the collector and check that the trace store has all of it.
+
+`pod_on(node)` provides a test pod on that node from which to send requests. `settles(check, expected)` polls a
+check until it returns no findings.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ def pod_sends_trace(settles: Settles, api: Api, inventory: Planned, pod_on: At) 
 
 def _send_trace(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Iterator[Finding]:
     service, port = inventory.traces.collector, inventory.traces.collector_port
+    # Look up the collector first, so that a missing collector is reported as such.
     Backend(api, service, port).found()
     namespace, _, name = service.partition("/")
     return traces.send_trace(pod, Ref("Service", namespace, name), f"http://{name}.{namespace}:{port}", trace)

@@ -1,4 +1,8 @@
-"""ActivityWatch stores its user's events."""
+"""Steps that check that ActivityWatch stores a user's events and hides them from anonymous users.
+
+A `Walker` is an HTTP client that keeps cookies like a browser. `people` creates temporary users at the identity
+provider.
+"""
 
 from __future__ import annotations
 
@@ -32,9 +36,11 @@ _PRODUCT = "ActivityWatch"
 
 
 class Buckets(Protocol):
-    """Stores an event in a new bucket; returns the URL of its events, and the last answer."""
+    """Creates temporary buckets, ActivityWatch's containers for events."""
 
-    def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]: ...
+    def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
+        """Store an event with this text in a new bucket. Return the bucket's events URL and the last response."""
+        ...
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +60,7 @@ def _get_site_ref(inventory: Planned) -> Ref:
 
 
 def _open_site(user: Walker, inventory: Planned) -> Page | NetworkFailure:
+    """Open ActivityWatch and follow redirects until one points to the identity provider."""
     provider = f"https://{inventory.host_of('identity')}/"
     return user.follow(
         user.get(f"https://{_get_site_ref(inventory).name}/"), lambda url: url.startswith(provider)

@@ -1,4 +1,7 @@
-"""Bazel's clients share a cache."""
+"""Steps that check that clients share a Bazel remote cache and that anonymous clients cannot write to it.
+
+The `internet` and `workstation` fixtures are the two machines from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -29,19 +32,23 @@ Answers = tuple[Response | NetworkFailure, ...]
 
 
 class Entries(Protocol):
-    """A file and the result of an action; both contain the text."""
+    """Two test cache entries, a file and a Bazel action result. Both contain `text`."""
 
     @property
     def text(self) -> bytes: ...
 
 
 class Cache(Protocol):
-    """A remote cache, and the password of a client."""
+    """A client for the remote cache at `host`, authenticated with a password."""
 
     @property
     def host(self) -> str: ...
-    def store(self, client: Vantage, *, stranger: bool = ...) -> tuple[Entries, Answers]: ...
-    def fetch(self, client: Vantage, entries: Entries) -> Answers: ...
+    def store(self, client: Vantage, *, stranger: bool = ...) -> tuple[Entries, Answers]:
+        """Upload new test entries and return them with the responses. `stranger=True` uploads anonymously."""
+        ...
+    def fetch(self, client: Vantage, entries: Entries) -> Answers:
+        """Download both entries and return the responses."""
+        ...
 
 
 @pytest.fixture

@@ -1,4 +1,8 @@
-"""New host names become public sooner."""
+"""Steps that check how quickly the hostname of a new Ingress resolves on the public internet.
+
+The scenarios cover three ways to speed this up: writing records directly to the name server on the VPS (the
+cluster's public server), writing them to a hosted DNS provider, and shortening the zone's SOA refresh interval.
+"""
 
 from __future__ import annotations
 
@@ -81,6 +85,7 @@ def name_at_provider(create_name: Create, inventory: Planned) -> NewName:
 def name_by_refresh(
     create_name: Create, internet: Vantage, inventory: Planned, record: Recorder, most: int
 ) -> NewName:
+    """Create the Ingress after checking that the zone's refresh interval is at most `most` minutes."""
     zone, vps = str(inventory.dns.short_refresh_zone), inventory.address_of("vps")
     return create_name(zone, vps, _require_short_refresh(internet, vps, zone, record, most * 60))
 

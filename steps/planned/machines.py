@@ -1,4 +1,7 @@
-"""Nodes support gVisor, and the hypervisor has no orphaned volumes."""
+"""Steps that check that nodes support gVisor and that the hypervisor has no orphaned volumes.
+
+A volume is orphaned if no PersistentVolume refers to it. `scratch` is the scenario's temporary namespace.
+"""
 
 from __future__ import annotations
 
@@ -66,7 +69,11 @@ def other_kernel(api: Api, in_pod: InPod, record: Recorder, sandboxed: Pod, runt
 
 @pytest.fixture
 def disks(workstation: Vantage, inventory: Planned) -> Disks:
-    """Lists the volumes on the hypervisor; without a command for that, the scenario is unsupported."""
+    """Return a function that lists the hypervisor's volumes by running a command from the inventory.
+
+    The command is `storage.list_volumes`, or else the one in `rebuild.residue` that lists volumes left over after a
+    destroy. If neither is set, `LeftOut` marks the scenario as unsupported.
+    """
     storage, rebuild = as_written(inventory).storage, inventory.rebuild
     if storage and storage.list_volumes:
         return partial(planned.read_command_output, workstation, storage.list_volumes, Path())
@@ -82,7 +89,7 @@ def volumes_on_hypervisor(disks: Disks, record: Recorder) -> None:
 
 @then("each of them belongs to a PersistentVolume")
 def no_orphan(api: Api, disks: Disks, eventually: Wait) -> None:
-    # A disk exists a little earlier than its PersistentVolume.
+    # Poll, because a new disk is created shortly before its PersistentVolume.
     with blaming_last(VOLUME_ORPHANED, lambda orphans: Ref("Volume", "", next(iter(orphans), ""))):
         eventually(
             lambda: _find_orphans(disks(), planned.volume_names(api)),

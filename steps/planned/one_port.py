@@ -1,4 +1,8 @@
-"""The VPS routes all its services by SNI."""
+"""Steps that check that the VPS serves Headscale and the cluster's websites on port 443 only, routed by SNI.
+
+The VPS is the rented server that connects the cluster to the public internet. `own_sites` lists the hostnames that
+it serves itself. `Pinned` sends a client's requests to a fixed IP address, bypassing DNS.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,7 @@ from clusterspec.steps.vocabulary.websites import request_https
 scenarios("planned/one_port.feature")
 
 _KEY = "/key?v=106"
-"""The first request of a Tailscale client. The number is its capability version."""
+"""The path that a Tailscale client requests first. The number is the client's capability version."""
 
 
 @given("the VPS runs Headscale")
@@ -51,7 +55,7 @@ def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -
 
 
 def _request_keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
-    # No secret is sent, and other scenarios check the certificates.
+    # Skip TLS verification: no secret is sent, and other scenarios check the certificates.
     return {
         site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False) for site in sites
     }

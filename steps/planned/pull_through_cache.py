@@ -1,4 +1,8 @@
-"""The registry caches images from every mirrored registry."""
+"""Steps that check that the pull-through cache stores images from every mirrored upstream registry.
+
+`registry.unseen` in the inventory lists test images that are not expected to have been pulled yet. A "puller" is a
+test pod that makes its node pull one such image. The `breaking` fixture injects and reverts faults.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,7 @@ from clusterspec.steps.wiring import At, Scratch, Wait
 scenarios("planned/pull_through_cache.feature")
 
 FAULT = "upstream_registries_down"
-"""The fault of the catalogue that stops the lab's public registries."""
+"""The name of the injectable fault that stops the upstream registries in the test lab."""
 _MANIFESTS = (
     "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json"
 )

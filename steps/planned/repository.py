@@ -1,4 +1,9 @@
-"""The repository automates ownership checks, tailnet keys and linting."""
+"""Steps that check the automation in the user's infrastructure repository.
+
+Git hooks must reject a commit in which two Flux Kustomizations own the same object. Repeating a Terraform plan must
+not create another auth key for the Tailscale network (tailnet). TFLint must have the required rules enabled and
+report no issues.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,7 @@ if TYPE_CHECKING:
 
 scenarios("planned/repository.feature")
 
+# The source that the report shows for these observations.
 FROM = "the repository"
 REPOSITORY = Ref("Repository", "", "")
 Blocks = dict[str, tuple[str, ...]]
@@ -37,13 +43,13 @@ Blocks = dict[str, tuple[str, ...]]
 
 @pytest.fixture
 def operator(workstation: Vantage, inventory: Planned) -> Operator:
-    """Runs the commands of `[repository]`, which the scenarios need."""
+    """A runner for the commands in the inventory's `[repository]` table, such as the Terraform plan."""
     return Operator(workstation, cast("services.Repository", inventory.repository))
 
 
 @pytest.fixture
 def written(operator: Operator, empty_folder: Path) -> Repository:
-    """The checkout's YAML, rendered manifests and HCL, without its documentation."""
+    """The parsed YAML, rendered manifests and HCL of the checkout, without its documentation."""
     return read(operator.repository.path.absolute(), empty_folder.parent, kinds=("yaml", "rendered", "hcl"))
 
 
@@ -104,6 +110,7 @@ def no_further_key(operator: Operator, record: Recorder, keys_before: int) -> No
 
 @then("the plan would create none")
 def keys_on_demand(makers: Blocks, made: Blocks) -> None:
+    """Assert that no block that the plan would create or read (`made`) is a key-creating block (`makers`)."""
     keys = [address for address, block in made.items() if block in makers.values()]
     with blaming(KEY_MADE_AGAIN, Ref("Block", "", next(iter(keys), ""))):
         assert not keys, f"the apply would create {join_with_and(keys)}"

@@ -1,4 +1,8 @@
-"""ExternalSecrets come from Vault, and a database password can be rotated."""
+"""Steps that check that ExternalSecrets come from Vault and that a database password can be rotated.
+
+The inventory's `[rotation]` table names the ExternalSecret and the application to test. The scenario changes the
+password in Vault, waits for the database to accept it, and changes it back.
+"""
 
 from __future__ import annotations
 
@@ -77,7 +81,7 @@ def _format_names(secrets: list[ExternalSecret]) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Database:
-    """The database that has its password from a Secret."""
+    """A database that reads its password from the Secret `secret`."""
 
     api: Api
     in_pod: InPod
@@ -94,7 +98,7 @@ class Database:
         )
 
     def accepts(self, *passwords: Password) -> dict[str, bool]:
-        """Return for each password, by its fingerprint, whether it opens the database."""
+        """Return whether the database accepts each password, keyed by the password's fingerprint."""
         login = self.logins()[0]
         container = self.in_pod(login.namespace, login.pod, login.container)
         return {
@@ -105,7 +109,15 @@ class Database:
 
 @dataclass(frozen=True, slots=True)
 class Application:
-    """The application of `[rotation]`, as a node reaches it."""
+    """The application that uses the database.
+
+    Attributes:
+        api: The Kubernetes API client.
+        node: The node from which requests are sent.
+        service: The application's Service.
+        path: The URL path that must return HTTP 200.
+
+    """
 
     api: Api
     node: Vantage
@@ -128,7 +140,7 @@ def rotation(inventory: Planned) -> Rotation:
 
 @pytest.fixture
 def copier(api: Api, rotation: Rotation) -> ExternalSecret:
-    """The ExternalSecret with the password."""
+    """The ExternalSecret that copies the database password from Vault into a Secret."""
     namespace, _, name = rotation.secret.partition("/")
     matches = [secret for secret in external_secrets.external_secrets(api, namespace) if secret.name == name]
     return existing("such ExternalSecret", matches, Ref("ExternalSecret", namespace, name))[0]
@@ -156,7 +168,7 @@ def change(
     database: Database,
     password_change: ChangePassword,
 ) -> PasswordChange:
-    """Changes the value in Vault that becomes the database's password."""
+    """A handle on the database password in Vault: `make()` sets a new password and `remove()` restores the old one."""
     (login, *_) = eventually(database.logins, lambda _: True, expected="the database runs", timeouts="reload")
     key = login.key
     vault_fields = [

@@ -1,4 +1,9 @@
-"""The planned services respond, and redirect public logins to the identity provider."""
+"""Steps that check that the roadmap's applications respond and redirect logins to the identity provider.
+
+`running` holds the application's ready pods. `planned.MARKS` gives the path that identifies each product, and
+`answer.itself` is true if the response came from the expected product. `abroad=True` follows redirects to other
+hosts.
+"""
 
 from __future__ import annotations
 
@@ -58,4 +63,5 @@ def login_leads_to_provider(
 
 
 def _is_login_at(page: object, host: str) -> bool:
+    """Return whether the page asks the visitor to sign in at this host."""
     return isinstance(page, Page) and page.asks == f"a sign-in at {host}"

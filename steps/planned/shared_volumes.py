@@ -1,4 +1,7 @@
-"""Pods on several nodes share a volume."""
+"""Steps that check that pods on two nodes can write to one volume and read each other's files.
+
+`sharers` holds the two test pods, keyed by node name. `scratch` is the scenario's temporary namespace.
+"""
 
 from __future__ import annotations
 
@@ -77,7 +80,7 @@ def write_files(in_pod: InPod, sharers: Mapping[str, Pod]) -> None:
 def read_files(
     in_pod: InPod, sharers: Mapping[str, Pod], storage_class: StorageClass, eventually: Wait
 ) -> None:
-    # A client of NFS may keep the listing of a folder for half a minute.
+    # Poll, because an NFS client may cache a directory listing for 30 seconds.
     with blaming(WRITES_NOT_SHARED, Ref("StorageClass", "", storage_class.name)):
         eventually(
             lambda: {node: _read_files(in_pod, pod) for node, pod in sharers.items()},

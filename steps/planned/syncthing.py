@@ -1,4 +1,7 @@
-"""Syncthing stores files from other devices."""
+"""Steps that check that Syncthing receives a file from another device and keeps it when its pod is replaced.
+
+`running` holds the application's ready pods.
+"""
 
 from __future__ import annotations
 
@@ -23,21 +26,31 @@ scenarios("planned/syncthing.feature")
 class Laptop(Protocol):
     """A Syncthing instance that the scenario starts to simulate a laptop."""
 
-    def text(self) -> str: ...
-    def leave(self) -> None: ...
+    def text(self) -> str:
+        """Return the content of the test file on this laptop, or "" if the file has not arrived."""
+        ...
+    def leave(self) -> None:
+        """Stop this Syncthing instance."""
+        ...
 
 
 class Folders(Protocol):
     """Creates folders that the cluster's Syncthing shares."""
 
-    def make(self) -> str: ...
-    def join(self, folder: str, text: str = ...) -> Laptop: ...
-    def state(self, folder: str) -> str: ...
+    def make(self) -> str:
+        """Return the name of a new test folder."""
+        ...
+    def join(self, folder: str, text: str = ...) -> Laptop:
+        """Start a simulated laptop that shares the folder. If `text` is given, write it to the test file."""
+        ...
+    def state(self, folder: str) -> str:
+        """Return why the test file has not reached the cluster yet, or "" if it has."""
+        ...
 
 
 @dataclass(frozen=True, slots=True)
 class Shared:
-    """A folder, the text of its file, and the laptop that has written it."""
+    """A shared folder's name, the content of its test file, and the laptop that wrote the file."""
 
     folder: str
     text: str

@@ -1,4 +1,9 @@
-"""qBittorrent reaches the internet only through a VPN."""
+"""Steps that check that qBittorrent reaches the internet only through a VPN.
+
+qBittorrent downloads a private test torrent. The tracker and the seed must never see the "home address", the public
+IP address of ordinary pods. When the VPN interface is down, no request or DNS query may leave the pod. `running`
+holds the application's ready pods.
+"""
 
 from __future__ import annotations
 
@@ -30,23 +35,35 @@ Leaving = Callable[[str], Egress]
 
 
 class Swarm(Protocol):
-    """A torrent with its tracker and its seed, which is slow at first."""
+    """A test torrent with a tracker and a seed. Both run at `address`, and `url` is the tracker's announce URL."""
 
     @property
     def address(self) -> str: ...
     @property
     def url(self) -> str: ...
-    def progress(self) -> float: ...
-    def speed_up(self) -> None: ...
-    def at_seed(self) -> frozenset[str]: ...
-    def at_tracker(self) -> frozenset[str]: ...
-    def address_of(self, place: Vantage) -> frozenset[str]: ...
+    def progress(self) -> float:
+        """Return the fraction of the torrent that qBittorrent has downloaded."""
+        ...
+    def speed_up(self) -> None:
+        """Remove the seed's initial upload limit, which keeps peers connected long enough to be observed."""
+        ...
+    def at_seed(self) -> frozenset[str]:
+        """Return the IP addresses of the peers connected to the seed."""
+        ...
+    def at_tracker(self) -> frozenset[str]:
+        """Return the IP addresses that announced the torrent to the tracker."""
+        ...
+    def address_of(self, place: Vantage) -> frozenset[str]:
+        """Return the source IP address that the tracker sees for a request from this machine or pod."""
+        ...
 
 
 class Cuts(Protocol):
-    """Takes down the interface by which a pod reaches an address."""
+    """Simulates a VPN outage."""
 
-    def make(self, pod: Running, address: str) -> str: ...
+    def make(self, pod: Running, address: str) -> str:
+        """Take down the interface through which the pod reaches the address, and return the interface's name."""
+        ...
 
 
 def _get_pod_ref(running: tuple[Running, ...]) -> Ref:

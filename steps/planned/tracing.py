@@ -1,4 +1,7 @@
-"""The platform accepts traces."""
+"""Steps that check that the cluster has an OpenTelemetry collector that accepts a span.
+
+`start_greeters` starts the test pod that sends the span. The `planned` module holds probes for roadmap features.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ def collector_of_the_cluster(api: Api, record: Recorder) -> Service:
 
 
 def _find_services_by_port(api: Api, port: int) -> list[Service]:
-    """Return the services with a port."""
+    """Return the Services that expose this port."""
     return [
         service for service in kubernetes.services(api) if port in {offered.port for offered in service.ports}
     ]

@@ -1,4 +1,9 @@
-"""A commit publishes a website."""
+"""Steps that check that a Git commit can update or publish a website.
+
+One scenario edits the front page of the parent domain's website. Another publishes a test application over HTTPS by
+adding a single Kustomize component line. `own_flux` creates temporary Flux objects for the scenario. A "greeter",
+or echo pod, is a test pod that responds to HTTP requests with its own name.
+"""
 
 from __future__ import annotations
 
@@ -122,7 +127,7 @@ def _read_https_component(
 def _deploy_application(
     component: Mapping[str, str], label: str, inventory: Planned, own_flux: OwnFlux, git_branch: GitBranch
 ) -> Application:
-    """Push a Service for the pods with that label beside the component's files, and have Flux apply it."""
+    """Commit the component's files and a Service that selects `app=<label>`, and have Flux apply the Service."""
     name = f"line-{own_flux.scratch.host_label}"
     spec = {"selector": {"app": label}, "ports": [{"port": 80, "targetPort": 8080}]}
     service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": spec}

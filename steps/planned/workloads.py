@@ -1,4 +1,8 @@
-"""The planned workloads have their volumes."""
+"""Steps that check that the roadmap's applications have persistent or shared volumes.
+
+`running` holds the ready pods of the application that an earlier step selected; "each of them" refers to these
+pods.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""etcd and Vault are backed up every night."""
+"""Steps that check that CronJobs take a snapshot of etcd and of Vault every night.
+
+In these steps, `store` is "etcd" or "Vault".
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,7 @@ class Name(NamedTuple):
 
     @property
     def ref(self) -> Ref:
-        """The CronJob."""
+        """A reference to the CronJob, for use in findings."""
         return Ref("CronJob", *self)
 
     def __str__(self) -> str:
@@ -50,7 +53,10 @@ def cron_job_of(api: Api, inventory: Planned, store: str) -> Name:
 
 
 def _require_configured(api: Api, inventory: Planned, store: str, job: Name) -> None:
-    """Raise LeftOut if the CronJob is missing and its name is only a default, which other platforms may not use."""
+    """Mark the scenario unsupported, by raising LeftOut, if a CronJob that the user never configured is missing.
+
+    The default CronJob names come from the reference platform, and other clusters need not use them.
+    """
     is_assumed = inventory.backups is ASSUMED_BACKUPS
     has_default_name = job == ASSUMED_BACKUPS.job(store) and inventory.cluster.conventions is False
     if (is_assumed or has_default_name) and backups.cron_job(api, *job) is None:

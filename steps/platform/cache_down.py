@@ -1,4 +1,7 @@
-"""Nodes pull images without the registry cache."""
+"""Steps that check that nodes can still pull images while the registry cache is down.
+
+The `breaking` fixture injects and reverts faults.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from clusterspec.steps.wiring import Wait
 scenarios("platform/cache_down.feature")
 
 FAULT = "registry_down"
-"""The fault of the catalogue that scales the registry to zero."""
+"""The name of the injectable fault that scales the registry to zero replicas."""
 
 
 @when("the cache is down")

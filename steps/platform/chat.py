@@ -1,4 +1,8 @@
-"""Users talk in private rooms."""
+"""Steps that check private rooms, invitations and file transfer between two Matrix users.
+
+A `Party` is an OIDC relying party: an application that users sign in to through SSO. `people` creates temporary
+users. `position` marks the point in the room's timeline from which the invited user reads messages.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,7 @@ scenarios("platform/chat.feature")
 
 @dataclass(frozen=True, slots=True)
 class Chat:
-    """A room, the client of its owner, and that of another user."""
+    """A private room, with the Matrix clients of its owner and of a second user, the guest."""
 
     room: Room
     owner: Client
@@ -37,7 +41,7 @@ class Chat:
 
     @property
     def server(self) -> Ref:
-        """The homeserver, by its host."""
+        """A reference to the homeserver's host, for use in findings."""
         return Ref("Host", "", self.guest.session.host)
 
 

@@ -1,4 +1,9 @@
-"""The platform recovers from a power failure without intervention."""
+"""Steps that check that the platform recovers from a power failure without intervention.
+
+The router connects the cluster to the internet, and may come back later than the nodes. A `Party` is an OIDC
+relying party: an application that users sign in to through SSO. `own_flux` creates temporary Flux objects for the
+scenario.
+"""
 
 from __future__ import annotations
 
@@ -36,13 +41,21 @@ from clusterspec.steps.wiring import At, Router, Wait
 scenarios("platform/cold_start.feature")
 
 HOLD = 10.0
-"""Seconds for which pods must stay ready: one may crash because another one is not there yet."""
+"""Seconds for which pods must stay ready, because a pod may crash while a dependency is still starting."""
 SOURCE = "after-the-cut"
 
 
 @dataclass(slots=True)
 class ColdStart:
-    """Tracks recovery since power returned. `logins` maps each application to the seconds until its first login."""
+    """Tracks the cluster's recovery after a power failure.
+
+    Attributes:
+        api: The Kubernetes API client.
+        power: The power control, which also lists API statuses that predate the outage.
+        began: The time at which power returned.
+        logins: The seconds from `began` until the first successful login, keyed by application.
+
+    """
 
     api: Api
     power: Outages
@@ -54,6 +67,7 @@ class ColdStart:
         return Timeouts(within=max(bound.within - self.seconds(datetime.now(UTC)), 1), every=2.0, hold=hold)
 
     def seconds(self, until: datetime) -> int:
+        """Return the seconds from the return of power until this time."""
         return round((until - self.began).total_seconds())
 
     def pending(self, namespaces: Collection[str] = ()) -> list[str]:
@@ -63,12 +77,15 @@ class ColdStart:
         return [*self.power.outdated(), *map(str, selected)]
 
     def order(self) -> Mapping[str, int]:
-        """Return the seconds until the last pod of each namespace was ready, the first namespace first."""
+        """Return the seconds that each namespace took until all its pods were ready, fastest first."""
         ready_times = sorted(stale_status.ready_since(self.api).items(), key=lambda entry: entry[1])
         return {namespace: self.seconds(since) for namespace, since in ready_times}
 
     def sign_in(self, party: Party, kind: str, person: Person) -> object:
-        """Try a login, unless one has succeeded; return how it ended."""
+        """Try to sign in to the application, unless an earlier attempt succeeded, and return the result.
+
+        `kind` names the identity provider product, such as "keycloak".
+        """
         if party.name in self.logins:
             return SignedIn(party.username_of(person))
         visitor = party.visitor()

@@ -1,4 +1,8 @@
-"""Workloads have no circular startup dependencies."""
+"""Steps that check that workloads have no circular startup dependencies.
+
+`Needs` is the dependency graph of workloads, the Secrets that they need, and the sources of those Secrets.
+`needs.of` holds the direct dependencies, and `needs.reach(name)` returns an object's transitive dependencies.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,7 @@ def applications_need_vault(
 
 
 def _list_dependencies(needs: Needs, namespace: str, source_namespace: str) -> list[str]:
-    """Return the objects of one namespace that the workloads of another one need, directly or not."""
+    """Return the objects in `source_namespace` that workloads in `namespace` need, directly or indirectly."""
     reachable = {needed for name in needs.workloads(namespace) for needed in needs.reach(name)}
     return sorted(needed for needed in reachable if f" {source_namespace}/" in needed)
 

@@ -1,4 +1,8 @@
-"""Users keep their repositories in Gitea."""
+"""Steps that check that a user can push a commit to Gitea and clone it again.
+
+`sign_in` authenticates a temporary user at the identity provider, and `attempt.returns()` completes the SSO login
+by following the redirect back to Gitea. A `Walker` is an HTTP client that keeps cookies like a browser.
+"""
 
 from __future__ import annotations
 

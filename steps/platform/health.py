@@ -1,4 +1,7 @@
-"""Objects of every kind are healthy."""
+"""Steps that check the health of Services, references, Jobs and other Kubernetes objects.
+
+`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings.
+"""
 
 from __future__ import annotations
 

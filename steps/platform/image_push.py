@@ -1,4 +1,8 @@
-"""Nodes pull the images that are pushed to the registry."""
+"""Steps that push a test image to the cluster's registry and check that a node can pull it.
+
+`PULLER` is the name of the test pod that triggers the pull. `part` and `parts` read a nested object or list from a
+JSON document. `scratch` is the scenario's temporary namespace.
+"""
 
 from __future__ import annotations
 

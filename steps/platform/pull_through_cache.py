@@ -1,4 +1,8 @@
-"""Nodes pull images through the registry cache."""
+"""Steps that check that nodes pull images through the registry cache and can fall back to the upstream.
+
+The "planned" registries are listed in the inventory's `registry.mirrored`. The `found` fixture holds the mirror
+configuration that was read from the nodes.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ from clusterspec.steps.wiring import At, Wait
 scenarios("platform/pull_through_cache.feature")
 
 Mirrors = Mapping[str, tuple[Mirror, ...]]
-"""The mirrors of each node."""
+"""The configured registry mirrors, keyed by node name."""
 
 
 @then("the cache has the image")
@@ -74,6 +78,9 @@ def mirrors_fall_back(found: Mirrors, inventory: Planned) -> None:
 
 
 def _has_upstream_fallback(mirror: Mirror, cache: str) -> bool:
-    """Return whether the order is right. The upstream may be a subdomain, as registry-1.docker.io of docker.io."""
+    """Return whether the mirror tries the cache first and the upstream registry last.
+
+    The upstream host may be a subdomain of the registry, such as registry-1.docker.io for docker.io.
+    """
     first, last = mirror.hosts[0], mirror.hosts[-1]
     return first == cache and last != cache and f".{last}".endswith(f".{mirror.registry}")

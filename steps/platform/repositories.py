@@ -1,4 +1,8 @@
-"""Only its owner can access a private repository."""
+"""Steps that check that a private Gitea repository works for its owner and is closed to everyone else.
+
+A `Party` is an OIDC relying party: an application that users sign in to through SSO. A `Walker` is an HTTP client
+that keeps cookies like a browser.
+"""
 
 from __future__ import annotations
 
@@ -26,24 +30,33 @@ GITEA = "Gitea"
 
 
 class Repository(Protocol):
-    """The user's repository, and the access token that opens it."""
+    """The test user's repository and an access token for it. `token.reveal()` returns the secret value."""
 
     @property
     def url(self) -> str: ...
     @property
     def token(self) -> Revealed: ...
-    def push(self, megabytes: int) -> str: ...
+    def push(self, megabytes: int) -> str:
+        """Push a commit with this much test data, and return the commit hash."""
+        ...
 
 
 @dataclass(frozen=True, slots=True)
 class Pushed:
-    """A repository with one commit."""
+    """A test repository after a push.
+
+    Attributes:
+        hosted: An API client for the repository, authenticated as its owner.
+        commit: The hash of the pushed commit.
+
+    """
 
     hosted: HostedRepository
     commit: str
 
 
 def _sign_in_new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
+    """Create a temporary user, complete an SSO login, and return the signed-in HTTP client."""
     attempt = sign_in(party, people.make())
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         assert isinstance(outcome := attempt.returns(), SignedIn), (

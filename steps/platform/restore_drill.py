@@ -1,4 +1,9 @@
-"""Snapshots of etcd and Vault can be restored."""
+"""Steps for the restore tests ("drills") of etcd and Vault snapshots.
+
+Each scenario writes a value, takes a snapshot, changes the value, and restores the snapshot into a temporary
+server. That server must have the original value. `scratch` is the scenario's temporary namespace. `scratch_kv`
+writes temporary Vault secrets that are removed after the scenario.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +36,14 @@ NAME, KEY, ORIGINAL, CHANGED = "note", "text", "original-value", "changed-value"
 
 @dataclass(frozen=True, slots=True)
 class Restored:
-    """A new server with a restored snapshot. job: the Job that runs its pod."""
+    """A temporary server into which a snapshot is restored.
+
+    Attributes:
+        job: The name of the Job that runs the server's pod.
+        place: A handle for running commands in that pod.
+        snapshot: The snapshot to restore.
+
+    """
 
     job: str
     place: Vantage

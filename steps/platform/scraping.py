@@ -1,4 +1,4 @@
-"""Firecrawl reads websites."""
+"""Steps that check that Firecrawl scrapes the test website and returns it as Markdown."""
 
 from __future__ import annotations
 

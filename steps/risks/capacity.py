@@ -1,4 +1,13 @@
-"""No resource is nearly exhausted, and no credential expires soon."""
+"""Steps that check that no resource is nearly exhausted and no credential expires soon.
+
+A `Level` is one measurement of a resource's usage against its limit. `remembered` stores measurements between runs
+so that growth can be extrapolated. "The planned days" is the warning period, `cluster.days_left` in the inventory.
+
+`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. `judged_objects()`
+returns the snapshot of cluster objects that the health checks evaluate. `unaccepted` drops the findings that the
+user has accepted in the inventory. `away` holds the names of optional nodes that are offline and therefore skipped.
+`products` reads Vault, the identity provider and the applications through their admin APIs.
+"""
 
 from __future__ import annotations
 
@@ -127,7 +136,7 @@ def stored_credentials_last(api: Api, inventory: Planned, some: Some, ending: En
 
 
 def _find_operator_rotated(objects: Objects, inventory: Planned) -> set[str]:
-    """Return the Secrets that an operator replaces by itself, although they name no owner."""
+    """Return the Secrets that a Kubernetes operator rotates automatically even though they have no ownerReference."""
     metadata_only = (
         {"apiVersion": "v1", "kind": "Secret", "metadata": secret["metadata"]}
         for secret in objects.all("Secret")
@@ -150,4 +159,5 @@ def vault_tokens_last(api: Api, products: Products, ending: Ending, unaccepted: 
     )
 )
 def nothing_ends(source: str, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
+    """Check the expiry dates of the credentials in `source`, which `products.ends` lists."""
     no_findings(unaccepted(ending(products.ends(source))))

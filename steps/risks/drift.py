@@ -1,4 +1,9 @@
-"""Settings outside Git match the accepted baseline."""
+"""Steps that check that settings kept outside Git still match the baseline from `clusterspec drift --accept`.
+
+`products` reads Vault, the identity provider and the applications through their admin APIs. `some(kind, objects)`
+returns the objects, and stops the scenario if there are none to check. `unaccepted` drops the findings that the
+user has accepted in the inventory.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""No object in the accepted baseline has disappeared."""
+"""Steps that check that no object recorded by `clusterspec drift --accept` has disappeared.
+
+`HOLDINGS` names the section of that baseline that lists workloads, CronJobs, Ingresses and volumes.
+`products.settings(HOLDINGS)` reads the current list from the cluster. `some(kind, objects)` returns the objects,
+and stops the scenario if there are none to check. `unaccepted` drops the findings that the user has accepted in the
+inventory.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The next node can be drained and restarted."""
+"""Steps that check whether it is safe to drain and restart the next node during rolling maintenance.
+
+`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. The check named
+"comeback" tests whether evicted pods could start on another node.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""The prerequisites for restarts and renewals are met."""
+"""Steps that check that pods could restart, Vault could be unsealed and certificates could be renewed.
+
+These problems stay hidden while the current pods keep running, for example a deleted image or Secret.
+
+`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. `some(kind,
+objects)` returns the objects, and stops the scenario if there are none to check. `unaccepted` drops the findings
+that the user has accepted in the inventory. `remembered` stores values between runs. A vantage point is a machine
+or pod from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -86,10 +94,11 @@ def registries(target: Target, inventory: Planned, workstation: Vantage, at_node
 
 @pytest.fixture
 def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, some: Some) -> JudgedPulls:
-    """Return a function that selects the image pulls to evaluate.
+    """Return a function that selects which registry responses are evaluated.
 
-    Without platform-specific checks, an image that perhaps only nodes can pull is ignored until some run has seen its
-    repository served.
+    Nodes may have network access or credentials that the workstation lacks, so a failed request does not always
+    mean that an image is unavailable. Such a failure is ignored unless this run or an earlier run could read the
+    image's repository. On the reference platform (`inventory.conventions`), every response is evaluated.
     """
 
     def select_pulls(answers: images.Answers) -> images.Answers:
@@ -190,6 +199,7 @@ def keys_unseal(
 
 
 def _read_sealed_sample(servers: VaultServers) -> unseal.Sealed:
+    """Read a sample of data encrypted by Vault's seal, against which the stored unseal keys can be tested."""
     active = existing("active server of Vault", vault.active_servers(servers))
     with open_reader(servers.client(active[0].name)) as reader:
         return unseal.sample(reader)
@@ -204,7 +214,10 @@ def _check_unseal_keys(api: Api, sealed: unseal.Sealed, namespace: str, name: st
 def surroundings(
     target: Target, inventory: Planned, workstation: Vantage, at_node: At, tmp_path: Path
 ) -> renewal.Surroundings:
-    """The vantage points and DNS lookup for renewal checks. The cluster's zone is queried uncached, at its primary."""
+    """The clients and DNS lookup function that the certificate renewal checks use.
+
+    Names in the cluster's domain are queried at the cluster's own name server to avoid cached responses.
+    """
     outside, declared = target.vantages.get("internet", workstation), target.inventory
 
     @cache

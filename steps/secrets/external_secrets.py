@@ -1,4 +1,10 @@
-"""External Secrets copies values from their stores into Secrets."""
+"""Steps that check that the External Secrets Operator copies values from its stores into Secrets.
+
+Values are compared by digest, so they never appear in a report. A "target" is the Secret that an ExternalSecret
+writes. `administered_vault` gives access to the Vault servers with an administrator token. `some(kind, objects)`
+returns the objects, and stops the scenario if there are none to check. "The roadmap's platform" is the reference
+platform that this suite specifies; `inventory.conventions` is true there and enables stricter checks.
+"""
 
 from __future__ import annotations
 
@@ -38,11 +44,11 @@ from clusterspec.steps.wiring import SayUnsupported, Scratch, Unhealthy, Wait
 scenarios("secrets/external_secrets.feature")
 
 Targets = Mapping[str, "SecretDigests | None"]
-"""The Secret of each ExternalSecret, by its namespace and name."""
+"""The target Secret of each ExternalSecret, keyed by "NAMESPACE/NAME", or None if the Secret is missing."""
 NAME = "absent"
 _EXTERNAL_SECRETS = Ref("external-secrets", "", "")
 LATE = timedelta(minutes=2)
-"""The operator works on one ExternalSecret after another and retries: a refresh this late is overdue."""
+"""How late a refresh may be before it is overdue. The operator processes ExternalSecrets in turn and retries."""
 
 
 def _list_platform_secrets(api: Api) -> tuple[ExternalSecret, ...]:
@@ -112,10 +118,14 @@ def _is_complete(secret: SecretDigests | None) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """The result of comparing Secrets ("NAMESPACE/NAME") with Vault.
+    """The result of comparing Secrets with Vault. Secrets are identified as "NAMESPACE/NAME".
 
-    `from_vault` holds every Secret that copies values from Vault unchanged. `compared` excludes the Secrets that
-    differ only from a version written after their last refresh.
+    Attributes:
+        compared: The Secrets for which the comparison was conclusive. A difference is inconclusive if the value in
+            Vault was written after the Secret's last refresh.
+        differing: A description of each difference.
+        from_vault: All Secrets that copy values from Vault unchanged.
+
     """
 
     compared: frozenset[str]
@@ -177,7 +187,7 @@ def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
                 f"{_get_target_name(secret)}: {difference}"
                 for difference in _find_differences(target, vault_secret, source, secret)
             ]
-            # A later version in Vault may differ, and proves nothing then.
+            # A difference is inconclusive if Vault's value changed after the last refresh.
             if differences and not _is_comparable(vault_secret, secret):
                 undecided.add(_get_target_name(secret))
             if _is_comparable(vault_secret, secret) or not isinstance(vault_secret, KvSecret):
@@ -230,7 +240,7 @@ def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> N
 
 
 def _list_unready_reasons(api: Api, namespace: str) -> list[str]:
-    """Return why ExternalSecrets are not Ready: the condition is generic, the event has Vault's answer."""
+    """Return why ExternalSecrets are not Ready. Events are included because only they contain Vault's error."""
     waiting = [secret for secret in external_secrets.external_secrets(api, namespace) if not secret.ready]
     names = {f"ExternalSecret/{secret.name}" for secret in waiting}
     events = [event for event in kubernetes.events(api, namespace) if event.subject in names]

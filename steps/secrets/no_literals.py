@@ -1,4 +1,7 @@
-"""Secret values are stored only in Secrets."""
+"""Steps that check that secret values appear only in Secrets, not in other objects or literal env values.
+
+`some(kind, objects)` returns the objects, and stops the scenario if there are none to check.
+"""
 
 from __future__ import annotations
 
@@ -42,4 +45,5 @@ def _search_environments(api: Api, some: Some) -> literals.Search:
 
 
 def _get_first_holder(search: literals.Search) -> Ref:
+    """Return a reference to the first object that contains a secret value, or to the cluster if none does."""
     return Ref.read(search.found[0].where.partition(": ")[0]) if search.found else subjects.CLUSTER

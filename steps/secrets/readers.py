@@ -1,4 +1,8 @@
-"""Users can read only the secrets that their group permits."""
+"""Steps that check that a member of the admin group can read a Vault secret and other SSO users cannot.
+
+A `Party` is an OIDC relying party: an application that users sign in to through SSO. `people` creates temporary
+users. `scratch_kv` writes temporary Vault secrets that are removed after the scenario.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Pods restart when their Secret changes."""
+"""Steps that check that Reloader restarts a workload's pods when its Secret changes.
+
+A consumer is a workload that uses a Secret. The test Deployment named "bystander" uses a different Secret and must
+not restart. `scratch` is the scenario's temporary namespace. `scratch_kv` writes temporary Vault secrets that are
+removed after the scenario.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +45,7 @@ _RELOADER = Ref("Reloader", "", "")
 
 @dataclass(frozen=True, slots=True)
 class Deployments:
-    """Deployments annotated for Reloader; each uses the Secret of its own name."""
+    """Creates test Deployments annotated for Reloader. Each uses a Secret with the same name as the Deployment."""
 
     api: Api
     scratch: Scratch
@@ -164,7 +169,7 @@ def workloads_are_annotated(api: Api, record: Recorder) -> None:
 
 
 def _list_vault_consumers(api: Api) -> tuple[Consumer, ...]:
-    """Return the workloads, each with only its Secrets from Vault."""
+    """Return the workloads that use a Secret from Vault, with their other Secrets filtered out."""
     stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
     from_vault = {
         (secret.namespace, secret.target)

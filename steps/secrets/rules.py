@@ -1,4 +1,8 @@
-"""Rules reported by the secret management steps."""
+"""Rules reported by the secret management steps.
+
+Layer 00 is the first provisioning layer. It holds the Sealed Secrets key pair and is kept when the cluster is
+destroyed and rebuilt. "Planned" means declared in the inventory, the file that describes the expected cluster.
+"""
 
 from clusterspec.findings.rule import Rule
 

@@ -1,4 +1,13 @@
-"""The cluster decrypts SealedSecrets with the layer 00 key pair and no other."""
+"""Steps that check that the cluster decrypts SealedSecrets with the layer 00 key pair and no other.
+
+Layer 00 is the first provisioning layer. It holds the Sealed Secrets key pair and is kept when the cluster is
+destroyed and rebuilt. `sealing_pair_before` is that key pair as read at the start of the scenario, and
+`strange_certificate` is an unrelated certificate.
+
+`some(kind, objects)` returns the objects, and stops the scenario if there are none to check. "The roadmap's
+platform" is the reference platform that this suite specifies; `inventory.conventions` is true there and enables
+stricter checks.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +47,11 @@ Apply = Callable[[bytes, str], None]
 
 @pytest.fixture
 def apply(scratch: Scratch) -> Apply:
-    """``apply(certificate, name)``: create the SealedSecret NAME with a value that was sealed for this name."""
+    """Return a function `apply(certificate, name)` that seals the test value and creates a SealedSecret from it.
+
+    The value is sealed for a Secret called `name`, but the object is always called `NAME`. Passing any other name
+    therefore produces a SealedSecret that must fail to decrypt.
+    """
 
     def apply_sealed_value(certificate: bytes, name: str) -> None:
         value = sealed_secrets.seal(certificate, scratch.namespace, name, VALUE)
@@ -130,7 +143,7 @@ def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[
 def _read_keys(
     api: Api, record: Recorder
 ) -> tuple[Mapping[str, frozenset[str]], Mapping[str, frozenset[str]]]:
-    """Return the sealed keys, and those of the Secrets that exist."""
+    """Return the data keys of each SealedSecret and of each resulting Secret, both keyed by "NAMESPACE/NAME"."""
     sealed_keys = {
         f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.list_platform_secrets(api)
     }

@@ -1,4 +1,8 @@
-"""The sealing key pair in layer 00 is strong and valid."""
+"""Steps that check that the Sealed Secrets key pair is strong and its certificate is valid.
+
+`sealing_pair_before` is the key pair from the inventory's credentials, read at the start of the scenario.
+`pair.whole` is true if the private key matches the certificate.
+"""
 
 from __future__ import annotations
 

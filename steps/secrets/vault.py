@@ -1,4 +1,8 @@
-"""Vault stores secrets on three Raft peers."""
+"""Steps that check Vault's Raft cluster, volumes, secret versioning, auth methods and UI.
+
+`administered_vault` gives access to the Vault servers with an administrator token. `scratch_kv` writes temporary
+Vault secrets that are removed after the scenario.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ scenarios("secrets/vault.feature")
 NAME, KEY = "note", "text"
 OLD, NEW = "the first value", "the second value"
 TITLES = ("<title>OpenBao", "<title>Vault")
-"""The page titles of the products with Vault's API."""
+"""The HTML titles of the UIs of Vault and of its fork OpenBao."""
 OK = 200
 UNKNOWN_ROLE = "clusterspec-unknown-role"
 RWO = {"ReadWriteOnce", "ReadWriteOncePod"}
@@ -59,7 +63,7 @@ def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventua
 
 @then("the voters follow the one active server")
 def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
-    # The servers answer one after another: during an election their answers do not match.
+    # Poll, because the servers respond at different moments and may disagree during an election.
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
             lambda: cluster(administered_vault),
@@ -198,7 +202,7 @@ def _try_roles(
 
 
 def _list_roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsupported) -> list[str]:
-    """Return the roles of pods, from the secret stores, or the role of users, from the inventory."""
+    """Return the Vault roles to test: the inventory's role for OIDC, otherwise the roles that secret stores use."""
     if method == "oidc":
         party = inventory.relying_parties["vault"]
         return [party.role or unsupported("[relying_parties.vault] has no role")]
@@ -221,7 +225,7 @@ def open_page(
 
 @then("the page loads with a certificate of the chosen ACME environment")
 def page_loads(page: Response | NetworkFailure) -> None:
-    # The client trusts only the chosen environment: another certificate is a failure, not a response.
+    # The client trusts only the CAs of the configured ACME environment, so any other certificate fails the request.
     with blaming(VAULT_UI_NOT_SERVED, VAULT):
         assert isinstance(page, Response), f"the Vault UI did not load: {page}"
         assert page.status == OK, f"the Vault UI returned {page}; expected HTTP {OK}"

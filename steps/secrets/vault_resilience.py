@@ -1,4 +1,8 @@
-"""Vault survives the loss of one server."""
+"""Steps that check that Vault stays available and loses no data when one server is killed or sealed.
+
+`administered_vault` gives access to the Vault servers with an administrator token. `scratch_kv` writes temporary
+Vault secrets that are removed after the scenario.
+"""
 
 from __future__ import annotations
 
@@ -71,7 +75,13 @@ class Writer:
 
 @dataclass(frozen=True, slots=True)
 class Disturbed:
-    """A server's pod before it was killed or sealed, and the leader at that time."""
+    """The state just before the scenario killed or sealed a Vault server.
+
+    Attributes:
+        pod: The pod of the affected server.
+        leader: The server that was the Raft leader at that time.
+
+    """
 
     pod: Pod
     leader: Member
@@ -79,7 +89,7 @@ class Disturbed:
 
 @pytest.fixture
 def writer(scratch_kv: ScratchKv, administered_vault: VaultServers) -> Writer:
-    """Writes secrets of the scenario."""
+    """A writer for the scenario's temporary Vault secrets."""
     return Writer(scratch_kv, administered_vault)
 
 
@@ -92,7 +102,7 @@ class Pods:
     eventually: Wait
 
     def choose(self, *, leads: bool) -> Disturbed:
-        """Return the leader, or the first standby server; waits during an election."""
+        """Select the leader if `leads` is true, otherwise the first standby. Wait for any election to finish."""
         with blaming(RAFT_DEGRADED, VAULT):
             leader = self.eventually(
                 lambda: cluster(self.servers).leader,

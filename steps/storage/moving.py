@@ -1,4 +1,8 @@
-"""A volume moves with its pod."""
+"""Steps that check that a volume and its data follow a pod to another node.
+
+A "keeper" is a test pod that mounts the test PVC. The first pod writes a file, and its replacement on another node
+must read the file. `scratch` is the scenario's temporary namespace.
+"""
 
 from __future__ import annotations
 
@@ -62,7 +66,7 @@ class VolumePods:
 
     @property
     def storage_class(self) -> Ref:
-        """The class of the volume."""
+        """A reference to the volume's StorageClass, for use in findings."""
         return Ref("StorageClass", "", self.class_name)
 
     def _list_pods(self, name: str) -> tuple[Pod, ...]:
@@ -82,7 +86,10 @@ class VolumePods:
 def keepers(
     scratch: Scratch, api: Api, pod_image: str, inventory: Planned, eventually: Wait
 ) -> Iterator[VolumePods]:
-    """A PersistentVolumeClaim for pods that move; its volume is deleted with it."""
+    """Create the test PVC and yield a helper that starts pods with it.
+
+    Afterwards, the volume's reclaim policy is set to Delete, so that the volume is removed with the PVC.
+    """
     class_name = inventory.storage.moving_class_name or inventory.storage.class_name
     scratch.apply("kept_volume.yaml", name=CLAIM, class_name=class_name)
     pods = VolumePods(scratch, api, pod_image, class_name, eventually)

@@ -1,4 +1,4 @@
-"""The platform's data can be restored. The steps are the shared ones of `vocabulary/restores.py`."""
+"""Load the scenarios that restore the platform's backups. Their steps are in `vocabulary/restores.py`."""
 
 from pytest_bdd import scenarios
 

@@ -1,4 +1,7 @@
-"""Rules reported by the storage steps."""
+"""Rules reported by the storage steps.
+
+The "planned" StorageClass is the one that `storage.class_name` names in the inventory.
+"""
 
 from clusterspec.findings.rule import Rule
 

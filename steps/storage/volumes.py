@@ -1,4 +1,12 @@
-"""Data outlives its pod and its PersistentVolumeClaim."""
+"""Steps that check StorageClasses and PVCs, and that data outlives its pod and its PVC.
+
+A "keeper" is a test pod that mounts the test PVC. `scratch` is the scenario's temporary namespace. "Planned" means
+declared in the inventory, the file that describes the expected cluster. "The roadmap's platform" is the reference
+platform that this suite specifies; `inventory.conventions` is true there and enables stricter checks.
+
+`some(kind, objects)` returns the objects, and stops the scenario if there are none to check. `unhealthy(name)` runs
+the named health check on the cluster's objects and returns its findings.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +61,7 @@ class OwnClaim:
         return next(iter(storage.claims(self.api, self.scratch.namespace)), None)
 
     def delete_volume_with_claim(self) -> bool:
-        """Set the reclaim policy of its volume to Delete."""
+        """Set the reclaim policy of the PVC's volume to Delete. Return True, so that `eventually` can retry the call."""
         for volume in storage.volumes(self.api):
             if volume.claim == f"{self.scratch.namespace}/{CLAIM}":
                 self.scratch.apply("volume_to_delete.yaml", name=volume.name)
@@ -75,7 +83,7 @@ class OwnClaim:
 def own_claim(
     scratch: Scratch, api: Api, pod_image: str, eventually: Wait, inventory: Planned
 ) -> Iterator[OwnClaim]:
-    """A PersistentVolumeClaim of the planned class; its volume is deleted with it."""
+    """Create a test PVC with the inventory's StorageClass, and make sure that its volume is deleted afterwards."""
     scratch.apply("kept_volume.yaml", name=CLAIM, class_name=inventory.storage.class_name)
     claim = OwnClaim(scratch, api, pod_image, eventually)
     yield claim
@@ -227,7 +235,7 @@ def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
 
 @when("the pod and the claim are deleted", target_fixture="volume")
 def delete_claim(scratch: Scratch, own_claim: OwnClaim) -> str:
-    """Return the name of the volume."""
+    """Delete the pod and the PVC, and return the name of the PersistentVolume that was bound to the PVC."""
     claim = own_claim.read()
     for kind, name in (("Pod", FIRST), ("PersistentVolumeClaim", CLAIM)):
         scratch.delete(kind, name)

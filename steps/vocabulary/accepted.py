@@ -1,4 +1,8 @@
-"""Filter out the findings that the inventory accepts, so that they do not fail a scenario."""
+"""Filter out the findings that the inventory accepts, so that they do not fail a scenario.
+
+Users list known problems in the inventory's `[[accepted]]` tables. `COUNTING` is a context variable that holds the
+running scenario's filter.
+"""
 
 from __future__ import annotations
 
@@ -21,5 +25,8 @@ class Unaccepted(Protocol):
 
 @pytest.fixture
 def unaccepted() -> Unaccepted:
-    """Return the filter for steps that process findings further. `no_findings` and waits apply it themselves."""
+    """Return the filter, for steps that need the remaining findings as a list.
+
+    `no_findings` and polling helpers such as `eventually` apply the filter automatically.
+    """
     return lambda findings: list(COUNTING.get()(findings))

@@ -1,4 +1,9 @@
-"""Steps for any application's Kubernetes objects. Their docstrings are the examples that `explain` prints."""
+"""Reusable steps that check any application's Kubernetes objects.
+
+The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
+step arguments and expands inventory references such as `{cluster.domain}`. `sentence.named` splits "NAMESPACE/NAME"
+into its two parts.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +61,10 @@ def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
 
 
 def _build_resource_reader(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Resource | str]:
-    """Return a function that reads an object. It raises ValueError unless the step identifies exactly one."""
+    """Return a function that reads the object, or returns a message if the object does not exist.
+
+    The function raises ValueError if the kind is ambiguous or is Secret, or if the namespace does not fit the kind.
+    """
     kinds: list[Served] = []
 
     def observe() -> Resource | str:

@@ -1,4 +1,12 @@
-"""Steps for any application's website. Their docstrings are the examples that `explain` prints."""
+"""Reusable steps that check any application's website.
+
+The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
+step arguments and expands inventory references such as `{cluster.domain}`.
+
+`place` is a step's optional "from …" clause. It selects the vantage point, the machine that sends the request.
+`page.interception` tells whether a login page was served instead of the application: `evidence` is set if that is
+certain, and `doubt` if it is possible. `page.barrier` classifies how the page restricts access.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +76,7 @@ def _has_content(page: Page | NetworkFailure, text: str = "") -> bool:
 
 
 def _fetch_content(vantage: Vantage, url: str, roots: Path | None, text: str) -> Page | NetworkFailure:
-    """Raises CannotObserve if the page would pass, but may be a login page."""
+    """Fetch a page. Raise CannotObserve if it has the expected content but might be a login page."""
     page = pages.visit(vantage, url, roots)
     if isinstance(page, Page) and _has_content(page, text) and page.interception.doubt:
         raise CannotObserve(f"whether the application serves {url}", vantage.name, str(page))
@@ -78,7 +86,11 @@ def _fetch_content(vantage: Vantage, url: str, roots: Path | None, text: str) ->
 def _fetch_status(
     vantage: Vantage, url: str, roots: Path | None, status: int
 ) -> Response | Page | NetworkFailure:
-    """Return a `Page` if the expected 2xx status comes from a login page. Raises CannotObserve if it may."""
+    """Request a URL for a status check, and normally return the response or the network failure.
+
+    If the expected 2xx status comes from a login page, return a `Page` instead, which fails the check. Raise
+    CannotObserve if it is unclear whether the response is a login page.
+    """
     response = http.get(vantage, url, verify=roots)
     if not isinstance(response, Response) or response.status != status:
         return response
@@ -93,7 +105,7 @@ def _ends_at(page: Page, provider: str) -> bool:
 
 
 def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) -> Page | NetworkFailure:
-    """Raises CannotObserve if the response neither proves nor disproves a login."""
+    """Fetch a page, following redirects to other hosts. Raise CannotObserve if it is unclear whether it needs a login."""
     page = pages.visit(vantage, url, roots, abroad=True)
     if isinstance(page, Page) and _ends_at(page, provider) and page.barrier.kind in {"denied", "unclear"}:
         hint = "" if page.barrier.doubt else "; it offers no login, so use `answers with the status 403`"
@@ -110,7 +122,10 @@ def _resolve_addresses(
 
 
 def _has_addresses(resolved: tuple[str, ...] | NetworkFailure, expected: str) -> bool:
-    """Return whether a name has any address or, if some are expected, exactly those in their IP versions."""
+    """Return whether a hostname resolved to exactly the `expected` addresses, or to any address if that is empty.
+
+    Only the IP versions that occur in `expected` are compared.
+    """
     if not isinstance(resolved, tuple):
         return False
     expected_addresses = set(map(ip_address, expected.replace(",", " ").split()))

@@ -1,4 +1,8 @@
-"""The bootstraps of this run."""
+"""Shared steps and helpers for checking the cluster bootstraps that this test run performed.
+
+A bootstrap builds the platform in layers. Each layer consists of units, the individual provisioning tasks. A phase
+is the record of one execution of a unit.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ BOOTSTRAP = Ref("Bootstrap", "", "")
 
 @given("the platform was bootstrapped from scratch", target_fixture="bootstrap")
 def bootstrapped_from_scratch(target: Target, bootstrap_runs: Sequence[Bootstrap]) -> Bootstrap:
-    """Return the latest bootstrap from scratch of this run."""
+    """Return this run's latest bootstrap that started without an existing cluster."""
     fresh_runs = [run for run in bootstrap_runs if run.from_nothing]
     if not fresh_runs:
         raise CannotObserve(
@@ -34,7 +38,10 @@ def get_failed_unit(bootstrap: Bootstrap) -> Ref:
 
 
 def list_unit_problems(bootstrap: Bootstrap) -> list[str]:
-    """Return the units that failed, ran twice, never ran or were not planned. Two layers may have units of one name."""
+    """Describe each unit that failed, ran more than once, never ran or was not in the plan.
+
+    Executions are counted per layer, because two layers may each have a unit with the same name.
+    """
     run_counts = Counter((phase.layer, phase.unit) for phase in bootstrap.phases)
     names, planned = {unit for _, unit in run_counts}, set(bootstrap.planned)
     return [

@@ -1,4 +1,8 @@
-"""The ACME environments, and the certificates that servers present for websites."""
+"""Helpers for fetching and verifying the TLS certificates of websites.
+
+An ACME environment is the staging or the production CA. "Roots" is a PEM file of trusted root certificates. A
+vantage point is a machine or pod from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ HandshakesByHost = Mapping[str, "Handshake | NetworkFailure"]
 
 @pytest.fixture
 def acme(inventory: Planned) -> Acme:
-    """The ACME environments, and the chosen one."""
+    """The inventory's ACME settings: both environments, and which of them the cluster uses."""
     return inventory.acme
 
 
@@ -31,7 +35,7 @@ def get_staging_roots(acme: Acme, unsupported: SayUnsupported) -> Path:
 
 
 def get_roots(acme: Acme, environment: AcmeEnvironment, unsupported: SayUnsupported) -> Path | None:
-    """Return the roots of an environment; None for the machine's own trust store (production only)."""
+    """Return an environment's root certificate file, or None to use the system trust store (production only)."""
     return get_staging_roots(acme, unsupported) if environment is acme.staging else environment.roots
 
 

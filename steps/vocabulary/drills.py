@@ -1,4 +1,7 @@
-"""Types of the fixtures for etcd and Vault restore tests."""
+"""Types of the fixtures for etcd and Vault restore tests, which the code calls drills.
+
+A restore test takes a snapshot and restores it into a temporary server in a separate pod.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ from clusterspec.probes.vantage import Vantage
 
 
 class Drill(Protocol):
-    """Takes snapshots of a store, and runs a pod that has access to them."""
+    """Takes snapshots of etcd or Vault, and runs a temporary pod that can read them."""
 
     namespace: str
 
@@ -23,14 +26,16 @@ class Drill(Protocol):
         ...
 
     def place(self, job: str) -> Vantage | None:
-        """Return the vantage point in that pod; None until it runs."""
+        """Return a handle for running commands in the Job's pod, or None if the pod is not running yet."""
         ...
 
 
 class EtcdDrill(Drill, Protocol):
     """Restores into a new etcd."""
 
-    def restore(self, place: Vantage, snapshot: Snapshot) -> None: ...
+    def restore(self, place: Vantage, snapshot: Snapshot) -> None:
+        """Restore the snapshot into a new etcd server in the pod `place`."""
+        ...
 
 
 class VaultDrill(Drill, Protocol):
@@ -40,4 +45,6 @@ class VaultDrill(Drill, Protocol):
         """Return a client of the new server, with the administrator's token or without a token."""
         ...
 
-    def restore(self, job: str, place: Vantage, snapshot: Snapshot) -> None: ...
+    def restore(self, job: str, place: Vantage, snapshot: Snapshot) -> None:
+        """Restore the snapshot into the Vault server that the Job runs in the pod `place`."""
+        ...

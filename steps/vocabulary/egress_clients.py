@@ -1,4 +1,8 @@
-"""Use test pods as clients of servers outside the cluster."""
+"""Check that test pods can resolve and connect to servers outside the cluster.
+
+The checks also detect a common DNS mistake: a wildcard record in one of a pod's search domains captures external
+hostnames, so they resolve to the wrong address.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,13 @@ from clusterspec.steps.wiring import At, InPod
 
 @dataclass(frozen=True, slots=True)
 class Clients:
-    """Test pods that connect to external hosts. `pods` maps each node to the vantage point in its pod."""
+    """Test pods that connect to external hosts.
+
+    Attributes:
+        pods: A handle for running commands in each test pod, keyed by node name.
+        at_node: A function that returns such a handle for a node itself, used to compare DNS results.
+
+    """
 
     pods: Mapping[str, Vantage]
     at_node: At
@@ -32,7 +42,10 @@ class Clients:
         return self._find_wildcard_answers(host, lookups) or tuple(traffic.find_dns_failures(lookups, host))
 
     def check_connections(self, host: str, port: int) -> tuple[Finding, ...]:
-        """Return findings for pods that cannot reach a server. DNS comes first: a wrong address may also accept."""
+        """Return findings for the pods that cannot connect to a server.
+
+        DNS is checked first, because a server at a wrongly resolved address may also accept the connection.
+        """
         lookups = self._resolve_from_pods(host)
         return self._find_wildcard_answers(host, lookups) or tuple(
             traffic.find_egress_failures(self.pods, host, port, lookups)
@@ -62,5 +75,5 @@ def _resolve_on_node(node: Vantage, host: str) -> tuple[str, ...]:
 
 @pytest.fixture
 def outside_clients(greeters: Greeters, in_pod: InPod, at_node: At) -> Clients:
-    """The scenario's test pods."""
+    """The scenario's test pods (`greeters`), wrapped as clients of external servers."""
     return Clients({node: in_pod(pod.namespace, pod.name) for node, pod in greeters.pods.items()}, at_node)

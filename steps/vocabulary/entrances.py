@@ -1,4 +1,9 @@
-"""Visit the cluster's websites anonymously, and find out where each one's login leads."""
+"""Visit the cluster's websites anonymously, and find out where each one's login leads.
+
+The SSO scenarios use the results. A `Stranger` is an anonymous HTTP client. An `Entrance` records what happened
+when that client opened a URL: the response, and any login that it was sent to. A client's vantage point is the
+machine from which it connects.
+"""
 
 from __future__ import annotations
 
@@ -30,9 +35,14 @@ AT_ONCE = 8
 
 @dataclass(frozen=True, slots=True)
 class Website:
-    """A website's entry point, and the anonymous client that visited it.
+    """The result of visiting one website anonymously.
 
-    `object` is the website's route, and `promised` tells whether `sign_in.websites` lists it.
+    Attributes:
+        entrance: The response and the login that the visit led to.
+        stranger: The anonymous client that made the visit.
+        object: The object that findings refer to, normally the website's Ingress or route.
+        promised: Whether the inventory requires a login for this website in `sign_in.websites`.
+
     """
 
     entrance: Entrance
@@ -48,7 +58,15 @@ class Website:
 
 @dataclass(frozen=True, slots=True)
 class Logins:
-    """All websites with their logins. `stranger` is the anonymous client for requests outside any website."""
+    """The results of visiting all websites.
+
+    Attributes:
+        websites: One result for each visited URL.
+        stranger: The anonymous client for requests that do not belong to a particular website.
+        inventory: The description of the expected cluster.
+        unsupported: A function that stops the scenario as unsupported, with a reason.
+
+    """
 
     websites: Sequence[Website]
     stranger: Stranger
@@ -67,7 +85,7 @@ class Logins:
 
     @property
     def clients(self) -> list[Website]:
-        """One website for each OIDC client and each login portal of the providers that may be tested."""
+        """One representative website per OIDC client or login portal, limited to providers that may be contacted."""
         by_client: dict[tuple[str, ...], Website] = {}
         for website in self.websites:
             entrance, request = website.entrance, website.entrance.request
@@ -78,7 +96,7 @@ class Logins:
 
     @property
     def is_reached(self) -> bool:
-        """Whether any website answers. If none does, the visitor may be in another network, or they have no TLS."""
+        """Whether any website responded. If none did, the client may be in another network or the sites may lack TLS."""
         return not all(isinstance(website.entrance.answer, NetworkFailure) for website in self.websites)
 
     def end_without_logins(self, reason: str) -> NoReturn:
@@ -112,7 +130,7 @@ def follow_logins(
             path = host.path_for(urlsplit(url).path or "/") if host else None
             client = inside if host and host.internal else outside
             entrance = client.entrance(url)
-            # A website need not be public.
+            # Retry from the workstation, because the website may be reachable only on the internal network.
             if isinstance(entrance.answer, NetworkFailure) and not entrance.login and client != inside:
                 client, entrance = inside, inside.entrance(url)
             return Website(

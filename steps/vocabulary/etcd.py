@@ -1,4 +1,4 @@
-"""The members of etcd, as each reports its own status to the operator."""
+"""Query the status and the member list of etcd from the workstation, directly or through talosctl."""
 
 from __future__ import annotations
 
@@ -21,7 +21,11 @@ ETCD = Ref("etcd", "", "")
 States = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""
 Access = Certificates | Path | None
-"""etcd's client certificate, or on Talos, which exports none, the talosconfig path (None for the default)."""
+"""The credentials for querying etcd.
+
+This is normally a client certificate. Talos does not export one, so there it is the path of the talosconfig file, or
+None for the default file.
+"""
 
 
 @pytest.fixture
@@ -54,12 +58,12 @@ def list_members(
 
 
 def get_peer_address(member: Member) -> str:
-    """Return the address at which a member expects its peers; "" without one."""
+    """Return the host in a member's first peer URL, or "" if it has no peer URL."""
     return next((urlsplit(url).hostname or "" for url in member.peer_urls), "")
 
 
 def is_healthy(statuses: States) -> bool:
-    """Tell whether all are voting members without errors, and name one of them as the leader."""
+    """Return whether all members respond, vote, report no errors and agree on a leader among them."""
     members = [
         status
         for status in statuses.values()

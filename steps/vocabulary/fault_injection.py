@@ -1,4 +1,4 @@
-"""Faults that a scenario injects itself; all are reverted at its end."""
+"""Let a scenario break the cluster on purpose by injecting named faults, which are reverted afterwards."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from clusterspec.steps.wiring import Inject
 
 
 class Breaking:
-    """Injects faults of the catalogue in one step, and reverts them in another."""
+    """Keeps injected faults active across steps, so that one step can inject a fault and another can revert it."""
 
     def __init__(self, inject: Inject, stack: ExitStack) -> None:
         self._inject, self._stack = inject, stack
 
     def inject(self, fault: str) -> None:
-        """Inject a fault, by its slug."""
+        """Inject the fault with this name in the fault catalogue, such as "registry_down"."""
         self._stack.enter_context(self._inject(fault))
 
     def revert(self) -> None:

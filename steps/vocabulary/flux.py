@@ -1,4 +1,8 @@
-"""Read the platform's Flux objects, and create test sources and Kustomizations for a scenario."""
+"""Read the platform's Flux objects, and create test sources and Kustomizations for a scenario.
+
+Raising `LeftOut` marks a scenario as unsupported because the cluster or its inventory lacks something that the
+scenario needs.
+"""
 
 from __future__ import annotations
 
@@ -37,11 +41,12 @@ INTERVAL = timedelta(seconds=10)
 """The reconcile interval of a scenario's own sources and Kustomizations."""
 _RECONCILE_TIME = timedelta(seconds=60)
 """The time allowed for one reconciliation on a busy machine."""
+# Values for the `login` argument of `OwnFlux.source`: the platform's Git credentials, or invalid ones.
 LOGIN, UNKNOWN_LOGIN = "login", "unknown-login"
 
 
 def pod_manifest(name: str, image: str, probe: Mapping[str, object]) -> str:
-    """Return the manifest of a pod that does nothing. probe: its readiness probe."""
+    """Return the manifest of an idle pod that has `probe` as its readiness probe."""
     container = {"name": name, "image": image, "imagePullPolicy": "IfNotPresent", "readinessProbe": probe}
     spec = {
         "containers": [{**container, "command": ["sleep", "infinity"]}],
@@ -59,8 +64,11 @@ def build_reconcile_timeouts(interval: timedelta) -> Timeouts:
 class Flux:
     """The Flux installation that applies the platform's repository.
 
-    `planned` is the inventory's [gitops] table. `ours` holds patterns for the objects that the user installs for
-    clusterspec.
+    Attributes:
+        api: The Kubernetes API client.
+        planned: The inventory's [gitops] table.
+        ours: Patterns for objects that the user installs for clusterspec itself, which do not count as drift.
+
     """
 
     api: Api
@@ -69,7 +77,7 @@ class Flux:
 
     @property
     def branch(self) -> str:
-        """The branch with the platform's manifests. Raises LeftOut."""
+        """The branch with the platform's manifests. Raises LeftOut if the inventory does not set it."""
         if self.planned.branch is None:
             raise LeftOut("gitops.branch")
         return self.planned.branch
@@ -90,7 +98,11 @@ class Flux:
         return existing("Kustomization", flux.kustomizations(self.api))
 
     def downloads(self, sources: Iterable[Source]) -> list[Download]:
-        """Download each artifact; where only Flux can reach them, return its own downloads."""
+        """Try to download each source's artifact, and return the results.
+
+        If only Flux can reach the artifacts, derive the results from the status messages (`said`) of the
+        Kustomizations and HelmReleases instead.
+        """
         downloads: list[Download] = []
         for source in sources:
             downloads.append(flux.download(self.api, source))
@@ -114,10 +126,18 @@ class Flux:
 
 @dataclass(frozen=True, slots=True)
 class OwnFlux:
-    """Creates a scenario's own sources and Kustomizations.
+    """Creates temporary sources and Kustomizations for one scenario.
 
     Git credentials are never copied, because they may be the user's own key. A source that needs them is created in
-    the namespace of the platform's source and refers to the same Secret. `beside` holds the names of such sources.
+    the namespace of the platform's source and refers to the same Secret.
+
+    Attributes:
+        platform: The cluster's Flux installation.
+        scratch: The scenario's temporary namespace.
+        git_remote: The connection settings of the platform's Git repository.
+        beside: The object names of the sources created in the platform's namespace, keyed by their names in the
+            scenario.
+
     """
 
     platform: Flux
@@ -126,7 +146,11 @@ class OwnFlux:
     beside: dict[str, str] = field(default_factory=dict[str, str])
 
     def source(self, name: str, branch: str = "", url: str = "", login: str = LOGIN) -> None:
-        """Create a GitRepository, by default of the platform's branch. One with another url has no login."""
+        """Create a GitRepository, by default for the platform's repository and branch.
+
+        If `url` is given, the source has no credentials. Otherwise, any `login` but the default gives it invalid
+        ones.
+        """
         planned, platform_source = self.platform.planned, self.platform.source()
         template_values = {
             "url": url or platform_source.url,
@@ -162,7 +186,18 @@ class OwnFlux:
         *,
         domain: str = "",
     ) -> None:
-        """Create a Kustomization. retry: the pause after a failure. domain: the value of `${domain}`."""
+        """Create a Kustomization in the scenario's namespace.
+
+        Args:
+            name: The Kustomization's name.
+            source: The name that was passed to `source()`.
+            path: The directory to apply from the source.
+            needs: The name of a Kustomization to list in `dependsOn`, if any.
+            timeout: The time limit for one reconciliation.
+            retry: The delay before retrying a failed reconciliation.
+            domain: The value to substitute for `${domain}`.
+
+        """
         namespace, source = self.place(source)
         template_values = {
             "name": name,
@@ -182,7 +217,7 @@ class OwnFlux:
         )
 
     def place(self, source: str) -> tuple[str, str]:
-        """Return the namespace and the name of one of its sources."""
+        """Return the actual namespace and object name of a source that the scenario created."""
         if source in self.beside:
             return self.platform.planned.namespace, self.beside[source]
         return self.scratch.namespace, source
@@ -192,7 +227,7 @@ class OwnFlux:
         return applied.applied(self.platform.api, self.scratch.namespace)
 
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
-        """Return why the scenario's object is not Ready (`probes.gitops.flux_troubles`); nothing while it is."""
+        """Return why a test object is not Ready, as classified by `probes.gitops.flux_troubles`, or () if it is Ready."""
         if kind == "Kustomization":
             resources = filter_by_name(
                 flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name
@@ -202,6 +237,7 @@ class OwnFlux:
         return tuple(resource.trouble for resource in resources if not resource.ready)
 
     def _unknown_login(self, source: Source) -> Mapping[str, str]:
+        """Return Secret data with Git credentials that the server will reject."""
         if source.url.startswith("http"):
             if not flux_settings.access(self.platform.api, source):
                 raise LeftOut("Git repository that needs a login")
@@ -213,7 +249,7 @@ class OwnFlux:
 
 @pytest.fixture(name="flux")
 def _flux(api: Api, inventory: Planned) -> Flux:
-    """Flux, as it applies the platform's repository."""
+    """The Flux installation that applies the platform's repository."""
     probe = as_written(inventory).probe
     return Flux(
         api, inventory.gitops, (f"DaemonSet.apps {probe.namespace}/{probe.daemonset}",) if probe else ()

@@ -1,4 +1,8 @@
-"""Images that were never pulled, the registry cache, and pods that use them."""
+"""Shared steps for testing the registry pull-through cache with images that have never been pulled.
+
+The inventory lists candidate images in `registry.unseen`. The test pod named "puller" makes a node pull one of
+them.
+"""
 
 from __future__ import annotations
 
@@ -25,12 +29,12 @@ from clusterspec.steps.wiring import At, Scratch, Wait
 
 PULLER = "puller"
 PULLED, ALREADY_PRESENT = "Pulled", "already present on machine"
-"""The reason of a kubelet's event for an image, and its message if there was nothing to pull."""
+"""The reason of the kubelet's image Event, and the text in its message if the node already had the image."""
 
 
 @dataclass(frozen=True, slots=True)
 class Image:
-    """An image by its whole reference, "REGISTRY/NAME:TAG"."""
+    """A container image, identified by its full reference "REGISTRY/NAME:TAG"."""
 
     reference: str
 
@@ -49,7 +53,14 @@ class Image:
 
 @dataclass(frozen=True, slots=True)
 class Cache:
-    """The registry cache, at the first endpoint of a node's mirrors. roots: the CA certificates to trust."""
+    """A client for the registry cache.
+
+    Attributes:
+        workstation: The machine from which requests are sent.
+        mirrors: A node's registry mirrors. The first endpoint of each mirror is the cache.
+        roots: The file of CA certificates to trust, or None for the system trust store.
+
+    """
 
     workstation: Vantage
     mirrors: tuple[Mirror, ...]
@@ -91,7 +102,7 @@ def cache(workstation: Vantage, inventory: Planned, at_node: At, acme: Acme) -> 
 
 @given("an image that neither the cache nor a node has", target_fixture="image")
 def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -> Image:
-    """Return the first such image of the inventory's list."""
+    """Return the first image in `registry.unseen` that is neither cached nor present on a node."""
     present = workload_images.list_node_images(api)
     unseen = [image for image in map(Image, inventory.registry.unseen) if image.reference not in present]
     # The cache is behind the ingress VIP, which may still be moving when all pods are ready.

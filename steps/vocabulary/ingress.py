@@ -17,7 +17,7 @@ def controller_pods(api: Api, inventory: Planned) -> tuple[Pod, ...]:
 
 
 def is_spread_as_planned(pods: Collection[Pod], inventory: Planned) -> bool:
-    """Return whether the planned number of pods is ready, each on a different node."""
+    """Return whether exactly the inventory's number of replicas is ready, each on a different node."""
     ready = [pod.node for pod in pods if pod.ready and not pod.terminating]
     return 0 < len(ready) == len(set(ready)) == inventory.ingress.replicas
 

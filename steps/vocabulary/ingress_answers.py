@@ -14,7 +14,10 @@ REDIRECTS = {301, 302, 307, 308}
 def list_covered_hosts(
     handshake: Handshake | NetworkFailure, hosts: tuple[str, ...]
 ) -> tuple[str, ...] | None:
-    """Return the hosts that a certificate covers: none for a rejected handshake, and None if connecting failed."""
+    """Return those of `hosts` for which the presented certificate is valid.
+
+    Return an empty tuple if the server rejected the handshake, and None if the connection itself failed.
+    """
     if isinstance(handshake, Handshake):
         return tuple(host for host in hosts if handshake.covers(host))
     return () if isinstance(handshake, TlsFailed | Reset | Truncated) else None

@@ -1,4 +1,9 @@
-"""Services of type LoadBalancer that scenarios create, and the pools of their addresses."""
+"""Create test LoadBalancer Services, inspect their MetalLB address pools, and send requests to them.
+
+A "greeter", or echo pod, is a test pod that responds to HTTP requests with its own name. Its response is a
+`Greeting`, which shows which backend handled a request. A vantage point is a machine or pod from which requests are
+sent.
+"""
 
 from __future__ import annotations
 
@@ -33,11 +38,14 @@ from clusterspec.steps.vocabulary.subjects import CLUSTER
 from clusterspec.steps.wiring import Scratch, Wait
 
 AUTO_ASSIGNED, INGRESS = "the auto-assigned pool", "the ingress pool"
-"""The roles by which pools are found in the inventory, whatever their names are."""
+"""The two pool roles. Steps select a pool by its role, because pool names differ between clusters."""
 PORT = 80
-"""The port of these Services and of the echo pods', see `steps/manifests`."""
+"""The port of the test LoadBalancer Services and of the echo pods' Service, as set in `steps/manifests`."""
 CALLS = 8
-"""Requests per pod of a Service. Services pick pods at random, so this usually reaches all; waits retry if not."""
+"""The number of requests to send per backend pod.
+
+A Service picks pods at random, so this usually reaches every pod. Callers retry if it does not.
+"""
 
 _POOL_DIFFERS = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
 _SECONDS = 3
@@ -49,7 +57,13 @@ _TERMINATED = 143
 
 @dataclass(frozen=True, slots=True)
 class Balanced:
-    """The answers to many calls of one Service: the pods that answered, and the first failure."""
+    """The result of sending repeated requests to one Service.
+
+    Attributes:
+        pods: The identity of each pod that responded.
+        failure: The first failed request, or None if all succeeded.
+
+    """
 
     pods: frozenset[Greeting]
     failure: NetworkFailure | None = None
@@ -74,7 +88,8 @@ def parse_responses(process: Completed) -> Balanced:
 def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod]) -> Balanced:
     """Call a Service `count` times, stopping at a failure. `pods` holds the expected backends by node."""
     outcome = _call_repeatedly(client, host, count)
-    # If a filter drops a SYN, the next one may go to another pod: no call fails, and one pod never answers.
+    # If a firewall drops a SYN, the retransmission may reach another pod and hide the failure. Request each pod that
+    # never responded directly to expose it.
     for node, pod in pods.items():
         if outcome.failure is None and Greeting(pod.namespace, pod.name, node) not in outcome.pods:
             outcome = Balanced(outcome.pods, _call_repeatedly(client, f"{pod.ip}:{greeting.PORT}", 1).failure)
@@ -89,7 +104,7 @@ def _call_repeatedly(client: Vantage, address: str, count: int) -> Balanced:
 
 @dataclass(frozen=True, slots=True)
 class ServiceCalls:
-    """Calls to one host from a client pod on each node. clients: by the name of the node."""
+    """Sends requests to `host` from the pods in `clients`, which is keyed by node name."""
 
     clients: Mapping[str, Vantage]
     host: str
@@ -103,7 +118,7 @@ class ServiceCalls:
 
 
 def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:
-    """Call the Service of echo pods until one call fails, or for `CALLS` times the number of pods."""
+    """Send a fixed number of requests per echo pod to their Service, stopping at the first failure."""
     pods: set[Greeting] = set()
     for _ in range(CALLS * len(greeters.pods)):
         answer = greeting.fetch_greeting(vantage, host, PORT, timeout=5.0)
@@ -115,7 +130,10 @@ def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:
 
 @dataclass(frozen=True, slots=True)
 class LoadBalancers:
-    """The Services of one scenario, in its namespace. A pool is named by its role."""
+    """Manages LoadBalancer Services in the scenario's temporary namespace, `scratch`.
+
+    Every `pool` argument is a role, either `AUTO_ASSIGNED` or `INGRESS`.
+    """
 
     api: Api
     scratch: Scratch
@@ -123,7 +141,7 @@ class LoadBalancers:
     eventually: Wait
 
     def create(self, name: str, *, pods: str, pool: str | None = None) -> None:
-        """Create a Service for the pods with the label `pods`, which requests a pool or none."""
+        """Create a Service that selects the pods labelled `pods`. If `pool` is given, request an address from it."""
         requested = self._get_pool(pool).name if pool else None
         self.scratch.apply("load_balancer.yaml", name=name, pods=pods, pool=requested)
 
@@ -180,7 +198,7 @@ class LoadBalancers:
             )
 
     def holders(self, pool: str) -> Mapping[str, Holder]:
-        """Return the Service of any namespace that has each assigned address of a pool."""
+        """Map each assigned address of a pool to the Service that holds it, across all namespaces."""
         all_holders = address_requests.holders(self.api)
         return {
             address: holder
@@ -190,7 +208,7 @@ class LoadBalancers:
         }
 
     def contains(self, pool: str, address: str) -> bool:
-        """Return whether a planned pool contains an address."""
+        """Return whether an address is in the ranges that the inventory declares for a pool."""
         return any(IPv4Address(address) in span for span in self._get_pool(pool).addresses)
 
     def exhaust(self, pool: str) -> tuple[str, ...]:
@@ -240,6 +258,7 @@ def announcer(
 
 @pytest.fixture
 def load_balancers(api: Api, scratch: Scratch, inventory: Planned, eventually: Wait) -> LoadBalancers:
-    """The Services of type LoadBalancer of this scenario, at least one of which requests no pool."""
+    """A manager for the scenario's LoadBalancer Services."""
+    # Every such scenario needs an auto-assigned pool. Reading it marks the scenario unsupported if there is none.
     _ = inventory.auto_assigned
     return LoadBalancers(api, scratch, inventory, eventually)

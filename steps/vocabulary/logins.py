@@ -1,4 +1,9 @@
-"""Choose which paths of a website to request anonymously, and find those that lack a required login."""
+"""Choose which paths of a website to request anonymously, and find those that lack a required login.
+
+`Paths` is the inventory's login policy for one host; its `planned` attribute maps each path prefix to whether a
+login is required. A `Visit` is the response to one anonymous request: `served` means that content was returned,
+`asks` that a login was requested, and `doubt` that the response is ambiguous.
+"""
 
 from __future__ import annotations
 
@@ -17,11 +22,14 @@ Visits = Mapping[str, Mapping[str, Visit | NetworkFailure]]
 """The answers to anonymous requests, by host and path."""
 UNKNOWN = "no-such-path"
 _PATTERN = re.compile(r"[^\w./~%@:-]")
-"""The end of the literal part of an Ingress' path, which may be a regular expression."""
+"""Matches the first character after the literal prefix of an Ingress path, which may be a regular expression."""
 
 
 def visit_paths(vantage: Vantage, planned: Mapping[str, Paths], ingresses: tuple[Ingress, ...]) -> Visits:
-    """Request the paths of these websites at once, without a cookie. planned: by host."""
+    """Request the websites' paths concurrently and without cookies from the machine `vantage`.
+
+    `planned` maps each host to its login policy.
+    """
     targets = [
         (host, path) for host, paths in planned.items() for path in select_paths(host, paths, ingresses)
     ]
@@ -66,9 +74,10 @@ def select_paths(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tup
 
 
 def find_unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:
-    """Return the answers without a login at paths that need one. planned: by host.
+    """Return the visits that received content at a path that requires a login.
 
-    Raises CannotObserve if there are none, but a response at such a path is not clearly a login.
+    `planned` maps each host to its login policy. Raises CannotObserve if no path is clearly unprotected but the
+    response at a protected path is ambiguous.
     """
     unproven = [
         visit for host, paths in planned.items() for visit in _find_open_responses(paths, visits[host])
@@ -82,9 +91,10 @@ def find_unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit
 
 
 def _find_open_responses(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -> Iterator[Visit]:
-    """Yield the responses of one website that are open or unclear.
+    """Yield one website's responses at protected paths that returned content or are ambiguous.
 
-    An application that answers an unknown path by itself has its own login, and only its planned paths are compared.
+    If even a nonexistent path returns content, the application is assumed to handle logins itself. In that case
+    only the paths listed in the inventory are checked.
     """
     responses = {path: answer for path, answer in visits.items() if isinstance(answer, Visit)}
     served = {path for path, answer in responses.items() if answer.served}

@@ -1,4 +1,4 @@
-"""Access to the servers for metrics, alerts, logs, traces and dashboards, and a wait for their checks."""
+"""Fixtures for querying the metrics, alerts, logs, traces and dashboard servers, and for polling checks."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 SETTING = Timeouts(within=10.0, every=2.0)
-"""Timeouts for configuration checks, which no later scrape can change: just enough time for a reload."""
+"""Short timeouts for configuration checks. Waiting for a scrape would not help, so they only allow for a reload."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,7 +65,7 @@ class Monitoring:
 
     @property
     def dashboards(self) -> Backend:
-        """Grafana, as its administrator."""
+        """Grafana, authenticated as the administrator."""
         settings = self.inventory.dashboards
         user, _ = settings.administrator, self.inventory.credentials["grafana-admin"]
         login = f"{user}:{self.credential('grafana-admin').read_text(encoding='utf-8').strip()}"
@@ -88,7 +88,7 @@ def monitoring(api: Api, inventory: Planned, credential: CredentialFile) -> Moni
 
 @pytest.fixture
 def past(remembered: Callable[..., Any]) -> Past:
-    """The readings of this scenario in earlier runs, and in the store's own past."""
+    """Earlier measurements for trend checks, saved by previous runs or read from the monitoring server's history."""
     return Past(partial(remembered, Reading))
 
 
@@ -100,7 +100,17 @@ class Requires:
     unsupported: SayUnsupported
 
     def __call__(self, has: Callable[[], object], lack: str, *, promised: bool = False) -> None:
-        """Mark the scenario unsupported if an optional prerequisite is missing. The step reports server failures."""
+        """Mark the scenario as unsupported if an optional prerequisite is missing.
+
+        Server errors are ignored here, because the step's own check reports them.
+
+        Args:
+            has: A function that returns a true value if the prerequisite exists.
+            lack: The reason to report if the prerequisite is missing.
+            promised: Whether the user configured the prerequisite. If so, it is mandatory and the scenario
+                continues, as it always does on the reference platform (`inventory.conventions`).
+
+        """
         with contextlib.suppress(Failed):
             if not (promised or self.inventory.conventions or has()):
                 self.unsupported(lack)
@@ -108,13 +118,19 @@ class Requires:
 
 @pytest.fixture
 def requires(inventory: Planned, unsupported: SayUnsupported) -> Requires:
-    """``requires(has, "no rule is critical")``: end the scenario as unsupported on a cluster that lacks the thing."""
+    """Return a function that marks the scenario as unsupported if the cluster lacks an optional prerequisite."""
     return Requires(inventory, unsupported)
 
 
 @dataclass(frozen=True, slots=True)
 class Settles:
-    """Waits until a check returns no findings. Any that remain at the timeout are the causes of the failure."""
+    """Polls a check until it returns no findings. Findings that remain at the timeout fail the scenario.
+
+    Attributes:
+        eventually: The polling function.
+        unaccepted: A filter that drops the findings that the user has accepted. The default drops nothing.
+
+    """
 
     eventually: Wait
     unaccepted: Callable[[Iterable[Finding]], list[Finding]] = list
@@ -122,7 +138,10 @@ class Settles:
     def __call__(
         self, look: Callable[[], Iterable[Finding]], expected: str, *, timeouts: str | Timeouts = "scraped"
     ) -> None:
-        """Poll the check until it passes. An unresponsive server counts as a finding."""
+        """Call `look` until it returns no findings. An unresponsive server counts as a finding.
+
+        `expected` describes the awaited state for the report. `timeouts` may name a timeout in the inventory.
+        """
         self.eventually(
             lambda: self.unaccepted(servers.findings(look)),
             nothing_found,

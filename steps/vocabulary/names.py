@@ -1,4 +1,9 @@
-"""The domain's name servers, zone transfers, and Ingresses whose hosts external-dns publishes."""
+"""Shared DNS steps and fixtures: query the name servers, publish test hosts and wait for zone transfers.
+
+The primary is the cluster's authoritative name server. external-dns writes a record there for each Ingress host.
+The secondary name server runs on the VPS, the cluster's public server, and copies the zone from the primary. A
+vantage point is a machine or pod from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -33,15 +38,22 @@ NXDOMAIN = "NXDOMAIN"
 
 VantageOf = Callable[[str], Vantage]
 Speaking = Callable[[Vantage, str], Vantage]
+# The inventory's timeouts, keyed by name.
 Table = Mapping[str, Timeouts]
 ZoneRecords = Callable[[], frozenset[Record]]
 
 
 @dataclass(frozen=True, slots=True)
 class Names:
-    """The domain's name servers: the primary at the DNS VIP, and the secondary on the VPS.
+    """Sends non-recursive queries to the domain's two name servers.
 
-    The workstation queries the primary, the public internet queries the VPS; both without recursion.
+    Attributes:
+        domain: The cluster's DNS domain.
+        primary: The IP address of the primary name server, which is the DNS VIP.
+        vps: The IP address of the secondary name server on the VPS.
+        workstation: The client that queries the primary.
+        internet: The public client that queries the VPS.
+
     """
 
     domain: str
@@ -56,11 +68,11 @@ class Names:
         return Ref("Zone", "", self.domain)
 
     def at_primary(self, name: str, rdtype: str = "A", **how: bool) -> Answer | NetworkFailure:
-        """Query the primary."""
+        """Query the primary name server. Further keyword arguments are passed to `dns.query`."""
         return dns.query(self.workstation, self.primary, name, rdtype, recurse=False, **how)
 
     def at_vps(self, name: str, rdtype: str = "A", **how: bool) -> Answer | NetworkFailure:
-        """Query the VPS."""
+        """Query the name server on the VPS. Further keyword arguments are passed to `dns.query`."""
         return dns.query(self.internet, self.vps, name, rdtype, recurse=False, **how)
 
     def soa(self, query: Callable[[str, str], Answer | NetworkFailure]) -> Soa:
@@ -98,7 +110,7 @@ def _find_wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, 
 def vantage_of(
     workstation: Vantage, vps: Vantage, internet: Vantage, inventory: Planned, pod_on: At
 ) -> VantageOf:
-    """``vantage_of("a pod on the first worker")``: the vantage point of a client that a step names."""
+    """Return a function that maps a step's wording, such as "a pod on the first worker", to a vantage point."""
     vantages = {"the operator's workstation": workstation, "the VPS": vps, "the public internet": internet}
 
     def vantage(client: str) -> Vantage:
@@ -111,7 +123,11 @@ def vantage_of(
 
 @pytest.fixture
 def speaking(unsupported: SayUnsupported) -> Speaking:
-    """``speaking(vantage, "UDP")``: this vantage point; *unsupported* where it has TCP only (ssh, pods)."""
+    """Return a function that checks that a vantage point can send DNS queries over a protocol such as "UDP".
+
+    The function returns the vantage point, or marks the scenario as unsupported. SSH hosts and pods support only
+    TCP.
+    """
 
     def vantage_speaking(vantage: Vantage, protocol: str) -> Vantage:
         if protocol not in dns.transports(vantage):
@@ -129,7 +145,7 @@ def powerdns_pod(api: Api, inventory: Planned) -> Callable[[], Pod]:
 
 @pytest.fixture
 def in_powerdns(powerdns_pod: Callable[[], Pod], in_pod: InPod) -> Callable[[], Vantage]:
-    """``in_powerdns()``: the vantage point inside that pod, which has PowerDNS' programs."""
+    """Return a function that gives access to the PowerDNS pod, for running the PowerDNS command-line tools."""
 
     def inside() -> Vantage:
         pod = powerdns_pod()
@@ -152,14 +168,14 @@ def within_refresh(inventory: Planned, timeouts: Table) -> Timeouts:
 
 @pytest.fixture
 def within_issuance(within_refresh: Timeouts, timeouts: Table) -> Timeouts:
-    """The timeout for the certificate of a new name: the VPS answers its DNS-01 challenge after a refresh."""
+    """The timeout for issuing a new host's certificate, whose DNS-01 record needs a zone refresh to reach the VPS."""
     issuance_timeouts = timeouts["certificate_issued"]
     return replace(issuance_timeouts, within=max(issuance_timeouts.within, within_refresh.within))
 
 
 @dataclass(frozen=True, slots=True)
 class PublishedIngress:
-    """An Ingress of the scenario. owner: external-dns' owner id."""
+    """A test Ingress whose hosts external-dns publishes. `owner` is the TXT owner ID of external-dns."""
 
     owner: str
     name: str
@@ -267,7 +283,8 @@ def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: 
             lambda state: isinstance(state, serials.InStep),
             expected=f"the VPS has the serial {target_serial}",
             timeouts=timeouts,
-            # `Late` is not abort_if: `timeouts` includes the time of a transfer.
+            # Keep waiting if the VPS is merely late (`serials.Late`), because `timeouts` also allows time for the
+            # transfer.
             abort_if=lambda state: str(state) if isinstance(state, serials.Ahead) else None,
             vantage=names.internet.name,
         )
@@ -276,9 +293,9 @@ def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: 
 def _measure_replication_lag(
     names: Names, inventory: Planned, target_serial: int, first_seen: float
 ) -> Standing | Answer | NetworkFailure:
-    """Return how far the VPS is behind this serial; its answer, if that has no SOA."""
+    """Return the VPS's replication state relative to `target_serial`, or its raw response if that has no SOA record."""
     answer = names.at_vps(names.domain, "SOA")
-    # The primary comes second: the VPS cannot have a later serial than this one.
+    # Query the primary after the VPS, so that a zone update in between cannot make the VPS appear to be ahead.
     vps_soa, latest = serials.soa(answer), serials.soa(names.at_primary(names.domain, "SOA"))
     if vps_soa is None:
         return answer

@@ -1,4 +1,7 @@
-"""Nodes by their ordinals ("the first control-plane node"), and vantage points by their addresses."""
+"""Look up the nodes that steps describe in words, and the addresses and programs of vantage points.
+
+A vantage point is a machine or pod from which requests are sent.
+"""
 
 from __future__ import annotations
 
@@ -17,13 +20,19 @@ _FIND_PROGRAM = 'command -v "$1" >/dev/null || exit 1'
 
 @pytest.fixture
 def address_of(inventory: Planned) -> AddressOf:
-    """The address of a vantage point as others see it; without one the scenario is *unsupported*."""
+    """Return a function that gives a vantage point's IP address as other machines see it.
+
+    If the inventory has no such address, the scenario is marked as unsupported.
+    """
     return inventory.address_of
 
 
 @pytest.fixture
 def having(unsupported: SayUnsupported) -> Having:
-    """``having(vantage, "testssl")``: this vantage point; *unsupported* where it lacks the program."""
+    """Return a function that checks that a program is installed, as in `having(vantage, "testssl")`.
+
+    The function returns the vantage point, or marks the scenario as unsupported if the program is missing.
+    """
 
     def require_program(vantage: Vantage, program: str) -> Vantage:
         if vantage.run(("sh", "-c", _FIND_PROGRAM, "sh", program)).returncode:
@@ -34,7 +43,10 @@ def having(unsupported: SayUnsupported) -> Having:
 
 
 def node(inventory: Planned, words: str) -> Node:
-    """Return the node that words such as "the first control-plane node" or "the last worker" mean. Raises LeftOut."""
+    """Return the node described by a phrase such as "the first control-plane node" or "the last worker".
+
+    Raises LeftOut if the inventory has no such node.
+    """
     nth, role = words.removeprefix("the ").split(" ", 1)
     return (inventory.workers if role == "worker" else inventory.controlplanes).called(nth)
 

@@ -1,4 +1,4 @@
-"""Select the nodes that scenarios about every node check."""
+"""Select the nodes to check in scenarios that apply to every node."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ from clusterspec.probes.kubernetes import Api
 
 
 def present_nodes(api: Api, inventory: Planned) -> tuple[Node, ...]:
-    """Return the cluster's nodes, without the optional ones that the scenario's inventory leaves out."""
+    """Return the cluster's nodes, except optional nodes that the scenario's inventory does not list.
+
+    An optional node matches `cluster.optional_nodes` and is allowed to be offline.
+    """
     selectors, planned = inventory.cluster.optional_nodes, {node.name for node in inventory.nodes}
     node_objects = api.list("the nodes", "/api/v1/nodes") if selectors else []
     left_out = {

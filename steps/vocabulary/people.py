@@ -10,7 +10,7 @@ from clusterspec.probes.vantage import Vantage
 
 
 class Person(Protocol):
-    """A user at the identity provider."""
+    """A test user at the identity provider. `password.reveal()` returns the password as text."""
 
     @property
     def username(self) -> str: ...
@@ -24,7 +24,10 @@ class People(Protocol):
     """Creates users. They are removed after the scenario, with their accounts at the applications."""
 
     def make(self, *groups: str, enabled: bool = ..., outside: bool = ...) -> Person:
-        """Create a user in these groups and, unless outside, in the allowed group."""
+        """Create a user who belongs to `groups`.
+
+        Unless `outside` is true, the user also joins the group that is allowed to sign in to the applications.
+        """
         ...
 
     def join(self, person: Person, group: str) -> None: ...
@@ -35,7 +38,7 @@ class Windows(Protocol):
     """Windows of a real browser; all of them are closed after the scenario."""
 
     def open(self, vantage: Vantage) -> Visitor:
-        """Open a window without cookies, whose connections start at this vantage point."""
+        """Open a window without cookies. Its connections originate from the machine `vantage`."""
         ...
 
     def learn(self) -> None:

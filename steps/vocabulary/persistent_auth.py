@@ -1,4 +1,8 @@
-"""Layer 00: the sealing key pair and the states that survive a rebuild; compared by fingerprints."""
+"""Shared steps that check that a rebuild leaves layer 00 and other persistent Terraform states unchanged.
+
+Layer 00 is the first provisioning layer. It holds the Sealed Secrets key pair and is kept when the cluster is
+destroyed and rebuilt. Keys and states are compared by fingerprint.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,11 @@ _MISSING_CREDENTIALS_ADVICE = "Name the credentials sealing_certificate and seal
 
 
 def has_layer_00(inventory: Planned) -> bool:
-    """Return whether the cluster must have a layer 00 and SealedSecrets. A two-command rebuild may have neither."""
+    """Return whether the cluster is required to have a layer 00 and SealedSecrets.
+
+    Both are optional only if the user rebuilds the cluster with custom commands (`rebuild.destroy` is set) and
+    platform-specific checks (`inventory.conventions`) are off.
+    """
     rebuild = as_written(inventory).rebuild
     return inventory.conventions or rebuild is None or not rebuild.destroy
 

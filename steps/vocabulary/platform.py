@@ -1,4 +1,4 @@
-"""The state of all nodes and workloads."""
+"""Shared steps that wait until all nodes are Ready and all workloads have their pods."""
 
 from __future__ import annotations
 
@@ -30,7 +30,8 @@ def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
 
 @then("every node of the inventory is Ready again")
 def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, power: Outages) -> None:
-    # After a short outage the API still reports the node as Ready, from before the power cut.
+    # After a short outage, the API may still show the Ready status from before the power cut. `power.outdated()`
+    # lists such stale statuses, so wait until it is empty too.
     planned = {node.name: True for node in inventory.nodes}
     with blaming_last(
         NODE_STATE_DIFFERS,

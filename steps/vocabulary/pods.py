@@ -1,4 +1,7 @@
-"""Test pods, each of which answers HTTP requests with its own name."""
+"""Start "greeters": test pods that respond to HTTP requests with their own identity.
+
+The response, a `Greeting`, holds the pod's namespace, name and node, so a step can tell which pod it reached.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,14 @@ from clusterspec.steps.wiring import Scratch, Wait
 
 @dataclass(frozen=True, slots=True)
 class Greeters:
-    """Running test pods. pods: by their node. service: the Service in front of them."""
+    """A group of running test pods behind one Service.
+
+    Attributes:
+        namespace: The namespace of the pods and the Service.
+        service: The name of the Service.
+        pods: The pods, keyed by node name.
+
+    """
 
     namespace: str
     service: str
@@ -38,7 +48,7 @@ class Greeters:
 
 @pytest.fixture
 def pod_image(api: Api, inventory: Planned) -> str:
-    """The image of the probe pods: it has BusyBox, and every node has pulled it."""
+    """The image for test pods. It is the probe DaemonSet's image, which has BusyBox and is already on every node."""
     return image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
 
 

@@ -1,4 +1,7 @@
-"""Switching machines off and on, without a shutdown."""
+"""Shared steps that cut and restore the power of nodes, without a graceful shutdown.
+
+The `switched` fixture holds the nodes that the scenario powered off.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,7 @@ from clusterspec.steps.wiring import Power
 
 
 class Outages(Power, Protocol):
-    """The machines that a scenario switched off."""
+    """A power control that also tracks the outages that the scenario caused."""
 
     def outdated(self) -> tuple[str, ...]:
         """Return the statuses in the API that are still from before the power cut."""
@@ -39,7 +42,7 @@ def switch_on(power: Power, switched: tuple[Node, ...]) -> None:
 
 
 def switch(power: Power, nodes: tuple[Node, ...], way: str) -> tuple[Node, ...]:
-    """Switch these nodes "on" or "off", and assert that they are; return them."""
+    """Power the nodes on or off, assert that they reached that state, and return them. `way` is "on" or "off"."""
     for node in nodes:
         (power.off if way == "off" else power.on)(node.name)
     is_on = {node.name: power.is_on(node.name) for node in nodes}

@@ -1,4 +1,7 @@
-"""The pods of a product that the inventory does not name."""
+"""Find the pods and hostname of a known application, such as Syncthing, that the inventory need not list.
+
+Pods are recognized by their container image.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,7 @@ def ready_pods(api: Api, record: Recorder, product: str) -> tuple[Running, ...]:
 
 
 def host_of(inventory: Planned, service: str) -> str:
-    """Return the host of a service in the inventory; by default, its name in the cluster's domain."""
+    """Return a service's hostname from the inventory, or "<service>.<cluster domain>" if none is configured."""
     name = re.sub(r"[^a-z]+", "-", service.lower())
     settings = inventory.services.get(name)
     return (settings.host if settings else None) or f"{name}.{inventory.cluster.domain}"

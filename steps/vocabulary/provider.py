@@ -1,4 +1,8 @@
-"""The identity provider as a relying party's client uses it, with the client's own secret."""
+"""Test the identity provider directly by acting as an application's OIDC client.
+
+The helpers use the client ID and secret of the application (the relying party) to request authorization codes and
+exchange them for tokens. A `Walker` is an HTTP client that keeps cookies like a browser.
+"""
 
 from __future__ import annotations
 
@@ -31,13 +35,20 @@ Exchanged = Tokens | RefusedExchange | NetworkFailure
 
 
 def provider_ref(issuer: str) -> Ref:
-    """Return the identity provider of an issuer, as findings name it."""
+    """Return a reference to the identity provider with this issuer URL, for use in findings."""
     return Ref("IdentityProvider", "", host_of(issuer))
 
 
 @dataclass(frozen=True, slots=True)
 class AuthorizationGrant:
-    """An authorization code and its request. at: when it was issued, by `SYSTEM`."""
+    """An authorization code that the provider issued.
+
+    Attributes:
+        request: The authorization request.
+        callback: The provider's redirect, which contains the code.
+        at: The time of issue, in seconds on the `SYSTEM` clock.
+
+    """
 
     request: Request
     callback: Callback
@@ -46,7 +57,18 @@ class AuthorizationGrant:
 
 @dataclass(frozen=True, slots=True)
 class AsClient:
-    """The identity provider for one client, from the public internet."""
+    """Sends requests to the identity provider on behalf of one OIDC client.
+
+    Attributes:
+        kind: The identity provider product, such as "keycloak".
+        planned: The application's settings in the inventory.
+        client: The client ID, secret and redirect URI.
+        described: The provider's OIDC discovery document.
+        internet: The machine on the public internet from which requests are sent.
+        roots: The file of CA certificates to trust, or None for the system trust store.
+        seen: The function that records observations for the report.
+
+    """
 
     kind: str
     planned: RelyingParty
@@ -58,16 +80,16 @@ class AsClient:
 
     @property
     def ref(self) -> Ref:
-        """The client at the provider."""
+        """A reference to the OIDC client, for use in findings."""
         return Ref("Client", "", self.client.client_id)
 
     @property
     def provider(self) -> Ref:
-        """The provider."""
+        """A reference to the identity provider, for use in findings."""
         return provider_ref(self.described.asked)
 
     def code(self, person: Person, verifier: Verifier | None = None) -> AuthorizationGrant:
-        """Sign a user in and return the code."""
+        """Sign a user in and return the authorization code. `verifier` is an optional PKCE code verifier."""
         request = codes.request(
             self.described.url("authorization_endpoint"),
             self.client.client_id,
@@ -89,7 +111,7 @@ class AsClient:
 
 
 class GetClient:
-    """Returns the identity provider for a relying party's client, with ``[credentials.<party>-client]``."""
+    """Builds an `AsClient` for an application, using the secret in the inventory's `[credentials.<name>-client]`."""
 
     def __init__(
         self,
@@ -140,5 +162,5 @@ def as_client(
     unsupported: SayUnsupported,
     record: Recorder,
 ) -> GetClient:
-    """``as_client("Gitea")``: the identity provider for Gitea's client."""
+    """Return a factory for OIDC clients. For example, `as_client("Gitea")` acts as Gitea's client."""
     return GetClient(inventory, internet, acme, credential, unsupported, record)

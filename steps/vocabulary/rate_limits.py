@@ -11,7 +11,10 @@ from clusterspec.steps.wiring import Wait
 
 T = TypeVar("T")
 _MAX_WAITS, _MAX_WAIT_SECONDS = 5, 900.0
-"""The maximum number of retries (other scenarios sign in too), and the longest wait for each, in seconds."""
+"""The maximum number of retries, and the longest wait before each retry in seconds.
+
+Several retries may be needed because concurrent scenarios share the same rate limit.
+"""
 _MARGIN_SECONDS = 10.0
 """A margin, in seconds, in case a login is faster than the previous one."""
 
@@ -25,11 +28,16 @@ def retry_rate_limited(
 ) -> T:
     """Return the first login attempt that is not rate-limited, waiting as long as the server requests.
 
-    `again` must perform a complete new login, because codes and login tokens expire during the wait. `logins` is the
-    number of logins that the rate limit counts for one attempt.
+    Args:
+        attempt: The result of the first attempt.
+        again: A function that performs a complete new login, because codes and login tokens expire during the wait.
+        eventually: The polling function, used here only to sleep.
+        answer: A function that extracts the server's response from an attempt. A rate-limited response has a
+            `retry_after` attribute in seconds.
+        logins: The number of logins that the rate limit counts for one attempt.
 
     Raises:
-        CannotObserve: the login is still rate-limited after all retries.
+        CannotObserve: The login is still rate-limited after all retries, or the requested wait is too long.
 
     """
     interval = 0.0
@@ -39,8 +47,9 @@ def retry_rate_limited(
             return attempt
         if seconds > _MAX_WAIT_SECONDS or waits == _MAX_WAITS:
             break
-        # The server reports only the time until the next login, which is the remainder of one interval. Each further
-        # login needs a full interval, and the delays of two consecutive rejections add up to one.
+        # The server allows one login per interval, but reports only the time left in the current interval. An attempt
+        # with several logins needs a full interval for each further login. Estimate the interval by summing the
+        # reported delays: two consecutive delays add up to one interval.
         interval = min(interval + seconds + _MARGIN_SECONDS, _MAX_WAIT_SECONDS)
         eventually(
             lambda: "a rate limit",

@@ -1,4 +1,8 @@
-"""The types of the fixtures `gitea_data` and `identity_data`, which follow a user's work through a rebuild."""
+"""Types of the `gitea_data` and `identity_data` fixtures, which test that user data survives a rebuild.
+
+Before the cluster is destroyed, a scenario creates data and backs it up. After the rebuild, another scenario
+restores the backup and looks for that data.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +15,7 @@ from clusterspec.steps.vocabulary.people import Person
 
 @dataclass(frozen=True, slots=True)
 class Pushed:
-    """A commit of a user. url: of its repository."""
+    """A commit that a test user pushed: the user's name, the repository's URL and the commit hash."""
 
     username: str
     url: str
@@ -39,17 +43,17 @@ class GiteaData(Protocol):
         ...
 
     def backed_up(self) -> Pushed:
-        """Return the commit that the cluster before this one has backed up. Without one the scenario is not run."""
+        """Return the commit that was backed up before the rebuild. If there is none, the scenario is not run."""
         ...
 
     def has_account(self, username: str) -> bool: ...
 
     def restore(self) -> None:
-        """Stop Gitea, replace its files by that cluster's newest backup, and wait until it runs again."""
+        """Stop Gitea, restore the newest backup from before the rebuild, and wait until Gitea runs again."""
         ...
 
     def clone(self, visitor: Walker, url: str) -> str:
-        """Clone a repository with a new token of the signed-in visitor; return the hash of the commit."""
+        """Create an access token in the signed-in session `visitor`, clone the repository, and return its commit hash."""
         ...
 
 
@@ -75,13 +79,13 @@ class IdentityData(Protocol):
         ...
 
     def backed_up(self) -> tuple[Person, str]:
-        """Return the user that the cluster before this one has backed up, and the subject that it had there."""
+        """Return the user who was backed up before the rebuild, and the user's OIDC `sub` claim at that time."""
         ...
 
     def subject(self, username: str) -> str | None:
-        """Return the claim `sub` of a user; None if there is no such user."""
+        """Return a user's OIDC `sub` claim, or None if the user does not exist."""
         ...
 
     def restore(self) -> None:
-        """Stop the provider, replace its files by that cluster's newest backup, and wait until it runs again."""
+        """Stop the provider, restore the newest backup from before the rebuild, and wait until it runs again."""
         ...

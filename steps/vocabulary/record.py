@@ -1,4 +1,9 @@
-"""Helpers with which steps record observations and fail on findings."""
+"""Helpers with which steps record observations and fail on findings.
+
+An observation is a value that is shown in the report, together with its vantage point: the machine or pod from
+which it was observed. A finding is a problem with a specific object. `blaming(rule, object)` turns a failed
+assertion into a finding.
+"""
 
 from __future__ import annotations
 
@@ -39,21 +44,27 @@ def no_findings(findings: Iterable[Finding]) -> None:
 
 
 def nothing_found(findings: Collection[Finding]) -> bool:
-    """Return whether there are no findings. A wait with this condition reports them, so needs no `blaming`."""
+    """Return whether there are no findings, for use as the condition of `eventually` or `holds`.
+
+    On failure, those functions report the remaining findings directly, so the call needs no `blaming` block.
+    """
     return not findings
 
 
 class Some(Protocol):
-    """Like `existing`, for objects that this platform has and another cluster need not have."""
+    """Like `existing`, but for objects that are mandatory only on the reference platform."""
 
     def __call__(self, kind: str, found: T) -> T:
-        """Return `found`. Without any, the scenario fails on this platform, and is unsupported elsewhere."""
+        """Return the objects in `found`, or stop the scenario if there are none.
+
+        The scenario then fails on the reference platform (`inventory.conventions`), and is unsupported elsewhere.
+        """
         ...
 
 
 @pytest.fixture
 def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
-    """Return the positive control for scenarios that run on any cluster: ``some("Ingress", ingresses)``."""
+    """Return a guard that keeps a scenario from passing with nothing to check: `some("Ingress", ingresses)`."""
 
     def require_some(kind: str, found: T) -> T:
         if not found and not inventory.conventions:
@@ -67,7 +78,7 @@ class Recorder(Protocol):
     """Records an observation and returns it."""
 
     def __call__(self, what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
-        """Record `value` as the observation of `what` from a vantage point; return it."""
+        """Add `value` to the report under the label `what`, and return the value."""
         ...
 
 

@@ -1,4 +1,8 @@
-"""Relying parties by name, and logins to them without a browser, from the public internet."""
+"""Shared steps and fixtures that perform SSO logins from the public internet without a browser.
+
+A relying party is an application, such as Gitea, that signs users in through the OIDC identity provider. A visitor
+(`Walker`) is an HTTP client that keeps cookies like a browser.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,7 @@ from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
 @dataclass(frozen=True, slots=True)
 class SecretFile:
-    """A secret in a file of the scenario."""
+    """A secret that is read from a file only when `reveal` is called."""
 
     file: Path
 
@@ -42,7 +46,7 @@ class SecretFile:
 
 
 class WrongSecret:
-    """A wrong password or client secret: the real ones are random."""
+    """A deliberately wrong password or client secret. It cannot match, because the real values are random."""
 
     def reveal(self) -> str:
         return "this is not it"
@@ -50,7 +54,17 @@ class WrongSecret:
 
 @dataclass(frozen=True, slots=True)
 class Party:
-    """A relying party, reached from the public internet. `access` returns the admin credentials for its API."""
+    """An application that uses SSO.
+
+    Attributes:
+        planned: The application's OIDC settings in the inventory.
+        application: The adapter for the product's login flow and API.
+        internet: The machine on the public internet from which requests are sent.
+        roots: The file of CA certificates to trust, or None for the system trust store.
+        access: A function that returns the admin credentials for the API, or None if the adapter uses none.
+        eventually: The polling function.
+
+    """
 
     planned: RelyingParty
     application: Application
@@ -71,7 +85,7 @@ class Party:
 
     @property
     def ref(self) -> Ref:
-        """The application, by its host."""
+        """A reference to the application's host, for use in findings."""
         return Ref("Host", "", self.host)
 
     @property
@@ -80,7 +94,7 @@ class Party:
         return Ref("Client", "", self.planned.client_id)
 
     def name_of(self, person: Person) -> str:
-        """Return the claim that becomes the user's name there."""
+        """Return the value of the OIDC claim that the application uses as the username."""
         return person.email if self.planned.username_claim == "email" else person.username
 
     def username_of(self, person: Person) -> str:
@@ -89,9 +103,9 @@ class Party:
         return self.application.username.format(name=self.name_of(person), domain=domain)
 
     def account(self, person: Person) -> Account | None:
-        """Return and record the user's account, as soon as the application answers; None if there is none.
+        """Return and record the user's account in the application, or None if there is no account.
 
-        An application of several servers answers with an error while its leader changes.
+        The request is retried, because a replicated application returns errors during a leader election.
         """
         name, access = self.name_of(person), self.access()
         return self.eventually(
@@ -111,7 +125,7 @@ class Party:
         return self.application.api.begin(visitor, self.planned)
 
     def finish(self, visitor: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
-        """Return from the identity provider to this URL."""
+        """Complete a login by requesting the callback URL to which the identity provider redirected."""
         return self.application.api.finish(visitor, url)
 
 
@@ -119,8 +133,14 @@ class Party:
 class Attempt:
     """A login attempt.
 
-    `ended` is the result at the identity provider, and `at` is its time on the `SYSTEM` clock. `outcome` is the
-    relying party's response to the callback, or None until then. `again` repeats the login.
+    Attributes:
+        party: The application that the user is signing in to.
+        visitor: The HTTP client that holds the attempt's cookies.
+        ended: The result at the identity provider: a redirect to the application, a denial or a network failure.
+        at: The time of that result, in seconds on the `SYSTEM` clock.
+        outcome: The application's response to the redirect, or None if there is none yet.
+        again: A function that repeats the login from the start.
+
     """
 
     party: Party
@@ -203,7 +223,7 @@ def relying_party(
 
 
 class SignIn:
-    """Signs users in at the identity provider, from a relying party; the callback is not followed."""
+    """Starts a login at an application and authenticates at the provider, without following the redirect back."""
 
     def __init__(self, identity: Identity, record: Recorder) -> None:
         self._identity, self._record = identity, record
@@ -236,7 +256,7 @@ Expire = Callable[[float], None]
 
 @pytest.fixture
 def expire(inventory: Planned, eventually: Wait) -> Expire:
-    """``expire(since)``: wait until a code that was issued at this time is older than the inventory allows."""
+    """Return a function that waits until an authorization code has expired, given the time when it was issued."""
     lifetime = inventory.identity.code_lifetime
 
     def wait(since: float) -> None:
@@ -244,7 +264,7 @@ def expire(inventory: Planned, eventually: Wait) -> Expire:
             lambda: round(SYSTEM.now() - since, 1),
             lambda _age: True,
             expected=f"the code is older than {lifetime:g} s",
-            # Use a hold, because fault-injection tests shorten deadlines.
+            # Sleep through `hold` rather than `within`, because fault-injection tests shorten the `within` deadline.
             timeouts=Timeouts(within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
         )
 

@@ -1,4 +1,12 @@
-"""Steps that restore a backup and check the data. Their docstrings are the examples that `explain` prints."""
+"""Reusable steps for restore tests, which restore a backup and check the restored data.
+
+The `drill` fixture runs the restore test. In the steps, "the copy" is the temporary restored data and any
+application started on it, and "the original" is the live application. The `questions` module checks the restored
+data on its own, and `comparisons` compares it with the live data.
+
+The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
+step arguments and expands inventory references such as `{cluster.domain}`.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +28,10 @@ from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence, capture
 
 RESTORED = rf"the newest backup of {capture('data')}(?: by {capture('plan')})? is restored(?: from {capture('path')})?"
-"""The start of the step that makes a scenario a restore test."""
+"""The pattern with which every restore step begins. A scenario with such a step is a restore test.
+
+`data` names the data that was backed up, `plan` optionally names the backup, and `path` selects files in the backup.
+"""
 _RESTORED = parsers.re(RESTORED)
 _BY_COMMAND = parsers.re(
     rf"{RESTORED}(?: in the image {capture('image')}(?: with the Secrets? {capture('secrets')})?)? by this command:?"
@@ -139,6 +150,11 @@ def _build_scope(sentence: Sentence, excepted: str | None, strict: str | None = 
 
 
 def _record_comparison(drill: Drill, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
+    """Record a comparison and return its findings. Raise CannotObserve if nothing was compared.
+
+    `comparison.noun` names the kind of item, such as "files". `same` counts the matching items, `later` counts the
+    items that are newer than the backup, and `losses` describes the data that the backup lacks.
+    """
     record(f"the {comparison.noun} of the copy", str(comparison))
     findings = comparison.findings(drill)
     # A new Git server has no repository yet; its files and rows show whether it was restored.

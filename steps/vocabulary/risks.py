@@ -1,4 +1,4 @@
-"""Types of the fixtures shared by the steps in the Risks category."""
+"""Types of the fixtures used by the steps in `steps/risks`, which look for causes of future failures."""
 
 from __future__ import annotations
 
@@ -13,17 +13,31 @@ T = TypeVar("T")
 
 
 class Products(Protocol):
-    """Vault, the identity provider and the applications, as their administrators read them."""
+    """Reads Vault, the identity provider and the applications through their admin APIs."""
 
-    def vault(self) -> Reader: ...
-    def settings(self, source: str) -> Settings: ...
-    def ends(self, source: str) -> list[Expiry]: ...
-    def enrollments(self) -> list[str]: ...
-    def password_of(self, application: str, account: str) -> str: ...
-    def password_at_provider(self, account: str) -> str: ...
+    def vault(self) -> Reader:
+        """Return a client for reading Vault's configuration."""
+        ...
+    def settings(self, source: str) -> Settings:
+        """Return the current settings of a source, such as "Vault", for drift detection."""
+        ...
+    def ends(self, source: str) -> list[Expiry]:
+        """Return the expiry dates of the credentials in Vault, the identity provider or the applications."""
+        ...
+    def enrollments(self) -> list[str]:
+        """Return the slugs of authentik's enrollment (sign-up) flows."""
+        ...
+    def password_of(self, application: str, account: str) -> str:
+        """Return the inventory's password for an application account, or "" if it is unavailable."""
+        ...
+    def password_at_provider(self, account: str) -> str:
+        """Return the inventory's password for an identity provider account, or "" if it is unavailable."""
+        ...
 
 
 class Remembered(Protocol):
-    """Passes what the scenario kept in earlier runs to `update`; keeps and returns the result."""
+    """Stores a dictionary for each scenario between test runs."""
 
-    def __call__(self, kind: type[T], update: Callable[[dict[str, T]], dict[str, T]]) -> dict[str, T]: ...
+    def __call__(self, kind: type[T], update: Callable[[dict[str, T]], dict[str, T]]) -> dict[str, T]:
+        """Pass the stored dictionary to `update`, then save and return the result. `kind` is the type of its values."""
+        ...

@@ -1,4 +1,4 @@
-"""The platform's SealedSecrets, and the Secrets that they became."""
+"""Read the platform's SealedSecrets and the Secrets that the controller decrypted from them."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from clusterspec.probes.secret_stores.secrets import SecretDigests
 
 
 def list_platform_secrets(api: Api) -> tuple[SealedSecret, ...]:
-    """Return the SealedSecrets, without those of scenarios."""
+    """Return all SealedSecrets except those that test scenarios created."""
     return sealed_secrets.sealed_secrets(api, selector=NOT_OURS)
 
 

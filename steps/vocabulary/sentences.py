@@ -1,4 +1,9 @@
-"""Argument parsing for the generic steps: texts, vantage points, time limits and trusted CAs."""
+"""Parse the arguments of the reusable Gherkin steps: texts, URLs, clients, time limits and trusted CAs.
+
+A parameter named `written` is an argument exactly as it appears in the feature file. A vantage point is the machine
+from which a request is sent. Raising `LeftOut` marks the scenario as unsupported because the inventory lacks a
+setting.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +40,7 @@ _MINUTE = 60
 
 
 def capture(name: str) -> str:
-    """Return the pattern of an argument in quotation marks."""
+    """Return a regular expression that captures a double-quoted step argument in the group `name`."""
     return rf'"(?P<{name}>[^"]+)"'
 
 
@@ -47,17 +52,17 @@ class Sentence:
     target: Target
 
     def text(self, written: str) -> str:
-        """Return a text with the inventory's values for keys in braces: "https://wiki.{cluster.domain}/".
+        """Replace inventory keys in braces with their values, as in "https://wiki.{cluster.domain}/".
 
         Raises:
-            LeftOut: the inventory does not have the key, or of `[extra]` its table.
-            LookupError: a table of `[extra]` does not have the key, which is then taken for misspelt.
+            LeftOut: The inventory omits the key or, for a user-defined key under `[extra]`, the key's whole table.
+            LookupError: The table under `[extra]` exists but lacks the key, which suggests a typo.
 
         """
         return _KEY.sub(lambda match: self._get_value(match[1]), written)
 
     def expand_nonempty(self, written: str | None) -> str:
-        """Return an argument as `text`; "" if the step omits it.
+        """Expand an optional argument with `text()`, or return "" if the step omits it.
 
         Raises ValueError if it is blank, because a blank expected value would match anything.
         """
@@ -89,25 +94,28 @@ class Sentence:
         return url.replace(urlsplit(url).netloc, _lowercase_host(urlsplit(url).netloc), 1)
 
     def address(self, written: str, port: int) -> tuple[str, int]:
-        """Return host and port of "HOST", "HOST:PORT" or a URL, as `text`. port: the default."""
+        """Expand "HOST", "HOST:PORT" or a URL, and return (host, port). `port` is the default port."""
         text = self.text(written)
         parts = urlsplit(text if "//" in text else f"//{text}")
         return parts.hostname or text, parts.port or port
 
     def named(self, written: str) -> tuple[str, str]:
-        """Return namespace and name of "NAMESPACE/NAME", as `text`; the namespace of "NAME" is ""."""
+        """Expand "NAMESPACE/NAME" or "NAME", and return (namespace, name). A missing namespace is empty."""
         namespace, _, name = self.text(written).rpartition("/")
         return namespace, name
 
     def vantage(self, place: str | None) -> Vantage:
-        """Return the vantage point of these words; without any, the workstation. Raises LeftOut."""
+        """Return the vantage point that a step's "from …" clause names, or the workstation if `place` is None.
+
+        Raises LeftOut if the inventory does not define that vantage point.
+        """
         name = PLACES[place] if place else "workstation"
         if name not in self.target.vantages:
             raise LeftOut(f"[vantages.{name}]")
         return self.target.vantages[name]
 
     def timeouts(self, within: str | None, usual: str) -> Timeouts | str:
-        """Return the time limit that a step states, or else the name of one in the inventory."""
+        """Return the time limit of a step's "within …" clause, or else `usual`, the name of an inventory timeout."""
         if within is None:
             return usual
         number, unit = within.split()
@@ -128,7 +136,7 @@ def sentence(inventory: Planned, target: Target) -> Sentence:
 
 @pytest.fixture
 def trusted_roots(inventory: Planned) -> Path | None:
-    """The CA certificates that websites are verified by: those of `[acme]`, or else None for the machine's."""
+    """The CA file for verifying websites, from the inventory's `[acme]` table, or None for the system trust store."""
     try:
         return inventory.acme.chosen.roots
     except LeftOut:

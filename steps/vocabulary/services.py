@@ -1,4 +1,4 @@
-"""The namespaces of services that an inventory may lack."""
+"""Look up the namespaces of platform services, such as Vault, in the inventory's `[services]` table."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ class NamespacesOf(Protocol):
     """Finds the namespaces of services."""
 
     def __call__(self, *services: str) -> Mapping[str, str]:
-        """Return the namespace of each of these that the inventory has, by the service's name."""
+        """Map each service name to its namespace, skipping services that the inventory does not list."""
         ...
 
 

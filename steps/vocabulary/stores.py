@@ -1,4 +1,4 @@
-"""ExternalSecrets of a scenario, and the ClusterSecretStore that they use."""
+"""Fixtures that create test ExternalSecrets and find the ClusterSecretStore for Vault."""
 
 from __future__ import annotations
 
@@ -21,7 +21,15 @@ REFRESH = "2s"
 
 @dataclass(frozen=True, slots=True)
 class FromVault:
-    """Creates ExternalSecrets for the scenario's secrets in Vault."""
+    """Creates ExternalSecrets for a scenario's temporary Vault secrets.
+
+    Attributes:
+        scratch: The scenario's temporary namespace, in which the ExternalSecrets are created.
+        scratch_kv: The scenario's temporary secrets in Vault.
+        store: The ClusterSecretStore that reads those secrets.
+        version: The External Secrets API version that the cluster serves.
+
+    """
 
     scratch: Scratch
     scratch_kv: ScratchKv
@@ -36,7 +44,7 @@ class FromVault:
 
 @pytest.fixture
 def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
-    """The ClusterSecretStore for the engine in which scenarios write."""
+    """The ClusterSecretStore for the Vault KV engine that holds the test secrets."""
     expected = ("ClusterSecretStore", "vault", scratch_kv.mount)
     stores = [
         store

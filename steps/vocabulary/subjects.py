@@ -1,4 +1,8 @@
-"""Choose the object of a finding when a step checks many: the first that failed. The message lists all."""
+"""Choose the object that a failure is attributed to.
+
+A finding refers to exactly one object, its subject. When a step checks many objects, the subject is the first
+object that failed, and the failure message lists all of them.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,10 @@ def host(name: object) -> Ref:
 
 
 def first(kind: str, failing: Iterable[Namespaced]) -> Ref:
-    """Return a reference to the first object, or a nameless one if there is none. `kind` is the default kind."""
+    """Return a reference to the first failing object, or a reference without a name if nothing failed.
+
+    `kind` is used unless the object has a `kind` attribute of its own.
+    """
     objects = (
         Ref(getattr(resource, "kind", kind), resource.namespace, resource.name) for resource in failing
     )
@@ -38,7 +45,7 @@ def first(kind: str, failing: Iterable[Namespaced]) -> Ref:
 
 
 def first_named(kind: str, failing: Iterable[str]) -> Ref:
-    """Like `first`, for "NAME" or "NAMESPACE/NAME"."""
+    """Return a reference to the first failing object, given names in the form "NAME" or "NAMESPACE/NAME"."""
     namespace, _, name = next(iter(failing), "").rpartition("/")
     return Ref(kind, namespace, name)
 
@@ -51,7 +58,11 @@ def first_differing(kind: str, actual: Mapping[str, object], expected: Mapping[s
 
 @contextmanager
 def blaming_last(rule: Rule, subject_of: Callable[[Any], Ref]) -> Generator[None]:
-    """Like `blaming`, but `subject_of` derives the object from the last observation of a failed wait."""
+    """Attribute a polling timeout in the block to `rule` and to an object derived from the last poll.
+
+    `subject_of` receives the last polled value and returns the object. Use `blaming` if the object is known in
+    advance.
+    """
     try:
         yield
     except NeverHappened as failure:

@@ -1,4 +1,4 @@
-"""The state of Vault's servers, and the types of the fixtures for them."""
+"""Query the seal and Raft state of the Vault servers, and define the types of the Vault fixtures."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class SealVault(Protocol):
 
 
 class ScratchKv(Protocol):
-    """Secrets in Vault that are removed after the scenario. mount: their engine."""
+    """Temporary Vault secrets that are removed after the scenario. `mount` is the mount path of their KV engine."""
 
     mount: str
 
@@ -59,7 +59,7 @@ class ScratchKv(Protocol):
 
 
 class Password(Protocol):
-    """A secret value; as text it is only a name and a fingerprint."""
+    """A secret value. Converting it to a string gives only its name and fingerprint, so it is safe to print."""
 
     def reveal(self) -> str:
         """Return the value."""
@@ -67,15 +67,19 @@ class Password(Protocol):
 
 
 class PasswordChange(Protocol):
-    """One of the platform's passwords in Vault. `make` writes a new one, and `remove` the former one again."""
+    """A reversible change to one of the platform's passwords in Vault."""
 
     def current(self) -> Password: ...
-    def make(self) -> Password: ...
-    def remove(self) -> None: ...
+    def make(self) -> Password:
+        """Write a new password to Vault and return it."""
+        ...
+    def remove(self) -> None:
+        """Undo the change by writing the previous password back."""
+        ...
 
 
 ChangePassword = Callable[[str, str, str, str, str], PasswordChange]
-"""Takes the mount, the path and the property in Vault, and the namespace and the name of its ExternalSecret."""
+"""A factory with the arguments (Vault mount, Vault path, property, ExternalSecret namespace, ExternalSecret name)."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,7 +122,7 @@ class Cluster:
 
 
 def retry_on_timeout(send_request: Callable[[], T]) -> T:
-    """Send a request outside a wait, and retry it once if it times out.
+    """Send a request and retry it once if it times out. This is for requests that are not already being polled.
 
     The timeout includes starting the program that connects to the node, which is slow on a busy workstation.
     """
@@ -127,7 +131,7 @@ def retry_on_timeout(send_request: Callable[[], T]) -> T:
 
 
 def active_servers(servers: VaultServers) -> tuple[Member, ...]:
-    """Return the servers that report to be active, without a wait."""
+    """Return the servers that currently report being active, without waiting for an election."""
     clients = {name: servers.client(name, anonymous=True) for name in servers.names}
     states = map_concurrently(
         lambda name: retry_on_timeout(partial(vault.member, clients[name], name)), clients
@@ -136,13 +140,13 @@ def active_servers(servers: VaultServers) -> tuple[Member, ...]:
 
 
 def members(servers: VaultServers) -> Members:
-    """Return the state of all servers, requested at once."""
+    """Query all servers concurrently and return their states."""
     clients = {name: servers.client(name, anonymous=True) for name in servers.names}
     return map_concurrently(lambda name: vault.member(clients[name], name), clients)
 
 
 def cluster(servers: VaultServers) -> Cluster:
-    """Return the state of all servers, with the peers from the active one (from any, if none is active)."""
+    """Return all server states and the Raft peer list, read from the active server or else from any server."""
     states = members(servers)
     active = [
         member.name
@@ -153,7 +157,7 @@ def cluster(servers: VaultServers) -> Cluster:
 
 
 def _is_at(name: str, address: str) -> bool:
-    """Tell whether the first label of the address is the name of the server."""
+    """Return whether a Raft address belongs to the named server, by comparing its first DNS label."""
     return address.partition(":")[0].partition(".")[0] == name
 
 

@@ -1,4 +1,9 @@
-"""The websites of the cluster, and new ones that scenarios create."""
+"""List the cluster's websites, create test websites, and check that websites respond.
+
+A "greeter", or echo pod, is a test pod that responds to HTTP requests with its own name. A vantage point is a
+machine or pod from which requests are sent. `Pinned` sends a vantage point's requests to a fixed IP address,
+bypassing DNS.
+"""
 
 from __future__ import annotations
 
@@ -35,17 +40,21 @@ from clusterspec.websites import routes
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"
 _WITHOUT_PAGES = frozenset({"matrix"})
-"""Relying parties that are only an API. All others must serve a page at "/"."""
+"""SSO applications that only provide an API. All other SSO applications must serve a page at "/"."""
 
 
 class AskHosts(Protocol):
-    """Checks one of `websites.asking.PROMISES` on the published hosts. `may_write` allows it to send an upload."""
+    """Checks one website requirement on every published host, and returns the findings.
+
+    `promise` names the requirement, such as having a valid certificate. `may_write` allows the check to send an
+    upload.
+    """
 
     def __call__(self, promise: str, *, may_write: bool = False) -> Sequence[Finding]: ...
 
 
 def expand_wildcard(name: str) -> str:
-    """Return a host as it is, and for a wildcard a made-up name below it."""
+    """Turn a wildcard such as "*.example.org" into a concrete hostname. Return other hostnames unchanged."""
     return name.replace("*", "any-name", 1)
 
 
@@ -53,8 +62,12 @@ def expand_wildcard(name: str) -> str:
 class Websites:
     """The websites in the inventory and in the cluster's Ingresses and routes, excluding test websites.
 
-    `planned` holds the hosts in the inventory. By host, `texts` holds the text that the response must contain, and
-    `pages` the path to request.
+    Attributes:
+        ingresses: The cluster's Ingresses and routes.
+        planned: The hosts that the inventory lists.
+        texts: The text that the response must contain, keyed by host.
+        pages: The URL path to request, keyed by host.
+
     """
 
     ingresses: tuple[Ingress, ...]
@@ -82,6 +95,7 @@ class Websites:
         """Return the path to request for a host: its configured page, "/" if that is routed, or a routed prefix."""
         ingresses = self._ingresses_of(host)
         rules = {host, f"*.{host.partition('.')[2]}"}
+        # `rootless` lists the hosts for which an Ingress does not route "/".
         if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in ingresses):
             return self.pages.get(host, "/")
         paths = [path.partition("/") for ingress in ingresses for path in ingress.paths]
@@ -116,8 +130,12 @@ class Websites:
 class OwnAnswers:
     """Distinguishes a website's own response from a proxy's default response.
 
-    `unknown` is the ingress VIP's response for an unknown host. `prefixes` holds the hosts that are requested at an
-    Ingress path prefix, where the website need not have a page.
+    Attributes:
+        texts: The text that the response must contain, keyed by host.
+        unknown: The ingress controller's response for an unknown host.
+        paths: The URL path to request, keyed by host.
+        prefixes: The hosts that are requested at an Ingress path prefix, where the website need not have a page.
+
     """
 
     texts: Mapping[str, str]
@@ -155,7 +173,16 @@ def is_same_response(response: Response | NetworkFailure, other: Response | Netw
 
 @dataclass(frozen=True, slots=True)
 class Website:
-    """A website of the scenario. secret: the Secret with its certificate; "" for none."""
+    """A test website that a scenario created.
+
+    Attributes:
+        name: The name of the Ingress.
+        namespace: The namespace of the Ingress.
+        host: The website's hostname.
+        secret: The name of the TLS Secret, or "" if there is none.
+        greeters: The echo pods that serve the website.
+
+    """
 
     name: str
     namespace: str
@@ -164,7 +191,7 @@ class Website:
     greeters: Greeters
 
     def served_by(self, answer: object) -> bool:
-        """Return whether the answer is that of one of its pods."""
+        """Return whether a response came from one of this website's pods."""
         return answer in self.greeters.greetings()
 
 
@@ -208,7 +235,7 @@ def make_website(
 
 @dataclass(slots=True)
 class Monitor:
-    """Requests all hosts from the public internet, and measures for how long not all of them were up."""
+    """Requests all hosts from the public internet, and measures how long any of them was down."""
 
     internet: Vantage
     hosts: tuple[str, ...]
@@ -218,7 +245,7 @@ class Monitor:
     _last_failure: float | None = None
 
     def restart(self) -> None:
-        """Measure from now on."""
+        """Reset the downtime measurement."""
         self._began, self._last_failure = SYSTEM.now(), None
 
     def check(self) -> Mapping[str, str]:
@@ -248,7 +275,7 @@ def are_all_up(states: Mapping[str, str]) -> bool:
 def request_https(
     vantage: Vantage, host: str, roots: Path | None, *, timeout: float = 10.0, path: str = "/"
 ) -> Response | NetworkFailure:
-    """Request a host over HTTPS. roots: the trusted CA certificates; None for those of the machine."""
+    """Request a host over HTTPS. `roots` is the CA file to trust, or None for the system trust store."""
     return http.get(vantage, f"https://{host}{path}", verify=roots, timeout=timeout)
 
 
@@ -259,7 +286,7 @@ def request_at(vantage: Vantage, address: str, host: str, path: str = "/") -> Re
 
 @pytest.fixture
 def unknown_host(inventory: Planned) -> str:
-    """A host of the domain that no Ingress has: two labels below it, so that no wildcard matches."""
+    """A random hostname that no Ingress serves. It is two labels below the domain, so no wildcard Ingress matches."""
     return f"unknown.{secrets.token_hex(4)}.{inventory.cluster.domain}"
 
 
