@@ -222,6 +222,7 @@ class Provider(Protocol):
     def generation(self) -> str:
         """Return an identifier for the current build of the cluster, or "" if the cluster is not built."""
         ...
+
     def persistent(self) -> Mapping[str, str]:
         """Return the state fingerprint of each provisioning layer that survives a rebuild, keyed by layer name."""
         ...

@@ -73,7 +73,7 @@ def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
 def _keep_ipv4_ranges(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
     """Drop IPv6 ranges and IPv6-only pools, which the inventory does not list."""
     ipv4 = {
-        name: frozenset(ends for ends in ranges if isinstance(ends[0], IPv4Address))
+        name: frozenset(bounds for bounds in ranges if isinstance(bounds[0], IPv4Address))
         for name, ranges in pools.items()
     }
     return {name: ranges for name, ranges in ipv4.items() if ranges or not pools[name]}

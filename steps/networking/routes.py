@@ -43,7 +43,7 @@ _VPS = Ref("VPS", "", "")
 def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: Recorder) -> None:
     pools = record("MetalLB's pools", kubernetes.address_pools(api))
     sources = _read_source_addresses(
-        vps, sorted({str(end) for pool in pools for ends in pool.ranges for end in ends}), record
+        vps, sorted({str(address) for pool in pools for bounds in pool.ranges for address in bounds}), record
     )
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert {*sources.values()} == {inventory.address_of("vps", "tailnet_address")}, (

@@ -47,7 +47,7 @@ from clusterspec.steps.wiring import Wait
 
 scenarios("networking/vps_proxy.feature")
 
-_UNKNOWN = "unknown.example"
+_UNKNOWN_SNI = "unknown.example"
 HANDSHAKE = 5.0
 """Seconds added to the idle period to get the timeout of the idle connection check."""
 Chains = dict[str, "tuple[str, ...] | str"]
@@ -77,8 +77,10 @@ class Handshakes:
         """
         if not isinstance(self.vps, Handshake) or not isinstance(self.ingress, Handshake):
             return False
-        default = self.vps.issuer == self.ingress.issuer and not (self.sni and self.vps.covers(self.sni))
-        return default or self.vps.fingerprints == self.ingress.fingerprints
+        is_default_certificate = self.vps.issuer == self.ingress.issuer and not (
+            self.sni and self.vps.covers(self.sni)
+        )
+        return is_default_certificate or self.vps.fingerprints == self.ingress.fingerprints
 
     def __str__(self) -> str:
         return f"SNI {self.sni or 'omitted'}: the VPS presents {self.vps}; the ingress VIP presents {self.ingress}"
@@ -104,7 +106,7 @@ def chains_are_the_same(
     acme: Acme,
     record: Recorder,
 ) -> None:
-    inside, outside = (
+    ingress_chains, vps_chains = (
         record(
             f"the chains at {name}",
             _extract_chains(collect_handshakes(vantage, address, websites.hosts, acme.chosen.roots)),
@@ -117,7 +119,9 @@ def chains_are_the_same(
     )
     # Two equal failures must not count as identical chains.
     mismatches = {
-        host: chain for host, chain in outside.items() if isinstance(chain, str) or chain != inside[host]
+        host: chain
+        for host, chain in vps_chains.items()
+        if isinstance(chain, str) or chain != ingress_chains[host]
     }
     with blaming(VPS_CHAIN_DIFFERS, subjects.first_named("Host", mismatches)):
         assert mismatches == {}, (
@@ -129,7 +133,7 @@ def chains_are_the_same(
 def connect_to_vps(
     internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder, sni: str
 ) -> Handshakes:
-    names = {"no SNI": None, "an unknown SNI": _UNKNOWN}
+    names = {"no SNI": None, "an unknown SNI": _UNKNOWN_SNI}
     name = names[sni] if sni in names else inventory.own_site  # noqa: SIM401 - own_site is read only then
     return record(sni, _collect_handshakes(internet, workstation, inventory, name), internet)
 
@@ -162,8 +166,8 @@ def own_sites_are_served(
         "the ingress VIP": (workstation, str(inventory.vips.ingress)),
     }
     served_sites = {
-        name: _list_served_sites(vantage, at, name, inventory, record)
-        for name, (vantage, at) in endpoints.items()
+        name: _list_served_sites(vantage, address, name, inventory, record)
+        for name, (vantage, address) in endpoints.items()
     }
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
         assert served_sites == (expected := {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}), (
@@ -273,7 +277,7 @@ def vps_answers_itself(
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
         assert isinstance(answer, Response), f"the HTTP request to the VPS failed: {answer}"
         # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
-        cluster = record(
+        ingress_responses = record(
             "the ingress VIP's answers",
             {
                 host: request_at(workstation, str(inventory.vips.ingress), host)
@@ -284,7 +288,7 @@ def vps_answers_itself(
         assert (
             hosts := [
                 host
-                for host, response in cluster.items()
+                for host, response in ingress_responses.items()
                 if not isinstance(response, Response) or is_same_response(answer, response)
             ]
         ) == [], (

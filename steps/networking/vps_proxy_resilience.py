@@ -75,7 +75,7 @@ def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: M
 def websites_are_up_again(
     eventually: Wait, monitor: Monitor, record: Recorder, timeouts: Table, part: str
 ) -> None:
-    bounds = {
+    recovery_timeouts = {
         "pod": timeouts["ingress_pod_lost"],
         "node": timeouts["ingress_node_lost"],
         "route": timeouts["route_returns"],
@@ -85,7 +85,7 @@ def websites_are_up_again(
             monitor.check,
             are_all_up,
             expected="every website answers again",
-            timeouts=Timeouts(within=bounds[part].within, every=0.5, hold=HOLD),
+            timeouts=Timeouts(within=recovery_timeouts[part].within, every=0.5, hold=HOLD),
             vantage=monitor.internet.name,
         )
     record("the downtime", monitor.downtime, monitor.internet)

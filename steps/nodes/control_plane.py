@@ -46,7 +46,7 @@ scenarios("nodes/control_plane.feature")
 NOBODY = "clusterspec-nobody"
 """The name of a ServiceAccount without RBAC bindings. It need not exist to be impersonated."""
 KUBELETS = "the kubelet of every node"
-_CLOSED = (Refused, True)
+_EXPECTED_KUBELET_STATE = (Refused, True)
 """The expected (connection result, is healthy) pair: the port is closed, but the kubelet is healthy."""
 PATHS = {"the cluster's secrets": "/api/v1/secrets", "its own health": "/readyz", "its pods": "/pods"}
 
@@ -275,10 +275,12 @@ def kubelets_have_no_port(
     with blaming(
         ACCESS_DIFFERS,
         first_differing(
-            "Node", states := _read_kubelet_states(api, connections), dict.fromkeys(connections, _CLOSED)
+            "Node",
+            states := _read_kubelet_states(api, connections),
+            dict.fromkeys(connections, _EXPECTED_KUBELET_STATE),
         ),
     ):
-        assert states == dict.fromkeys(connections, _CLOSED), (
+        assert states == dict.fromkeys(connections, _EXPECTED_KUBELET_STATE), (
             f"kubelets must refuse connections on port {port} and respond to the API server: "
             f"{_describe_kubelets(connections, states)}"
         )
@@ -288,7 +290,7 @@ def _describe_kubelets(connections: Mapping[str, object], states: Mapping[str, t
     return "; ".join(
         f"{name}: {connections[name]}, health check {'passed' if is_healthy else 'failed'}"
         for name, (outcome, is_healthy) in states.items()
-        if (outcome, is_healthy) != _CLOSED
+        if (outcome, is_healthy) != _EXPECTED_KUBELET_STATE
     )
 
 

@@ -46,20 +46,20 @@ def _get_started_address(member: Member) -> str:
 def clients_need_a_certificate(
     workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
 ) -> None:
-    answers = record(
+    anonymous_responses = record(
         "etcd's answers without a certificate", _request_anonymously(workstation, inventory), workstation
     )
-    operator = etcd.read_states(workstation, inventory, etcd_certificates)
+    authenticated_states = etcd.read_states(workstation, inventory, etcd_certificates)
     with blaming(ACCESS_DIFFERS, etcd.ETCD):
         assert (
             responded := {
-                name: (isinstance(answer, Response), isinstance(operator[name], Status))
-                for name, answer in answers.items()
+                name: (isinstance(answer, Response), isinstance(authenticated_states[name], Status))
+                for name, answer in anonymous_responses.items()
             }
-        ) == dict.fromkeys(operator, (False, True)), describe_mismatch(
+        ) == dict.fromkeys(authenticated_states, (False, True)), describe_mismatch(
             "whether each etcd member responds without and with a client certificate",
             responded,
-            dict.fromkeys(operator, (False, True)),
+            dict.fromkeys(authenticated_states, (False, True)),
         )
 
 

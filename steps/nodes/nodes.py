@@ -143,9 +143,13 @@ def no_second_address(addresses: Addresses, inventory: Planned) -> None:
 
 @then("every network card has only its planned address, and one the API VIP too")
 def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record: Recorder) -> None:
-    cards = record("the addresses of the network cards", _read_interface_addresses(inventory, on_node))
-    with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", _find_missing_addresses(cards, inventory))):
-        assert (nodes := _find_missing_addresses(cards, inventory)) == [], (
+    interface_addresses = record(
+        "the addresses of the network cards", _read_interface_addresses(inventory, on_node)
+    )
+    with blaming(
+        NODE_ADDRESS_DIFFERS, first_named("Node", _find_missing_addresses(interface_addresses, inventory))
+    ):
+        assert (nodes := _find_missing_addresses(interface_addresses, inventory)) == [], (
             f"interface {inventory.node.interface} lacks the address in the inventory on {format_value(nodes)}"
         )
     # The nodes are queried in sequence, so a moving VIP may appear on no node or on two.
@@ -176,8 +180,12 @@ def _read_interface_addresses(inventory: Planned, on_node: OnNode) -> Mapping[st
     }
 
 
-def _find_missing_addresses(cards: Addresses, inventory: Planned) -> list[str]:
-    return [machine.name for machine in inventory.nodes if str(machine.address) not in cards[machine.name]]
+def _find_missing_addresses(interface_addresses: Addresses, inventory: Planned) -> list[str]:
+    return [
+        machine.name
+        for machine in inventory.nodes
+        if str(machine.address) not in interface_addresses[machine.name]
+    ]
 
 
 def _locate_stray_address(extra_addresses: Mapping[str, set[str]], vip: str) -> Ref:
@@ -188,10 +196,13 @@ def _locate_stray_address(extra_addresses: Mapping[str, set[str]], vip: str) -> 
     )
 
 
-def _find_extra_addresses(cards: Mapping[str, tuple[str, ...]], inventory: Planned) -> Mapping[str, set[str]]:
+def _find_extra_addresses(
+    interface_addresses: Mapping[str, tuple[str, ...]], inventory: Planned
+) -> Mapping[str, set[str]]:
     """Return each node's addresses other than its inventory address, omitting nodes that have no others."""
     extra_addresses = {
-        machine.name: {*cards[machine.name]} - {str(machine.address)} for machine in inventory.nodes
+        machine.name: {*interface_addresses[machine.name]} - {str(machine.address)}
+        for machine in inventory.nodes
     }
     return {name: addresses for name, addresses in extra_addresses.items() if addresses}
 
@@ -267,12 +278,12 @@ def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
 @then("all pod CIDRs are in the pod network, without overlap")
 def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
     cidrs = some("node with a pod CIDR", _drop_unassigned(record("the pod CIDRs", pod_ranges(api))))
-    _require_inside(cidrs, api, inventory)
+    _require_cidrs_in_pod_network(cidrs, api, inventory)
     with blaming(POD_RANGE_DIFFERS, first_named("Node", (name for (name, _), _ in _find_overlaps(cidrs)))):
         assert _find_overlaps(cidrs) == [], f"pod CIDRs overlap: {format_value(_find_overlaps(cidrs))}"
 
 
-def _require_inside(cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: Planned) -> None:
+def _require_cidrs_in_pod_network(cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: Planned) -> None:
     inside = {
         node.name: _is_in_pod_network(cidrs.get(node.name, ()), inventory)
         for node in present_nodes(api, inventory)

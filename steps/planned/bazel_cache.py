@@ -46,6 +46,7 @@ class Cache(Protocol):
     def store(self, client: Vantage, *, stranger: bool = ...) -> tuple[Entries, Answers]:
         """Upload new test entries and return them with the responses. `stranger=True` uploads anonymously."""
         ...
+
     def fetch(self, client: Vantage, entries: Entries) -> Answers:
         """Download both entries and return the responses."""
         ...

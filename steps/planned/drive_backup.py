@@ -28,15 +28,19 @@ class Backup(Protocol):
     def put(self, text: str) -> None:
         """Upload the test file to Google Drive with this content."""
         ...
+
     def delete(self) -> None:
         """Delete the test file from Google Drive."""
         ...
+
     def take(self) -> str:
         """Start a backup now and return the name of its Job."""
         ...
+
     def state(self, job: str) -> str:
         """Return the Job's state: "Complete", "Failed" or "running"."""
         ...
+
     def copies(self) -> tuple[str, ...]:
         """Return the content of each copy of the test file on the backup volume."""
         ...

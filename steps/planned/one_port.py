@@ -29,7 +29,7 @@ from clusterspec.steps.vocabulary.websites import request_https
 
 scenarios("planned/one_port.feature")
 
-_KEY = "/key?v=106"
+_PUBLIC_KEY_PATH = "/key?v=106"
 """The path that a Tailscale client requests first. The number is the client's capability version."""
 
 
@@ -45,7 +45,9 @@ def runs_headscale(vps: Vantage, record: Recorder) -> None:
 def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -> None:
     address = inventory.address_of("vps")
     responses = record(
-        f"{_KEY} of each name", _request_keys(internet, address, inventory.vps.own_sites), internet
+        f"{_PUBLIC_KEY_PATH} of each name",
+        _request_keys(internet, address, inventory.vps.own_sites),
+        internet,
     )
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
         assert any(
@@ -57,7 +59,8 @@ def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -
 def _request_keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:
     # Skip TLS verification: no secret is sent, and other scenarios check the certificates.
     return {
-        site: http.get(Pinned(internet, address), f"https://{site}{_KEY}", verify=False) for site in sites
+        site: http.get(Pinned(internet, address), f"https://{site}{_PUBLIC_KEY_PATH}", verify=False)
+        for site in sites
     }
 
 

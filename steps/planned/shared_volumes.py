@@ -26,7 +26,7 @@ from clusterspec.steps.wiring import InPod, Scratch, Wait
 scenarios("planned/shared_volumes.feature")
 
 NAME = "shared"
-_SHARING = re.compile(r"nfs|smb|cephfs")
+_SHARED_PROVISIONER_PATTERN = re.compile(r"nfs|smb|cephfs")
 """Matches the names of provisioners whose volumes can be shared between nodes."""
 _ADVICE = "Install a provisioner for NFS, or name the class in storage.shared_class_name."
 
@@ -43,7 +43,11 @@ def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Planned) 
     settings = as_written(inventory).storage
     if class_name := settings and settings.shared_class_name:
         return [storage_class for storage_class in classes if storage_class.name == class_name]
-    return [storage_class for storage_class in classes if _SHARING.search(storage_class.provisioner)]
+    return [
+        storage_class
+        for storage_class in classes
+        if _SHARED_PROVISIONER_PATTERN.search(storage_class.provisioner)
+    ]
 
 
 @when("pods on two workers mount one volume of it", target_fixture="sharers")

@@ -29,6 +29,7 @@ class Laptop(Protocol):
     def text(self) -> str:
         """Return the content of the test file on this laptop, or "" if the file has not arrived."""
         ...
+
     def leave(self) -> None:
         """Stop this Syncthing instance."""
         ...
@@ -40,9 +41,11 @@ class Folders(Protocol):
     def make(self) -> str:
         """Return the name of a new test folder."""
         ...
+
     def join(self, folder: str, text: str = ...) -> Laptop:
         """Start a simulated laptop that shares the folder. If `text` is given, write it to the test file."""
         ...
+
     def state(self, folder: str) -> str:
         """Return why the test file has not reached the cluster yet, or "" if it has."""
         ...

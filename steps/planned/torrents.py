@@ -44,15 +44,19 @@ class Swarm(Protocol):
     def progress(self) -> float:
         """Return the fraction of the torrent that qBittorrent has downloaded."""
         ...
+
     def speed_up(self) -> None:
         """Remove the seed's initial upload limit, which keeps peers connected long enough to be observed."""
         ...
+
     def at_seed(self) -> frozenset[str]:
         """Return the IP addresses of the peers connected to the seed."""
         ...
+
     def at_tracker(self) -> frozenset[str]:
         """Return the IP addresses that announced the torrent to the tracker."""
         ...
+
     def address_of(self, place: Vantage) -> frozenset[str]:
         """Return the source IP address that the tracker sees for a request from this machine or pod."""
         ...

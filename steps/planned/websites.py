@@ -59,12 +59,12 @@ def _is_same_certificate(inside: object, outside: object) -> bool:
 
 @when("a commit adds a comment to its front page", target_fixture="comment")
 def comment_is_committed(inventory: Planned, edit_file: EditFile, scratch: Scratch) -> Iterator[str]:
-    _end_page_with(comment := f"<!-- clusterspec {scratch.host_label} -->\n", inventory, edit_file)
+    _replace_test_comment(comment := f"<!-- clusterspec {scratch.host_label} -->\n", inventory, edit_file)
     yield comment.strip()
-    _end_page_with("", inventory, edit_file)
+    _replace_test_comment("", inventory, edit_file)
 
 
-def _end_page_with(text: str, inventory: Planned, edit_file: EditFile) -> None:
+def _replace_test_comment(text: str, inventory: Planned, edit_file: EditFile) -> None:
     """Append text to the page after removing all test comments, including any left by a killed run."""
     location = str(inventory.gitops.website_branch), inventory.gitops.website_page
     edit_file(*location, lambda page: _COMMENT.sub("", page) + text)

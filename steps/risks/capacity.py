@@ -84,26 +84,31 @@ def _measure_usage(api: Api, at_node: At, away: Away) -> list[Level]:
     objects = snapshots.take(api, *space.KINDS)
     folders = space.folders(objects)
     vantages = {node: at_node(node) for node in folders if node not in away}
-    on_nodes = map_concurrently(
+    host_path_levels = map_concurrently(
         lambda node: space.measure_host_paths(vantages[node], folders[node]), vantages, most=4
     )
-    of_kubelets = (
+    kubelet_levels = (
         space.read_kubelet_levels(api, objects, node.name)
         for node in objects.of("Node")
         if node.name not in away
     )
-    return list(chain(*on_nodes.values(), *of_kubelets))
+    return list(chain(*host_path_levels.values(), *kubelet_levels))
 
 
 @then("no ResourceQuota runs out")
 def quotas_are_left(unhealthy: Unhealthy, judged_objects: JudgedObjects, running_out: RunningOut) -> None:
-    full, snapshot = unhealthy("quotas"), judged_objects()
-    no_findings((*full, *_drop_reported(running_out(nearly_full.measure_quota_usage(snapshot)), snapshot)))
+    health_findings, snapshot = unhealthy("quotas"), judged_objects()
+    no_findings(
+        (*health_findings, *_drop_reported(running_out(nearly_full.measure_quota_usage(snapshot)), snapshot))
+    )
 
 
 def _drop_reported(findings: Iterable[Finding], snapshot: Snapshot) -> list[Finding]:
     """Drop the findings that the snapshot's own rules have already reported or that the user has accepted."""
-    reported = {(str(full.object), full.reason) for full in nearly_full.analyze_further(snapshot)}
+    reported = {
+        (str(health_finding.object), health_finding.reason)
+        for health_finding in nearly_full.analyze_further(snapshot)
+    }
     return [finding for finding in findings if (finding.object, finding.reason) not in reported]
 
 
@@ -111,9 +116,13 @@ def _drop_reported(findings: Iterable[Finding], snapshot: Snapshot) -> list[Find
 def addresses_are_left(
     unhealthy: Unhealthy, judged_objects: JudgedObjects, inventory: Planned, running_out: RunningOut
 ) -> None:
-    full, snapshot, cluster = unhealthy("addresses"), judged_objects(), as_written(inventory).cluster
+    health_findings, snapshot, cluster = (
+        unhealthy("addresses"),
+        judged_objects(),
+        as_written(inventory).cluster,
+    )
     measured = nearly_full.measure_address_usage(snapshot, cluster.pod_network, cluster.service_network)
-    no_findings((*full, *_drop_reported(running_out(measured), snapshot)))
+    no_findings((*health_findings, *_drop_reported(running_out(measured), snapshot)))
 
 
 @then("no member of etcd runs out of its quota")

@@ -84,8 +84,11 @@ def pods_have_controllers(unhealthy: Unhealthy) -> None:
 @pytest.fixture
 def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
     """Registry clients that query from the workstation and fall back to a node."""
-    on_node = not explain_first_unmet(inventory, ["probe", "pod-nodes=1"])
-    vantages = (workstation, *(at_node(node.name) for node in (inventory.pod_nodes[:1] if on_node else ())))
+    can_use_node = not explain_first_unmet(inventory, ["probe", "pod-nodes=1"])
+    vantages = (
+        workstation,
+        *(at_node(node.name) for node in (inventory.pod_nodes[:1] if can_use_node else ())),
+    )
     domain_suffix = f".{target.inventory.cluster.domain}"
     return images.Registries(
         vantages, lambda host: inventory.public_roots if f".{host}".endswith(domain_suffix) else None
@@ -107,13 +110,15 @@ def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, s
         served_before = remembered(
             bool, lambda before: before | dict.fromkeys(images.list_served_repositories(answers), True)
         )
-        unseen = {pull for pull in images.for_nodes_only(answers) if pull.image.name not in served_before}
+        unverifiable_pulls = {
+            pull for pull in images.for_nodes_only(answers) if pull.image.name not in served_before
+        }
         record(
             "images not checked because the workstation has never been able to pull them",
-            sorted({pull.image.name for pull in unseen}),
+            sorted({pull.image.name for pull in unverifiable_pulls}),
         )
-        counted = {pull: reply for pull, reply in answers.items() if pull not in unseen}
-        return some("registry that serves the workstation", counted)
+        evaluated_pulls = {pull: reply for pull, reply in answers.items() if pull not in unverifiable_pulls}
+        return some("registry that serves the workstation", evaluated_pulls)
 
     return select_pulls
 

@@ -170,16 +170,18 @@ def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> 
 def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
     stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
     # Another scenario reports an ExternalSecret that was never synced.
-    copied = {
+    store_by_secret = {
         secret: store
         for secret in _list_platform_secrets(api)
         for store in stores
         if secret.is_from(store) and secret.synced and secret.sources
     }
-    locations = {store.place(source.path) for secret, store in copied.items() for source in secret.sources}
+    locations = {
+        store.place(source.path) for secret, store in store_by_secret.items() for source in secret.sources
+    }
     stored = {location: vault.read_secret(client, *location) for location in locations}
-    undecided, differing = set[str](), list[str]()
-    for secret, store in copied.items():
+    inconclusive, differing = set[str](), list[str]()
+    for secret, store in store_by_secret.items():
         target = _read_target(api, secret)
         for source in secret.sources:
             vault_secret = stored[store.place(source.path)]
@@ -189,11 +191,11 @@ def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
             ]
             # A difference is inconclusive if Vault's value changed after the last refresh.
             if differences and not _is_comparable(vault_secret, secret):
-                undecided.add(_get_target_name(secret))
+                inconclusive.add(_get_target_name(secret))
             if _is_comparable(vault_secret, secret) or not isinstance(vault_secret, KvSecret):
                 differing += differences
-    names = frozenset(map(_get_target_name, copied))
-    return Comparison(names - undecided, tuple(differing), names)
+    names = frozenset(map(_get_target_name, store_by_secret))
+    return Comparison(names - inconclusive, tuple(differing), names)
 
 
 def _is_comparable(stored: KvSecret | NetworkFailure | None, secret: ExternalSecret) -> bool:

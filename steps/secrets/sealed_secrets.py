@@ -77,12 +77,14 @@ def cluster_has_the_pair(
     api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
     controller_keys = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
-    private = {key.certificate.serial: key.private for key in controller_keys}
+    private_keys_by_serial = {key.certificate.serial: key.private for key in controller_keys}
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
-        assert private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private, (
+        assert (
+            private_keys_by_serial.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private
+        ), (
             "the controller does not hold the layer 00 private key for certificate "
             f"{sealing_pair_before.certificate.serial}; its certificates are "
-            f"{format_value(list(private))}"
+            f"{format_value(list(private_keys_by_serial))}"
         )
 
 
@@ -147,8 +149,10 @@ def _read_keys(
     sealed_keys = {
         f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.list_platform_secrets(api)
     }
-    opened = record("the Secrets of all SealedSecrets", sealed.read_unsealed(api))
-    return sealed_keys, {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
+    unsealed_secrets = record("the Secrets of all SealedSecrets", sealed.read_unsealed(api))
+    return sealed_keys, {
+        name: frozenset(secret.digests) for name, secret in unsealed_secrets.items() if secret
+    }
 
 
 @then("on the roadmap's platform, none has any other key")

@@ -79,28 +79,24 @@ def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) ->
     with blaming(VAULT_VOLUME_WRONG, Ref("Namespace", "", administered_vault.namespace)):
         assert (
             invalid := {
-                name: list(map(str, claims))
-                for name, claims in server_pvcs.items()
-                if not _is_one_rwo(claims)
+                name: list(map(str, pvcs)) for name, pvcs in server_pvcs.items() if not _is_one_rwo(pvcs)
             }
         ) == {}, f"Vault servers do not have exactly one bound ReadWriteOnce PVC: {format_value(invalid)}"
-        assert len({claim.volume for claims in server_pvcs.values() for claim in claims}) == len(
-            server_pvcs
-        ), f"some of the {len(server_pvcs)} Vault servers share a volume"
+        assert len({pvc.volume for pvcs in server_pvcs.values() for pvc in pvcs}) == len(server_pvcs), (
+            f"some of the {len(server_pvcs)} Vault servers share a volume"
+        )
 
 
 def _list_server_pvcs(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
     """Return the PersistentVolumeClaims that each server's pod mounts, by the pod's name."""
-    claims = storage.claims(api, servers.namespace)
+    pvcs = storage.claims(api, servers.namespace)
     mounted = storage.list_mounted_pvcs(api, servers.namespace)
-    return {
-        name: [claim for claim in claims if claim.name in mounted.get(name, ())] for name in servers.names
-    }
+    return {name: [pvc for pvc in pvcs if pvc.name in mounted.get(name, ())] for name in servers.names}
 
 
-def _is_one_rwo(claims: list[Claim]) -> bool:
-    return [claim.phase for claim in claims] == ["Bound"] and all(
-        claim.volume and set(claim.access_modes) <= RWO for claim in claims
+def _is_one_rwo(pvcs: list[Claim]) -> bool:
+    return [pvc.phase for pvc in pvcs] == ["Bound"] and all(
+        pvc.volume and set(pvc.access_modes) <= RWO for pvc in pvcs
     )
 
 

@@ -5,20 +5,20 @@ The "planned" StorageClass is the one that `storage.class_name` names in the inv
 
 from clusterspec.findings.rule import Rule
 
-_SEE_DRIVER = (
+_CSI_DRIVER_ADVICE = (
     "Read the logs of the CSI driver, and compare the volume's node affinity with the workers' labels."
 )
 
 VOLUME_NOT_PROVIDED = Rule(
     "VolumeNotProvided",
     summary="A test pod does not become Ready with a new volume.",
-    remediation=_SEE_DRIVER,
+    remediation=_CSI_DRIVER_ADVICE,
     former_reasons=("VolumeNotMounted",),
 )
 VOLUME_NOT_MOVED = Rule(
     "VolumeNotMoved",
     summary="A test pod does not become Ready with a volume that a pod on another node had before.",
-    remediation=_SEE_DRIVER,
+    remediation=_CSI_DRIVER_ADVICE,
 )
 DATA_LEFT_BEHIND = Rule(
     "DataLeftBehind",

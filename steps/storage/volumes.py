@@ -85,11 +85,11 @@ def own_claim(
 ) -> Iterator[OwnClaim]:
     """Create a test PVC with the inventory's StorageClass, and make sure that its volume is deleted afterwards."""
     scratch.apply("kept_volume.yaml", name=CLAIM, class_name=inventory.storage.class_name)
-    claim = OwnClaim(scratch, api, pod_image, eventually)
-    yield claim
+    pvc = OwnClaim(scratch, api, pod_image, eventually)
+    yield pvc
     with blaming(TEST_OBJECTS_REMAIN, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
         eventually(
-            claim.delete_volume_with_claim,
+            pvc.delete_volume_with_claim,
             bool,
             expected="the scenario's volume has the reclaim policy Delete",
             timeouts="volume_mounted",
@@ -189,11 +189,11 @@ def single_replica_deployments(api: Api, record: Recorder, some: Some) -> tuple[
 
 
 def _list_single_replica(api: Api) -> tuple[Deployment, ...]:
-    claims = storage.claims(api)
+    pvcs = storage.claims(api)
     return tuple(
         deployment
         for deployment in storage.deployments(api)
-        if deployment.replicas == 1 and deployment.has_rwo(claims)
+        if deployment.replicas == 1 and deployment.has_rwo(pvcs)
     )
 
 
@@ -236,10 +236,10 @@ def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
 @when("the pod and the claim are deleted", target_fixture="volume")
 def delete_claim(scratch: Scratch, own_claim: OwnClaim) -> str:
     """Delete the pod and the PVC, and return the name of the PersistentVolume that was bound to the PVC."""
-    claim = own_claim.read()
+    pvc = own_claim.read()
     for kind, name in (("Pod", FIRST), ("PersistentVolumeClaim", CLAIM)):
         scratch.delete(kind, name)
-    return claim.volume if claim else ""
+    return pvc.volume if pvc else ""
 
 
 @then("the volume is Released and retained")

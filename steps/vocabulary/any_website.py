@@ -45,9 +45,9 @@ from clusterspec.websites import checks, promises
 from clusterspec.websites.visitor import Visitor
 
 _DEFAULT_TIMEOUT = "website_answers"
-_EVERY_SECONDS = 10.0
+_POLL_INTERVAL_SECONDS = 10.0
 """The pause between two rounds of requests to a host."""
-_PUBLISH = "Publish the host with an Ingress or a route, or correct its name in the scenario."
+_PUBLISH_ADVICE = "Publish the host with an Ingress or a route, or correct its name in the scenario."
 _URL = capture("url")
 _ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
 _STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
@@ -100,14 +100,18 @@ def _fetch_status(
     return page if page.served and page.interception.evidence else response
 
 
-def _ends_at(page: Page, provider: str) -> bool:
+def _ends_at_provider(page: Page, provider: str) -> bool:
     return not provider or provider.lower() == urlsplit((page.url, *page.redirects)[-1]).hostname
 
 
 def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) -> Page | NetworkFailure:
     """Fetch a page, following redirects to other hosts. Raise CannotObserve if it is unclear whether it needs a login."""
     page = pages.visit(vantage, url, roots, abroad=True)
-    if isinstance(page, Page) and _ends_at(page, provider) and page.barrier.kind in {"denied", "unclear"}:
+    if (
+        isinstance(page, Page)
+        and _ends_at_provider(page, provider)
+        and page.barrier.kind in {"denied", "unclear"}
+    ):
         hint = "" if page.barrier.doubt else "; it offers no login, so use `answers with the status 403`"
         raise CannotObserve(f"whether {url} requires a login", vantage.name, f"{page}{hint}")
     return page
@@ -235,7 +239,9 @@ def url_requires_login(
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
         eventually(
             lambda: _fetch_login(vantage, url, trusted_roots, provider),
-            lambda page: isinstance(page, Page) and page.barrier.kind == "login" and _ends_at(page, provider),
+            lambda page: (
+                isinstance(page, Page) and page.barrier.kind == "login" and _ends_at_provider(page, provider)
+            ),
             expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
             timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
@@ -317,10 +323,12 @@ def host_works(
     """Then the host "wiki.example.org" works for a visitor."""
     name, visitor = sentence.text(host), replace(website_visitor, roots=trusted_roots)
     limit = sentence.timeouts(within, _DEFAULT_TIMEOUT)
-    with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH):
+    with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH_ADVICE):
         eventually(
             lambda: _check_host(checks.Survey(judged_objects(), visitor, [name]), name),
             lambda findings: findings == (),
             expected=f"{name} passes every website check",
-            timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),
+            timeouts=Timeouts(
+                (timeouts[limit] if isinstance(limit, str) else limit).within, _POLL_INTERVAL_SECONDS
+            ),
         )

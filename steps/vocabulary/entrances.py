@@ -120,19 +120,25 @@ def follow_logins(
         declared = as_written(inventory)
         hosts = published.find_hosts_in_objects(routes.list_routing_objects(api))
         required_urls = declared.sign_in.websites if declared.sign_in else ()
-        starts = [party.login_start for party in declared.relying_parties.values()]
-        urls = list(dict.fromkeys((*required_urls, *addresses(hosts), *starts)))
+        login_urls = [party.login_start for party in declared.relying_parties.values()]
+        urls = list(dict.fromkeys((*required_urls, *addresses(hosts), *login_urls)))
         inventory_hosts = (signin.provider_of(declared.sign_in, declared.identity), *map(host_of, urls))
-        outside, inside = _create_anonymous_clients(website_visitor, (*hosts, *inventory_hosts))
+        public_client, workstation_client = _create_anonymous_clients(
+            website_visitor, (*hosts, *inventory_hosts)
+        )
 
         def visit(url: str) -> Website:
             host = published.find_host(hosts, host_of(url))
             path = host.path_for(urlsplit(url).path or "/") if host else None
-            client = inside if host and host.internal else outside
+            client = workstation_client if host and host.internal else public_client
             entrance = client.entrance(url)
             # Retry from the workstation, because the website may be reachable only on the internal network.
-            if isinstance(entrance.answer, NetworkFailure) and not entrance.login and client != inside:
-                client, entrance = inside, inside.entrance(url)
+            if (
+                isinstance(entrance.answer, NetworkFailure)
+                and not entrance.login
+                and client != workstation_client
+            ):
+                client, entrance = workstation_client, workstation_client.entrance(url)
             return Website(
                 entrance,
                 client,
@@ -147,7 +153,7 @@ def follow_logins(
             ]
             substitute_note = " instead of the public internet" if website_visitor.internet is None else ""
             record("where each login leads", descriptions, f"{vantage_name}{substitute_note}")
-        return Logins(websites, outside, declared, unsupported)
+        return Logins(websites, public_client, declared, unsupported)
 
     return follow
 

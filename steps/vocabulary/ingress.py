@@ -18,15 +18,15 @@ def controller_pods(api: Api, inventory: Planned) -> tuple[Pod, ...]:
 
 def is_spread_as_planned(pods: Collection[Pod], inventory: Planned) -> bool:
     """Return whether exactly the inventory's number of replicas is ready, each on a different node."""
-    ready = [pod.node for pod in pods if pod.ready and not pod.terminating]
-    return 0 < len(ready) == len(set(ready)) == inventory.ingress.replicas
+    ready_pod_nodes = [pod.node for pod in pods if pod.ready and not pod.terminating]
+    return 0 < len(ready_pod_nodes) == len(set(ready_pod_nodes)) == inventory.ingress.replicas
 
 
 def ingress_service(api: Api, inventory: Planned) -> Service:
     """Return the Service that has the ingress VIP."""
     vip = str(inventory.vips.ingress)
-    holders = [service for service in kubernetes.services(api) if vip in service.external_addresses]
+    vip_services = [service for service in kubernetes.services(api) if vip in service.external_addresses]
     advice = "Give the ingress controller's Service this address, or correct vips.ingress in the inventory."
     with blaming(NONE_EXISTS, Ref("Host", "", vip), advice):
-        assert holders, f"no Service has {vip}"
-    return holders[0]
+        assert vip_services, f"no Service has {vip}"
+    return vip_services[0]

@@ -47,11 +47,11 @@ CALLS = 8
 A Service picks pods at random, so this usually reaches every pod. Callers retry if it does not.
 """
 
-_POOL_DIFFERS = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
-_SECONDS = 3
-REPEATED = f"""for _ in $(seq "$2"); do timeout "${{limit:-{_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
+_POOL_ADVICE = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
+_REQUEST_TIMEOUT_SECONDS = 3
+REPEATED = f"""for _ in $(seq "$2"); do timeout "${{limit:-{_REQUEST_TIMEOUT_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
 """A shell script that takes a URL and a count, and prints one response per line until a request fails."""
-_TERMINATED = 143
+_TIMEOUT_EXIT_CODE = 143
 """The exit code of a shell whose program was ended by `timeout`."""
 
 
@@ -78,8 +78,10 @@ def parse_responses(process: Completed) -> Balanced:
     responses = [greeting.parse(HTTPStatus.OK, line.encode()) for line in process.stdout.splitlines() if line]
     failures: list[NetworkFailure] = [answer for answer in responses if isinstance(answer, NetworkFailure)]
     if process.returncode:
-        timed_out = process.returncode == _TERMINATED
-        failures.append(TimedOut(_SECONDS) if timed_out else Unreachable(process.stderr.strip()))
+        timed_out = process.returncode == _TIMEOUT_EXIT_CODE
+        failures.append(
+            TimedOut(_REQUEST_TIMEOUT_SECONDS) if timed_out else Unreachable(process.stderr.strip())
+        )
     return Balanced(
         frozenset(answer for answer in responses if isinstance(answer, Greeting)), next(iter(failures), None)
     )
@@ -97,7 +99,7 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 
 
 def _call_repeatedly(client: Vantage, address: str, count: int) -> Balanced:
-    seconds = round(deadlines.scale_timeout(_SECONDS))
+    seconds = round(deadlines.scale_timeout(_REQUEST_TIMEOUT_SECONDS))
     program = ["sh", "-c", f"limit={seconds}; {REPEATED}", "calls", f"http://{address}/", str(count)]
     return parse_responses(client.run(program, timeout=60.0))
 
@@ -225,7 +227,7 @@ class LoadBalancers:
         names = tuple(f"one-of-many-{number}" for number in range(size - len(self.holders(pool))))
         for name in names:
             self.create(name, pods="none")
-        with blaming(NO_ADDRESS, Ref("IPAddressPool", "", self._get_pool(pool).name), _POOL_DIFFERS):
+        with blaming(NO_ADDRESS, Ref("IPAddressPool", "", self._get_pool(pool).name), _POOL_ADVICE):
             self.eventually(
                 lambda: len(self.holders(pool)),
                 lambda assigned_count: assigned_count == size,

@@ -21,7 +21,7 @@ from clusterspec.probes.web.ingresses import Ingress
 Visits = Mapping[str, Mapping[str, Visit | NetworkFailure]]
 """The answers to anonymous requests, by host and path."""
 UNKNOWN = "no-such-path"
-_PATTERN = re.compile(r"[^\w./~%@:-]")
+_NON_LITERAL_CHARACTER = re.compile(r"[^\w./~%@:-]")
 """Matches the first character after the literal prefix of an Ingress path, which may be a regular expression."""
 
 
@@ -70,7 +70,9 @@ def select_paths(host: str, planned: Paths, ingresses: Iterable[Ingress]) -> tup
         _build_unknown_path(path if login else path.rpartition("/")[0])
         for path, login in planned.planned.items()
     }
-    return tuple(sorted({*planned.planned, *nonexistent, *(_PATTERN.split(path)[0] for path in routed)}))
+    return tuple(
+        sorted({*planned.planned, *nonexistent, *(_NON_LITERAL_CHARACTER.split(path)[0] for path in routed)})
+    )
 
 
 def find_unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit]:

@@ -47,11 +47,11 @@ def node(inventory: Planned, words: str) -> Node:
 
     Raises LeftOut if the inventory has no such node.
     """
-    nth, role = words.removeprefix("the ").split(" ", 1)
-    return (inventory.workers if role == "worker" else inventory.controlplanes).called(nth)
+    ordinal, role = words.removeprefix("the ").split(" ", 1)
+    return (inventory.workers if role == "worker" else inventory.controlplanes).called(ordinal)
 
 
 def pod_node(inventory: Planned, words: str) -> Node:
     """Like `node`, but for starting a pod: control-plane nodes that run applications count as workers."""
-    nth, role = words.removeprefix("the ").split(" ", 1)
-    return inventory.pod_nodes.called(nth) if role == "worker" else node(inventory, words)
+    ordinal, role = words.removeprefix("the ").split(" ", 1)
+    return inventory.pod_nodes.called(ordinal) if role == "worker" else node(inventory, words)

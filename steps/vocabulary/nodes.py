@@ -15,9 +15,9 @@ def present_nodes(api: Api, inventory: Planned) -> tuple[Node, ...]:
 
     An optional node matches `cluster.optional_nodes` and is allowed to be offline.
     """
-    selectors, planned = inventory.cluster.optional_nodes, {node.name for node in inventory.nodes}
+    selectors, inventory_names = inventory.cluster.optional_nodes, {node.name for node in inventory.nodes}
     node_objects = api.list("the nodes", "/api/v1/nodes") if selectors else []
-    left_out = {
+    excluded_names = {
         name_of(node) for node in node_objects if is_optional(selectors, name_of(node), node)
-    } - planned
-    return tuple(node for node in kubernetes.nodes(api) if node.name not in left_out)
+    } - inventory_names
+    return tuple(node for node in kubernetes.nodes(api) if node.name not in excluded_names)

@@ -18,12 +18,12 @@ from clusterspec.steps.wiring import Wait
 @given("every node of the inventory is Ready")
 @then("every node of the inventory is Ready")
 def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
-    planned = {node.name: True for node in inventory.nodes}
-    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, planned)):
+    expected_readiness = {node.name: True for node in inventory.nodes}
+    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, expected_readiness)):
         eventually(
             lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
-            lambda ready: ready == planned,
-            expected=f"the nodes are exactly {', '.join(planned)}, and all are Ready",
+            lambda ready: ready == expected_readiness,
+            expected=f"the nodes are exactly {', '.join(expected_readiness)}, and all are Ready",
             timeouts="node_ready",
         )
 
@@ -32,15 +32,20 @@ def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
 def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, power: Outages) -> None:
     # After a short outage, the API may still show the Ready status from before the power cut. `power.outdated()`
     # lists such stale statuses, so wait until it is empty too.
-    planned = {node.name: True for node in inventory.nodes}
+    expected_readiness = {node.name: True for node in inventory.nodes}
     with blaming_last(
         NODE_STATE_DIFFERS,
-        lambda state: CLUSTER if state[0] == planned else first_differing("Node", state[0], planned),
+        lambda state: (
+            CLUSTER
+            if state[0] == expected_readiness
+            else first_differing("Node", state[0], expected_readiness)
+        ),
     ):
         eventually(
             lambda: ({node.name: node.ready for node in present_nodes(api, inventory)}, power.outdated()),
-            lambda state: state == (planned, ()),
-            expected=f"the nodes are exactly {', '.join(planned)}, and all have reported Ready since the outage",
+            lambda state: state == (expected_readiness, ()),
+            expected=f"the nodes are exactly {', '.join(expected_readiness)}, and all have reported Ready since "
+            "the outage",
             timeouts="node_ready",
         )
 

@@ -10,7 +10,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.wiring import Wait
 
 T = TypeVar("T")
-_MAX_WAITS, _MAX_WAIT_SECONDS = 5, 900.0
+_MAX_RETRIES, _MAX_WAIT_SECONDS = 5, 900.0
 """The maximum number of retries, and the longest wait before each retry in seconds.
 
 Several retries may be needed because concurrent scenarios share the same rate limit.
@@ -41,21 +41,21 @@ def retry_rate_limited(
 
     """
     interval = 0.0
-    for waits in range(_MAX_WAITS + 1):
-        seconds = getattr(answer(attempt), "retry_after", 0.0)
-        if not seconds:
+    for retry_count in range(_MAX_RETRIES + 1):
+        retry_after = getattr(answer(attempt), "retry_after", 0.0)
+        if not retry_after:
             return attempt
-        if seconds > _MAX_WAIT_SECONDS or waits == _MAX_WAITS:
+        if retry_after > _MAX_WAIT_SECONDS or retry_count == _MAX_RETRIES:
             break
         # The server allows one login per interval, but reports only the time left in the current interval. An attempt
         # with several logins needs a full interval for each further login. Estimate the interval by summing the
         # reported delays: two consecutive delays add up to one interval.
-        interval = min(interval + seconds + _MARGIN_SECONDS, _MAX_WAIT_SECONDS)
+        interval = min(interval + retry_after + _MARGIN_SECONDS, _MAX_WAIT_SECONDS)
         eventually(
             lambda: "a rate limit",
             lambda _: True,
             expected="the application admits another login",
-            timeouts=Timeouts(within=1.0, every=5.0, hold=seconds + interval * (logins - 1) + 1),
+            timeouts=Timeouts(within=1.0, every=5.0, hold=retry_after + interval * (logins - 1) + 1),
         )
         attempt = again()
     subject = "a login"

@@ -75,8 +75,8 @@ def backup_is_restored_by_command(
 
     Given the newest backup of "wiki/data" is restored in the image "kopia" with the Secret "s3" by this command:.
     """
-    words = [sentence.text(word or "") for word in (data, plan, path, image, secrets)]
-    restored = drill.restore_by(docstring, *words[:4], secrets=words[4].replace(",", " ").split())
+    arguments = [sentence.text(argument or "") for argument in (data, plan, path, image, secrets)]
+    restored = drill.restore_by(docstring, *arguments[:4], secrets=arguments[4].replace(",", " ").split())
     record("what was restored", str(restored))
 
 
@@ -181,10 +181,10 @@ def _build_auth_header(
     value = credential(secret).read_text(encoding="utf-8").strip()
     if scheme == "token":
         return {"Authorization": f"Bearer {value}"}
-    party = secret.removesuffix("-admin")
+    application = secret.removesuffix("-admin")
     administrator = (
-        party in sentence.inventory.relying_parties
-        and sentence.inventory.relying_parties[party].administrator
+        application in sentence.inventory.relying_parties
+        and sentence.inventory.relying_parties[application].administrator
     )
     user_and_password = f"{sentence.text(user or '') or administrator or secret}:{value}"
     return {"Authorization": f"Basic {b64encode(user_and_password.encode()).decode()}"}

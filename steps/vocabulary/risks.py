@@ -18,18 +18,23 @@ class Products(Protocol):
     def vault(self) -> Reader:
         """Return a client for reading Vault's configuration."""
         ...
+
     def settings(self, source: str) -> Settings:
         """Return the current settings of a source, such as "Vault", for drift detection."""
         ...
+
     def ends(self, source: str) -> list[Expiry]:
         """Return the expiry dates of the credentials in Vault, the identity provider or the applications."""
         ...
+
     def enrollments(self) -> list[str]:
         """Return the slugs of authentik's enrollment (sign-up) flows."""
         ...
+
     def password_of(self, application: str, account: str) -> str:
         """Return the inventory's password for an application account, or "" if it is unavailable."""
         ...
+
     def password_at_provider(self, account: str) -> str:
         """Return the inventory's password for an identity provider account, or "" if it is unavailable."""
         ...

@@ -35,8 +35,8 @@ PLACES = {
 WITHIN = r"(?: within (?P<within>\d+ (?:second|minute)s?))?"
 FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?{WITHIN}"
 """Patterns for the optional "from …" and "within …" suffixes of a step."""
-_KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
-_MINUTE = 60
+_INVENTORY_REFERENCE = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
+_SECONDS_PER_MINUTE = 60
 
 
 def capture(name: str) -> str:
@@ -59,7 +59,7 @@ class Sentence:
             LookupError: The table under `[extra]` exists but lacks the key, which suggests a typo.
 
         """
-        return _KEY.sub(lambda match: self._get_value(match[1]), written)
+        return _INVENTORY_REFERENCE.sub(lambda match: self._get_value(match[1]), written)
 
     def expand_nonempty(self, written: str | None) -> str:
         """Expand an optional argument with `text()`, or return "" if the step omits it.
@@ -119,7 +119,9 @@ class Sentence:
         if within is None:
             return usual
         number, unit = within.split()
-        return Timeouts(within=int(number) * (_MINUTE if unit.startswith("minute") else 1), every=0.5)
+        return Timeouts(
+            within=int(number) * (_SECONDS_PER_MINUTE if unit.startswith("minute") else 1), every=0.5
+        )
 
 
 def _lowercase_host(authority: str) -> str:

@@ -73,6 +73,7 @@ class PasswordChange(Protocol):
     def make(self) -> Password:
         """Write a new password to Vault and return it."""
         ...
+
     def remove(self) -> None:
         """Undo the change by writing the previous password back."""
         ...
@@ -109,7 +110,7 @@ class Cluster:
     def leader(self) -> Member | None:
         """Return the one active server if the voters follow it, else None."""
         leading = [peer.address for peer in self.voters if peer.leader]
-        agreed = len(self.active) == len(leading) == 1 and _is_at(self.active[0].name, leading[0])
+        agreed = len(self.active) == len(leading) == 1 and _is_server_address(self.active[0].name, leading[0])
         return self.active[0] if agreed else None
 
     def __str__(self) -> str:
@@ -156,7 +157,7 @@ def cluster(servers: VaultServers) -> Cluster:
     return Cluster(states, vault.peers(servers.client(*active[:1])))
 
 
-def _is_at(name: str, address: str) -> bool:
+def _is_server_address(name: str, address: str) -> bool:
     """Return whether a Raft address belongs to the named server, by comparing its first DNS label."""
     return address.partition(":")[0].partition(".")[0] == name
 

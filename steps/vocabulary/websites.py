@@ -39,7 +39,7 @@ from clusterspec.websites import routes
 
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"
-_WITHOUT_PAGES = frozenset({"matrix"})
+_API_ONLY_APPLICATIONS = frozenset({"matrix"})
 """SSO applications that only provide an API. All other SSO applications must serve a page at "/"."""
 
 
@@ -80,11 +80,11 @@ class Websites:
         """Collect the websites of an inventory and of these Ingresses."""
         services = [service for service in inventory.services.values() if service.host]
         texts = {str(service.host): service.answer for service in services if service.answer}
-        browsed = {"test-app", "identity", *inventory.relying_parties} - _WITHOUT_PAGES
+        services_with_pages = {"test-app", "identity", *inventory.relying_parties} - _API_ONLY_APPLICATIONS
         pages = {
             service.host: "/"
             for name, service in inventory.services.items()
-            if service.host and name in browsed
+            if service.host and name in services_with_pages
         }
         pages |= dict.fromkeys(texts, "/") | {
             str(service.host): service.path for service in services if service.path
@@ -94,13 +94,15 @@ class Websites:
     def path(self, host: str) -> str:
         """Return the path to request for a host: its configured page, "/" if that is routed, or a routed prefix."""
         ingresses = self._ingresses_of(host)
-        rules = {host, f"*.{host.partition('.')[2]}"}
+        host_patterns = {host, f"*.{host.partition('.')[2]}"}
         # `rootless` lists the hosts for which an Ingress does not route "/".
-        if host in self.pages or any(rules.isdisjoint(ingress.rootless) for ingress in ingresses):
+        if host in self.pages or any(host_patterns.isdisjoint(ingress.rootless) for ingress in ingresses):
             return self.pages.get(host, "/")
         paths = [path.partition("/") for ingress in ingresses for path in ingress.paths]
         # If the path is a regular expression, use its literal prefix.
-        return next((f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in rules), "/")
+        return next(
+            (f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in host_patterns), "/"
+        )
 
     @property
     def hosts(self) -> tuple[str, ...]:
