@@ -61,7 +61,10 @@ class OwnClaim:
         return next(iter(storage.claims(self.api, self.scratch.namespace)), None)
 
     def delete_volume_with_claim(self) -> bool:
-        """Set the reclaim policy of the PVC's volume to Delete. Return True, so that `eventually` can retry the call."""
+        """Set the reclaim policy of the PVC's volume to Delete.
+
+        Always returns True, so that the call can be passed to `eventually` for retries.
+        """
         for volume in storage.volumes(self.api):
             if volume.claim == f"{self.scratch.namespace}/{CLAIM}":
                 self.scratch.apply("volume_to_delete.yaml", name=volume.name)

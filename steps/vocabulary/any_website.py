@@ -105,7 +105,10 @@ def _ends_at_provider(page: Page, provider: str) -> bool:
 
 
 def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) -> Page | NetworkFailure:
-    """Fetch a page, following redirects to other hosts. Raise CannotObserve if it is unclear whether it needs a login."""
+    """Fetch a page, following redirects to other hosts.
+
+    Raises CannotObserve if it is unclear whether the page requires a login.
+    """
     page = pages.visit(vantage, url, roots, abroad=True)
     if (
         isinstance(page, Page)

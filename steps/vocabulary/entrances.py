@@ -96,7 +96,10 @@ class Logins:
 
     @property
     def is_reached(self) -> bool:
-        """Whether any website responded. If none did, the client may be in another network or the sites may lack TLS."""
+        """Whether any website responded.
+
+        If none did, the client may be in another network, or the websites may lack TLS.
+        """
         return not all(isinstance(website.entrance.answer, NetworkFailure) for website in self.websites)
 
     def end_without_logins(self, reason: str) -> NoReturn:

@@ -227,7 +227,10 @@ class OwnFlux:
         return applied.applied(self.platform.api, self.scratch.namespace)
 
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
-        """Return why a test object is not Ready, as classified by `probes.gitops.flux_troubles`, or () if it is Ready."""
+        """Return why a test object is not Ready, or an empty tuple if it is Ready.
+
+        The reasons are defined in `probes.gitops.flux_troubles`.
+        """
         if kind == "Kustomization":
             resources = filter_by_name(
                 flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name

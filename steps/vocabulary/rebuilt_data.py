@@ -53,7 +53,10 @@ class GiteaData(Protocol):
         ...
 
     def clone(self, visitor: Walker, url: str) -> str:
-        """Create an access token in the signed-in session `visitor`, clone the repository, and return its commit hash."""
+        """Clone the repository and return its commit hash.
+
+        The clone uses a new access token, created through the signed-in HTTP client `visitor`.
+        """
         ...
 
 
