@@ -48,8 +48,10 @@ A Service picks pods at random, so this usually reaches every pod. Callers retry
 """
 
 _POOL_ADVICE = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
-_REQUEST_TIMEOUT_SECONDS = 3
-REPEATED = f"""for _ in $(seq "$2"); do timeout "${{limit:-{_REQUEST_TIMEOUT_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
+_LIMIT_SECONDS = 3
+REPEATED = (
+    f"""for _ in $(seq "$2"); do timeout "${{limit:-{_LIMIT_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
+)
 """A shell script that takes a URL and a count, and prints one response per line until a request fails."""
 _TIMEOUT_EXIT_CODE = 143
 """The exit code of a shell whose program was ended by `timeout`."""
@@ -79,9 +81,7 @@ def parse_responses(process: Completed) -> Balanced:
     failures: list[NetworkFailure] = [answer for answer in responses if isinstance(answer, NetworkFailure)]
     if process.returncode:
         timed_out = process.returncode == _TIMEOUT_EXIT_CODE
-        failures.append(
-            TimedOut(_REQUEST_TIMEOUT_SECONDS) if timed_out else Unreachable(process.stderr.strip())
-        )
+        failures.append(TimedOut(_LIMIT_SECONDS) if timed_out else Unreachable(process.stderr.strip()))
     return Balanced(
         frozenset(answer for answer in responses if isinstance(answer, Greeting)), next(iter(failures), None)
     )
@@ -99,7 +99,7 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 
 
 def _call_repeatedly(client: Vantage, address: str, count: int) -> Balanced:
-    seconds = round(deadlines.scale_timeout(_REQUEST_TIMEOUT_SECONDS))
+    seconds = round(deadlines.scale_timeout(_LIMIT_SECONDS))
     program = ["sh", "-c", f"limit={seconds}; {REPEATED}", "calls", f"http://{address}/", str(count)]
     return parse_responses(client.run(program, timeout=60.0))
 
