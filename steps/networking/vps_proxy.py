@@ -1,4 +1,9 @@
-"""The VPS forwards TLS by SNI without terminating it."""
+"""Steps that check that the VPS forwards TLS to the cluster by SNI without terminating it.
+
+The VPS is the rented server that connects the cluster to the public internet. It also hosts some websites itself
+(`own_sites`), which it must not forward. The steps compare what a public client receives from the VPS with what the
+workstation receives directly from the ingress VIP.
+"""
 
 from __future__ import annotations
 
@@ -42,16 +47,23 @@ from clusterspec.steps.wiring import Wait
 
 scenarios("networking/vps_proxy.feature")
 
-_UNKNOWN = "unknown.example"
+_UNKNOWN_SNI = "unknown.example"
 HANDSHAKE = 5.0
-"""Seconds by which a wait for an idle connection may be late."""
+"""Seconds added to the idle period to get the timeout of the idle connection check."""
 Chains = dict[str, "tuple[str, ...] | str"]
-"""The SHA-256 of each certificate of a host's chain, the leaf first; or the failure."""
+"""For each host, the SHA-256 fingerprints of its certificate chain (leaf first), or an error message."""
 
 
 @dataclass(frozen=True, slots=True)
 class Handshakes:
-    """TLS handshakes with one SNI (None: without) at the VPS and at the ingress VIP."""
+    """The results of the same TLS handshake at the VPS and at the ingress VIP.
+
+    Attributes:
+        sni: The server name that the client sent, or None if it sent none.
+        vps: The result at the VPS.
+        ingress: The result at the ingress VIP.
+
+    """
 
     sni: str | None
     vps: Handshake | NetworkFailure
@@ -59,14 +71,16 @@ class Handshakes:
 
     @property
     def forwarded(self) -> bool:
-        """Whether both certificates are the cluster's.
+        """Whether the VPS forwarded the connection, so that the client received a cluster certificate.
 
         Each ingress pod generates its own default certificate, so the issuer is compared as well.
         """
         if not isinstance(self.vps, Handshake) or not isinstance(self.ingress, Handshake):
             return False
-        default = self.vps.issuer == self.ingress.issuer and not (self.sni and self.vps.covers(self.sni))
-        return default or self.vps.fingerprints == self.ingress.fingerprints
+        is_default_certificate = self.vps.issuer == self.ingress.issuer and not (
+            self.sni and self.vps.covers(self.sni)
+        )
+        return is_default_certificate or self.vps.fingerprints == self.ingress.fingerprints
 
     def __str__(self) -> str:
         return f"SNI {self.sni or 'omitted'}: the VPS presents {self.vps}; the ingress VIP presents {self.ingress}"
@@ -92,7 +106,7 @@ def chains_are_the_same(
     acme: Acme,
     record: Recorder,
 ) -> None:
-    inside, outside = (
+    ingress_chains, vps_chains = (
         record(
             f"the chains at {name}",
             _extract_chains(collect_handshakes(vantage, address, websites.hosts, acme.chosen.roots)),
@@ -105,7 +119,9 @@ def chains_are_the_same(
     )
     # Two equal failures must not count as identical chains.
     mismatches = {
-        host: chain for host, chain in outside.items() if isinstance(chain, str) or chain != inside[host]
+        host: chain
+        for host, chain in vps_chains.items()
+        if isinstance(chain, str) or chain != ingress_chains[host]
     }
     with blaming(VPS_CHAIN_DIFFERS, subjects.first_named("Host", mismatches)):
         assert mismatches == {}, (
@@ -117,7 +133,7 @@ def chains_are_the_same(
 def connect_to_vps(
     internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder, sni: str
 ) -> Handshakes:
-    names = {"no SNI": None, "an unknown SNI": _UNKNOWN}
+    names = {"no SNI": None, "an unknown SNI": _UNKNOWN_SNI}
     name = names[sni] if sni in names else inventory.own_site  # noqa: SIM401 - own_site is read only then
     return record(sni, _collect_handshakes(internet, workstation, inventory, name), internet)
 
@@ -150,8 +166,8 @@ def own_sites_are_served(
         "the ingress VIP": (workstation, str(inventory.vips.ingress)),
     }
     served_sites = {
-        name: _list_served_sites(vantage, at, name, inventory, record)
-        for name, (vantage, at) in endpoints.items()
+        name: _list_served_sites(vantage, address, name, inventory, record)
+        for name, (vantage, address) in endpoints.items()
     }
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
         assert served_sites == (expected := {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}), (
@@ -187,7 +203,7 @@ def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme
 
 
 def _find_expiring(handshakes: HandshakesByHost, days: int) -> dict[str, str]:
-    """Return the hosts without a certificate that is valid for so many days, each with what it presents."""
+    """Describe the handshake of each host whose certificate is missing or expires within `days` days."""
     until = datetime.now(UTC) + timedelta(days=days)
     return {
         host: str(handshake)
@@ -261,7 +277,7 @@ def vps_answers_itself(
     with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
         assert isinstance(answer, Response), f"the HTTP request to the VPS failed: {answer}"
         # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
-        cluster = record(
+        ingress_responses = record(
             "the ingress VIP's answers",
             {
                 host: request_at(workstation, str(inventory.vips.ingress), host)
@@ -272,7 +288,7 @@ def vps_answers_itself(
         assert (
             hosts := [
                 host
-                for host, response in cluster.items()
+                for host, response in ingress_responses.items()
                 if not isinstance(response, Response) or is_same_response(answer, response)
             ]
         ) == [], (

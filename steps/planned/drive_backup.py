@@ -1,4 +1,4 @@
-"""Google Drive is copied to a volume."""
+"""Steps that check that a CronJob backs up Google Drive to a volume and keeps deleted files."""
 
 from __future__ import annotations
 
@@ -25,11 +25,25 @@ class Backup(Protocol):
     namespace: str
     cron_job: str
 
-    def put(self, text: str) -> None: ...
-    def delete(self) -> None: ...
-    def take(self) -> str: ...
-    def state(self, job: str) -> str: ...
-    def copies(self) -> tuple[str, ...]: ...
+    def put(self, text: str) -> None:
+        """Upload the test file to Google Drive with this content."""
+        ...
+
+    def delete(self) -> None:
+        """Delete the test file from Google Drive."""
+        ...
+
+    def take(self) -> str:
+        """Start a backup now and return the name of its Job."""
+        ...
+
+    def state(self, job: str) -> str:
+        """Return the Job's state: "Complete", "Failed" or "running"."""
+        ...
+
+    def copies(self) -> tuple[str, ...]:
+        """Return the content of each copy of the test file on the backup volume."""
+        ...
 
 
 def _get_cron_job_ref(backup: Backup) -> Ref:

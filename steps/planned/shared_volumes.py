@@ -1,4 +1,7 @@
-"""Pods on several nodes share a volume."""
+"""Steps that check that pods on two nodes can write to one volume and read each other's files.
+
+`sharers` holds the two test pods, keyed by node name. `scratch` is the scenario's temporary namespace.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ from clusterspec.steps.wiring import InPod, Scratch, Wait
 scenarios("planned/shared_volumes.feature")
 
 NAME = "shared"
-_SHARING = re.compile(r"nfs|smb|cephfs")
+_SHARED_PROVISIONER_PATTERN = re.compile(r"nfs|smb|cephfs")
 """Matches the names of provisioners whose volumes can be shared between nodes."""
 _ADVICE = "Install a provisioner for NFS, or name the class in storage.shared_class_name."
 
@@ -40,7 +43,11 @@ def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Planned) 
     settings = as_written(inventory).storage
     if class_name := settings and settings.shared_class_name:
         return [storage_class for storage_class in classes if storage_class.name == class_name]
-    return [storage_class for storage_class in classes if _SHARING.search(storage_class.provisioner)]
+    return [
+        storage_class
+        for storage_class in classes
+        if _SHARED_PROVISIONER_PATTERN.search(storage_class.provisioner)
+    ]
 
 
 @when("pods on two workers mount one volume of it", target_fixture="sharers")
@@ -77,7 +84,7 @@ def write_files(in_pod: InPod, sharers: Mapping[str, Pod]) -> None:
 def read_files(
     in_pod: InPod, sharers: Mapping[str, Pod], storage_class: StorageClass, eventually: Wait
 ) -> None:
-    # A client of NFS may keep the listing of a folder for half a minute.
+    # Poll, because an NFS client may cache a directory listing for 30 seconds.
     with blaming(WRITES_NOT_SHARED, Ref("StorageClass", "", storage_class.name)):
         eventually(
             lambda: {node: _read_files(in_pod, pod) for node, pod in sharers.items()},

@@ -1,4 +1,9 @@
-"""A commit publishes a website."""
+"""Steps that check that a Git commit can update or publish a website.
+
+One scenario edits the front page of the parent domain's website. Another publishes a test application over HTTPS by
+adding a single Kustomize component line. `own_flux` creates temporary Flux objects for the scenario. A "greeter",
+or echo pod, is a test pod that responds to HTTP requests with its own name.
+"""
 
 from __future__ import annotations
 
@@ -54,12 +59,12 @@ def _is_same_certificate(inside: object, outside: object) -> bool:
 
 @when("a commit adds a comment to its front page", target_fixture="comment")
 def comment_is_committed(inventory: Planned, edit_file: EditFile, scratch: Scratch) -> Iterator[str]:
-    _end_page_with(comment := f"<!-- clusterspec {scratch.host_label} -->\n", inventory, edit_file)
+    _replace_test_comment(comment := f"<!-- clusterspec {scratch.host_label} -->\n", inventory, edit_file)
     yield comment.strip()
-    _end_page_with("", inventory, edit_file)
+    _replace_test_comment("", inventory, edit_file)
 
 
-def _end_page_with(text: str, inventory: Planned, edit_file: EditFile) -> None:
+def _replace_test_comment(text: str, inventory: Planned, edit_file: EditFile) -> None:
     """Append text to the page after removing all test comments, including any left by a killed run."""
     location = str(inventory.gitops.website_branch), inventory.gitops.website_page
     edit_file(*location, lambda page: _COMMENT.sub("", page) + text)
@@ -122,7 +127,7 @@ def _read_https_component(
 def _deploy_application(
     component: Mapping[str, str], label: str, inventory: Planned, own_flux: OwnFlux, git_branch: GitBranch
 ) -> Application:
-    """Push a Service for the pods with that label beside the component's files, and have Flux apply it."""
+    """Commit the component's files and a Service that selects `app=<label>`, and have Flux apply the Service."""
     name = f"line-{own_flux.scratch.host_label}"
     spec = {"selector": {"app": label}, "ports": [{"port": 80, "targetPort": 8080}]}
     service = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": name}, "spec": spec}

@@ -1,4 +1,13 @@
-"""The cluster decrypts SealedSecrets with the layer 00 key pair and no other."""
+"""Steps that check that the cluster decrypts SealedSecrets with the layer 00 key pair and no other.
+
+Layer 00 is the first provisioning layer. It holds the Sealed Secrets key pair and is kept when the cluster is
+destroyed and rebuilt. `sealing_pair_before` is that key pair as read at the start of the scenario, and
+`strange_certificate` is an unrelated certificate.
+
+`some(kind, objects)` returns the objects, and stops the scenario if there are none to check. "The roadmap's
+platform" is the reference platform that this suite specifies; `inventory.conventions` is true there and enables
+stricter checks.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +47,11 @@ Apply = Callable[[bytes, str], None]
 
 @pytest.fixture
 def apply(scratch: Scratch) -> Apply:
-    """``apply(certificate, name)``: create the SealedSecret NAME with a value that was sealed for this name."""
+    """Return a function `apply(certificate, name)` that seals the test value and creates a SealedSecret from it.
+
+    The value is sealed for a Secret called `name`, but the object is always called `NAME`. Passing any other name
+    therefore produces a SealedSecret that must fail to decrypt.
+    """
 
     def apply_sealed_value(certificate: bytes, name: str) -> None:
         value = sealed_secrets.seal(certificate, scratch.namespace, name, VALUE)
@@ -64,12 +77,14 @@ def cluster_has_the_pair(
     api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
     controller_keys = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
-    private = {key.certificate.serial: key.private for key in controller_keys}
+    private_keys_by_serial = {key.certificate.serial: key.private for key in controller_keys}
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
-        assert private.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private, (
+        assert (
+            private_keys_by_serial.get(sealing_pair_before.certificate.serial) == sealing_pair_before.private
+        ), (
             "the controller does not hold the layer 00 private key for certificate "
             f"{sealing_pair_before.certificate.serial}; its certificates are "
-            f"{format_value(list(private))}"
+            f"{format_value(list(private_keys_by_serial))}"
         )
 
 
@@ -130,12 +145,14 @@ def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[
 def _read_keys(
     api: Api, record: Recorder
 ) -> tuple[Mapping[str, frozenset[str]], Mapping[str, frozenset[str]]]:
-    """Return the sealed keys, and those of the Secrets that exist."""
+    """Return the data keys of each SealedSecret and of each resulting Secret, both keyed by "NAMESPACE/NAME"."""
     sealed_keys = {
         f"{secret.namespace}/{secret.name}": secret.keys for secret in sealed.list_platform_secrets(api)
     }
-    opened = record("the Secrets of all SealedSecrets", sealed.read_unsealed(api))
-    return sealed_keys, {name: frozenset(secret.digests) for name, secret in opened.items() if secret}
+    unsealed_secrets = record("the Secrets of all SealedSecrets", sealed.read_unsealed(api))
+    return sealed_keys, {
+        name: frozenset(secret.digests) for name, secret in unsealed_secrets.items() if secret
+    }
 
 
 @then("on the roadmap's platform, none has any other key")

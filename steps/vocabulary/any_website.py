@@ -1,4 +1,12 @@
-"""Steps for any application's website. Their docstrings are the examples that `explain` prints."""
+"""Reusable steps that check any application's website.
+
+The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
+step arguments and expands inventory references such as `{cluster.domain}`.
+
+`place` is a step's optional "from …" clause. It selects the vantage point, the machine that sends the request.
+`page.interception` tells whether a login page was served instead of the application: `evidence` is set if that is
+certain, and `doubt` if it is possible. `page.barrier` classifies how the page restricts access.
+"""
 
 from __future__ import annotations
 
@@ -37,9 +45,9 @@ from clusterspec.websites import checks, promises
 from clusterspec.websites.visitor import Visitor
 
 _DEFAULT_TIMEOUT = "website_answers"
-_EVERY_SECONDS = 10.0
+_POLL_INTERVAL_SECONDS = 10.0
 """The pause between two rounds of requests to a host."""
-_PUBLISH = "Publish the host with an Ingress or a route, or correct its name in the scenario."
+_PUBLISH_ADVICE = "Publish the host with an Ingress or a route, or correct its name in the scenario."
 _URL = capture("url")
 _ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
 _STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
@@ -68,7 +76,7 @@ def _has_content(page: Page | NetworkFailure, text: str = "") -> bool:
 
 
 def _fetch_content(vantage: Vantage, url: str, roots: Path | None, text: str) -> Page | NetworkFailure:
-    """Raises CannotObserve if the page would pass, but may be a login page."""
+    """Fetch a page. Raise CannotObserve if it has the expected content but might be a login page."""
     page = pages.visit(vantage, url, roots)
     if isinstance(page, Page) and _has_content(page, text) and page.interception.doubt:
         raise CannotObserve(f"whether the application serves {url}", vantage.name, str(page))
@@ -78,7 +86,11 @@ def _fetch_content(vantage: Vantage, url: str, roots: Path | None, text: str) ->
 def _fetch_status(
     vantage: Vantage, url: str, roots: Path | None, status: int
 ) -> Response | Page | NetworkFailure:
-    """Return a `Page` if the expected 2xx status comes from a login page. Raises CannotObserve if it may."""
+    """Request a URL for a status check, and normally return the response or the network failure.
+
+    If the expected 2xx status comes from a login page, return a `Page` instead, which fails the check. Raise
+    CannotObserve if it is unclear whether the response is a login page.
+    """
     response = http.get(vantage, url, verify=roots)
     if not isinstance(response, Response) or response.status != status:
         return response
@@ -88,14 +100,21 @@ def _fetch_status(
     return page if page.served and page.interception.evidence else response
 
 
-def _ends_at(page: Page, provider: str) -> bool:
+def _ends_at_provider(page: Page, provider: str) -> bool:
     return not provider or provider.lower() == urlsplit((page.url, *page.redirects)[-1]).hostname
 
 
 def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) -> Page | NetworkFailure:
-    """Raises CannotObserve if the response neither proves nor disproves a login."""
+    """Fetch a page, following redirects to other hosts.
+
+    Raises CannotObserve if it is unclear whether the page requires a login.
+    """
     page = pages.visit(vantage, url, roots, abroad=True)
-    if isinstance(page, Page) and _ends_at(page, provider) and page.barrier.kind in {"denied", "unclear"}:
+    if (
+        isinstance(page, Page)
+        and _ends_at_provider(page, provider)
+        and page.barrier.kind in {"denied", "unclear"}
+    ):
         hint = "" if page.barrier.doubt else "; it offers no login, so use `answers with the status 403`"
         raise CannotObserve(f"whether {url} requires a login", vantage.name, f"{page}{hint}")
     return page
@@ -110,7 +129,10 @@ def _resolve_addresses(
 
 
 def _has_addresses(resolved: tuple[str, ...] | NetworkFailure, expected: str) -> bool:
-    """Return whether a name has any address or, if some are expected, exactly those in their IP versions."""
+    """Return whether a hostname resolved to exactly the `expected` addresses, or to any address if that is empty.
+
+    Only the IP versions that occur in `expected` are compared.
+    """
     if not isinstance(resolved, tuple):
         return False
     expected_addresses = set(map(ip_address, expected.replace(",", " ").split()))
@@ -220,7 +242,9 @@ def url_requires_login(
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
         eventually(
             lambda: _fetch_login(vantage, url, trusted_roots, provider),
-            lambda page: isinstance(page, Page) and page.barrier.kind == "login" and _ends_at(page, provider),
+            lambda page: (
+                isinstance(page, Page) and page.barrier.kind == "login" and _ends_at_provider(page, provider)
+            ),
             expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
             timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
@@ -302,10 +326,12 @@ def host_works(
     """Then the host "wiki.example.org" works for a visitor."""
     name, visitor = sentence.text(host), replace(website_visitor, roots=trusted_roots)
     limit = sentence.timeouts(within, _DEFAULT_TIMEOUT)
-    with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH):
+    with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH_ADVICE):
         eventually(
             lambda: _check_host(checks.Survey(judged_objects(), visitor, [name]), name),
             lambda findings: findings == (),
             expected=f"{name} passes every website check",
-            timeouts=Timeouts((timeouts[limit] if isinstance(limit, str) else limit).within, _EVERY_SECONDS),
+            timeouts=Timeouts(
+                (timeouts[limit] if isinstance(limit, str) else limit).within, _POLL_INTERVAL_SECONDS
+            ),
         )

@@ -1,4 +1,12 @@
-"""Steps that restore a backup and check the data. Their docstrings are the examples that `explain` prints."""
+"""Reusable steps for restore tests, which restore a backup and check the restored data.
+
+The `drill` fixture runs the restore test. In the steps, "the copy" is the temporary restored data and any
+application started on it, and "the original" is the live application. The `questions` module checks the restored
+data on its own, and `comparisons` compares it with the live data.
+
+The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
+step arguments and expands inventory references such as `{cluster.domain}`.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +28,10 @@ from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence, capture
 
 RESTORED = rf"the newest backup of {capture('data')}(?: by {capture('plan')})? is restored(?: from {capture('path')})?"
-"""The start of the step that makes a scenario a restore test."""
+"""The pattern with which every restore step begins. A scenario with such a step is a restore test.
+
+`data` names the data that was backed up, `plan` optionally names the backup, and `path` selects files in the backup.
+"""
 _RESTORED = parsers.re(RESTORED)
 _BY_COMMAND = parsers.re(
     rf"{RESTORED}(?: in the image {capture('image')}(?: with the Secrets? {capture('secrets')})?)? by this command:?"
@@ -64,8 +75,8 @@ def backup_is_restored_by_command(
 
     Given the newest backup of "wiki/data" is restored in the image "kopia" with the Secret "s3" by this command:.
     """
-    words = [sentence.text(word or "") for word in (data, plan, path, image, secrets)]
-    restored = drill.restore_by(docstring, *words[:4], secrets=words[4].replace(",", " ").split())
+    arguments = [sentence.text(argument or "") for argument in (data, plan, path, image, secrets)]
+    restored = drill.restore_by(docstring, *arguments[:4], secrets=arguments[4].replace(",", " ").split())
     record("what was restored", str(restored))
 
 
@@ -139,6 +150,11 @@ def _build_scope(sentence: Sentence, excepted: str | None, strict: str | None = 
 
 
 def _record_comparison(drill: Drill, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
+    """Record a comparison and return its findings. Raise CannotObserve if nothing was compared.
+
+    `comparison.noun` names the kind of item, such as "files". `same` counts the matching items, `later` counts the
+    items that are newer than the backup, and `losses` describes the data that the backup lacks.
+    """
     record(f"the {comparison.noun} of the copy", str(comparison))
     findings = comparison.findings(drill)
     # A new Git server has no repository yet; its files and rows show whether it was restored.
@@ -165,10 +181,10 @@ def _build_auth_header(
     value = credential(secret).read_text(encoding="utf-8").strip()
     if scheme == "token":
         return {"Authorization": f"Bearer {value}"}
-    party = secret.removesuffix("-admin")
+    application = secret.removesuffix("-admin")
     administrator = (
-        party in sentence.inventory.relying_parties
-        and sentence.inventory.relying_parties[party].administrator
+        application in sentence.inventory.relying_parties
+        and sentence.inventory.relying_parties[application].administrator
     )
     user_and_password = f"{sentence.text(user or '') or administrator or secret}:{value}"
     return {"Authorization": f"Basic {b64encode(user_and_password.encode()).decode()}"}
