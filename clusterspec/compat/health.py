@@ -55,4 +55,4 @@ def is_suspended_by_hand(item: JsonObject) -> bool:
 
     item: of a snapshot, or as the API returns it.
     """
-    return any(suspensions._find_manual_write(item, switch) for switch in suspensions._SWITCHES)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+    return any(suspensions._find_manual_write(item, switch) for switch in suspensions._RULE_BY_SUSPEND_FIELD)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001

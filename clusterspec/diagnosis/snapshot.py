@@ -46,7 +46,7 @@ _WORKER_COUNT = 24
 _TIMEOUT_PREFIX = "it took more than"
 _CACHED_KINDS = ("daemonsets", "deployments", "ingresses", "nodes", "pods", "statefulsets")
 """Kinds that at least one category lists in full. Other requests for them are served from that cached list."""
-_PLACE_BY_FIELD = {
+_ENDPOINT_BY_FIELD = {
     ("control_plane", "vip"): "api-vip",
     ("control_plane", "servers"): "api-servers",
     ("control_plane", "anonymous"): "api-servers",
@@ -235,7 +235,7 @@ def _collect_snapshots(
 
 
 def _collect_field(key: tuple[str, str], collector: Collector, context: Context) -> object:
-    endpoint = _PLACE_BY_FIELD.get(key)
+    endpoint = _ENDPOINT_BY_FIELD.get(key)
     if endpoint and endpoint in context.inventory.out_of_reach.places:
         return Unavailable(f"out_of_reach.places lists {endpoint}")
     return collector(context)

@@ -33,8 +33,8 @@ connect() {
 }
 connect "${2:-$KUBERNETES_SERVICE_HOST}" "${1:-$KUBERNETES_SERVICE_PORT}"
 """
-_CONNECTS = Timeouts(within=10.0)
-_TAKES_EFFECT = Timeouts(within=15.0, hold=1.0)
+_BASELINE_TIMEOUTS = Timeouts(within=10.0)
+_ENFORCEMENT_TIMEOUTS = Timeouts(within=15.0, hold=1.0)
 """Connections must stay blocked for `hold` seconds, so that one lost packet is not mistaken for an enforced policy."""
 _API_SERVER = "the API server"
 _CNI_POLICY_RESOURCES = (
@@ -85,7 +85,7 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
         lambda: shell(_CONNECT_SCRIPT).returncode,
         lambda code: code in {0, NO_PROGRAM},
         "the copy can connect",
-        _CONNECTS,
+        _BASELINE_TIMEOUTS,
     )
     _create_policy(site, gate.pod)
     if baseline_exit_code == NO_PROGRAM:
@@ -99,7 +99,7 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
             polls.append(list_reachable())
             return polls[-1]
 
-        site.wait(poll_targets, not_, "the NetworkPolicy stops the copy's connections", _TAKES_EFFECT)
+        site.wait(poll_targets, not_, "the NetworkPolicy stops the copy's connections", _ENFORCEMENT_TIMEOUTS)
         reached = polls[-1] or (polls[-2] if len(polls) > 1 else [*targets])
         if len(reached) == len(targets):
             reason = "the network does not enforce a NetworkPolicy"

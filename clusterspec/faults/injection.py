@@ -31,9 +31,9 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning.target import Target
 
-SHOWS = Timeouts(within=90.0)
+SYMPTOM_TIMEOUTS = Timeouts(within=90.0)
 """How long the symptom of a fault may take to appear."""
-REVERTS = Timeouts(within=180.0, hold=1.0)
+REVERT_TIMEOUTS = Timeouts(within=180.0, hold=1.0)
 """How long reverting a fault may take."""
 _CONCURRENT_RETRY, _NO_RETRY = Timeouts(within=30.0, every=1.0), Timeouts(within=0.0)
 """Concurrent injection needs retries: one fault may restart the kubelet or proxy that another fault uses."""
@@ -155,7 +155,7 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
         attempt,
         bool,
         expected=f"{fault.slug} is reverted ({fault.says})",
-        timeouts=REVERTS,
+        timeouts=REVERT_TIMEOUTS,
         progress=progress,
     )
     if fault.shows is not None:
@@ -163,7 +163,7 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
             lambda: has_symptom(fault, target),
             lambda is_present: not is_present,
             expected=f"the symptom has gone: {fault.shows.expected}",
-            timeouts=REVERTS,
+            timeouts=REVERT_TIMEOUTS,
             progress=progress,
         )
     target_access.clear_crash_records(target)
@@ -254,7 +254,7 @@ def _wait_for_symptom(fault: Fault, target: Target, progress: Progress) -> None:
             lambda: has_symptom(fault, target),
             bool,
             expected=fault.shows.expected,
-            timeouts=SHOWS,
+            timeouts=SYMPTOM_TIMEOUTS,
             progress=progress,
         )
     except (NeverHappened, CannotObserve) as error:

@@ -20,7 +20,7 @@ from clusterspec.kube.gitops import HEADS, AppliedObject, Stage
 GROUP = "toolkit.fluxcd.io"
 OWNER = f"kustomize.{GROUP}/name"
 """The label that holds the name of the Kustomization that applied an object."""
-OWNER_SPACE = f"kustomize.{GROUP}/namespace"
+OWNER_NAMESPACE_LABEL = f"kustomize.{GROUP}/namespace"
 RELEASE = f"helm.{GROUP}/name"
 """The label that holds the name of the HelmRelease that applied an object."""
 APPLIERS = ("HelmRelease", "Kustomization")
@@ -50,7 +50,11 @@ def exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> 
 
 def kustomization_of(labels: Mapping[str, str]) -> Ref | None:
     """Return the Kustomization that has applied an object with these labels."""
-    return Ref("Kustomization", labels.get(OWNER_SPACE, ""), labels[OWNER]) if OWNER in labels else None
+    return (
+        Ref("Kustomization", labels.get(OWNER_NAMESPACE_LABEL, ""), labels[OWNER])
+        if OWNER in labels
+        else None
+    )
 
 
 def applier(item: JsonObject) -> Ref | None:

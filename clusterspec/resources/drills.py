@@ -46,7 +46,7 @@ etcd --data-dir={_SCRATCH}/etcd --name=drill --listen-peer-urls={_PEER} --initia
   --initial-cluster=drill={_PEER} --listen-client-urls={backups.ENDPOINT} --advertise-client-urls={backups.ENDPOINT} \\
   </dev/null >{_SCRATCH}/etcd.log 2>&1 &
 """
-_VAULT = """
+_VAULT_RESTORE_SCRIPT = """
 read -r BAO_TOKEN && export BAO_TOKEN VAULT_TOKEN="$BAO_TOKEN"
 exec "$(command -v bao || echo vault)" operator raft snapshot restore -force "$1"
 """
@@ -252,7 +252,7 @@ class VaultDrill(Drill):
         )
         retry_cleanup(lambda: self._require_active(job), "the restore test server is active")
         process = place.run(
-            ["/bin/sh", "-c", _VAULT, "drill", snapshot.file],
+            ["/bin/sh", "-c", _VAULT_RESTORE_SCRIPT, "drill", snapshot.file],
             timeout=120.0,
             stdin=f"{token.reveal()}\n".encode(),
         )

@@ -40,7 +40,7 @@ class OwnerEdits(NamedResourceFactory[None]):
             self._set_label(name, self._original[name])
 
     def _set_label(self, key: str, value: str) -> None:
-        subject, path = f"the label {OWNER} of {key}", ownership.place(self._api, key)
+        subject, path = f"the label {OWNER} of {key}", ownership.get_api_path(self._api, key)
         patch = {"metadata": {"labels": {OWNER: value}}}
         objects.require_success(
             self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE_PATCH), subject

@@ -7,7 +7,7 @@ from collections.abc import Generator
 from datetime import UTC, datetime
 
 from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.flux import GROUP, OWNER, OWNER_SPACE
+from clusterspec.kube.flux import GROUP, OWNER, OWNER_NAMESPACE_LABEL
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -49,7 +49,7 @@ def scale_down_temporarily(api: Api, namespace: str, name: str, timeouts: Timeou
 def _reconcile(api: Api, resource: JsonObject) -> None:
     """Trigger an immediate reconciliation of the Flux Kustomization that the object's labels name as its owner."""
     labels = part(resource, "metadata", "labels")
-    kustomizations = f"/apis/kustomize.{GROUP}/v1/namespaces/{labels[OWNER_SPACE]}/kustomizations"
+    kustomizations = f"/apis/kustomize.{GROUP}/v1/namespaces/{labels[OWNER_NAMESPACE_LABEL]}/kustomizations"
     annotations = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
     _patch(api, f"{kustomizations}/{labels[OWNER]}", {"metadata": {"annotations": annotations}})
 

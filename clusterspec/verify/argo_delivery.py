@@ -179,7 +179,7 @@ class _Branches:
             )
         default_names = [
             name
-            for name in argo_times.USUAL_DEFAULTS
+            for name in argo_times.COMMON_DEFAULT_BRANCHES
             if name in self._tracked_branches or self._get_remote_tips(name)
         ]
         return branch in default_names or not default_names
@@ -197,7 +197,11 @@ def _evaluate_application(ref: Ref, application: argocd.Application, branches: _
     )
     lags = not all(_has_compared(application, source, branches) for source in changed_sources)
     stage, reason = application.stage(lags=lags)
-    if stage == "applied" and files and argo_files.is_passed_over(application, changed_sources, change):
+    if (
+        stage == "applied"
+        and files
+        and argo_files.is_skipped_by_generate_paths(application, changed_sources, change)
+    ):
         stage, reason = "held", f"its manifest-generate-paths do not cover {join_with_and(sorted(files))}"
     elif stage == "applied" and changed_sources and files != frozenset():
         stage, reason = _check_removals_and_hooks(application, changed_sources, files, change)

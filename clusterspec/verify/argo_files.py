@@ -106,7 +106,7 @@ def _resolve_path(folder: str, path: str) -> str:
     return posixpath.normpath(posixpath.join(folder, path).lstrip("/"))
 
 
-def is_passed_over(
+def is_skipped_by_generate_paths(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
 ) -> bool:
     """Whether manifest-generate-paths makes Argo CD reuse the previous revision's manifests."""

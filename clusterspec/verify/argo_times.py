@@ -14,7 +14,7 @@ from datetime import UTC, datetime, timedelta
 from clusterspec.kube import argocd
 from clusterspec.verify.change import Change
 
-USUAL_DEFAULTS = ("main", "master")
+COMMON_DEFAULT_BRANCHES = ("main", "master")
 _PUSH = re.compile(r"(?m)^(?P<commit>\w+) \S+?/(?P<branch>\S+)@\{(?P<time>\d+)\} update by push$")
 _WEBHOOK_LEAD = timedelta(seconds=2)
 """A webhook may reach Argo CD this long before `git push` returns."""
@@ -47,7 +47,7 @@ def _get_push_time(change: Change, branch: str) -> datetime | None:
     """Return the push time from the reflog, which only the checkout that pushed has."""
     options = ("--walk-reflogs", "--remotes", "--max-count=200", "--date=unix", "--format=%H %gd %gs")
     log = change.history.git_output("log", "--no-show-signature", *options) if change.history else ""
-    branches = USUAL_DEFAULTS if branch == argocd.DEFAULT_BRANCH else (branch,)
+    branches = COMMON_DEFAULT_BRANCHES if branch == argocd.DEFAULT_BRANCH else (branch,)
     pushes = (match for match in _PUSH.finditer(log) if match["branch"] in branches)
     times = (int(match["time"]) for match in pushes if match["commit"] == change.commit)
     return datetime.fromtimestamp(seconds, UTC) if (seconds := max(times, default=0)) else None

@@ -116,7 +116,7 @@ def _classify_object(kind: str, attributes: JsonObject) -> Effect:
     )
 
 
-def scales_claims_away(change: JsonObject) -> bool:
+def is_scale_down_deleting_pvcs(change: JsonObject) -> bool:
     """Whether an update scales down a StatefulSet that deletes the PVCs of removed replicas."""
     sides = (table(change, side) for side in ("before", "after"))
     before, after = (_get_block(table(side, "manifest") or side, "spec") for side in sides)

@@ -111,7 +111,7 @@ def evaluate_plan(
         if not (isinstance(address, str) and resource.get("type") and actions and isinstance(actions, list)):
             doubts.append("a change has no address, type or actions")
             continue
-        if actions in gate.KEPT or resource.get("mode") == "data":
+        if actions in gate.NO_CHANGE_ACTIONS or resource.get("mode") == "data":
             continue
         changes += 1
         action_names = set(map(str, cast("list[Any]", actions)))
@@ -185,7 +185,7 @@ def _evaluate_update(resource: JsonObject, declared_category: str) -> Iterator[L
         if declared_category == valuables.MACHINE
         else valuables.classify_resource(str(resource["type"]), table(change, "before"))
     )
-    if deletions.scales_claims_away(change):
+    if deletions.is_scale_down_deleting_pvcs(change):
         reason = "its retention policy deletes the PVCs of removed replicas"
         yield Loss(resource["address"], valuables.DISK, "shrinks", reason)
     for harm in updates.find_harms(change) if category or declared_category else ():

@@ -20,7 +20,7 @@ from clusterspec.inventory.rebuild import Machines, RebuildLayer
 from clusterspec.provisioning.rebuild.states import ManagedObject
 
 FORMATS = ("1.0", "1.1", "1.2")
-KEPT = (["no-op"], ["read"], ["open"])
+NO_CHANGE_ACTIONS = (["no-op"], ["read"], ["open"])
 """The actions that change nothing. OpenTofu 1.11 lists each ephemeral resource as opened."""
 _DELETE_ACTIONS = ["delete"]
 _MAX_REASONS_SHOWN = 10
@@ -122,7 +122,7 @@ def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion 
         actions, before = resource["change"]["actions"], resource["change"]["before"]
     except (KeyError, TypeError):
         return ["a change has no address, type, mode, actions or earlier value"], None
-    if actions in KEPT:
+    if actions in NO_CHANGE_ACTIONS:
         return [], None
     if actions != _DELETE_ACTIONS or mode != "managed":
         return [f"{address}: {mode} {actions}, and only deletions are allowed"], None

@@ -22,11 +22,17 @@ from typing import Any, cast
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes import memory
 from clusterspec.provisioning.rebuild import watch
-from clusterspec.provisioning.rebuild.gate import KEPT
+from clusterspec.provisioning.rebuild.gate import NO_CHANGE_ACTIONS
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
 
-MISLEADING = ("TF_CLI_ARGS", "TF_WORKSPACE", "TF_DATA_DIR", "TF_FORCE_LOCAL_BACKEND", "TF_REATTACH_PROVIDERS")
+FORBIDDEN_VARIABLE_PREFIXES = (
+    "TF_CLI_ARGS",
+    "TF_WORKSPACE",
+    "TF_DATA_DIR",
+    "TF_FORCE_LOCAL_BACKEND",
+    "TF_REATTACH_PROVIDERS",
+)
 """Prefixes of environment variables that redirect Terraform to other arguments, workspaces or states."""
 _DROPPED_VARIABLE_PREFIXES = ("TF_LOG", "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE")
 _COMMAND_TIMEOUT_SECONDS = 1800
@@ -43,7 +49,7 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
         UserError: it has a variable that leads the tool to other layers, states or arguments.
 
     """
-    if forbidden_names := sorted(name for name in variables if name.startswith(MISLEADING)):
+    if forbidden_names := sorted(name for name in variables if name.startswith(FORBIDDEN_VARIABLE_PREFIXES)):
         raise UserError(
             f"{', '.join(forbidden_names)} would change what the tool acts on",
             f"run `unset {' '.join(forbidden_names)}`",
@@ -109,7 +115,7 @@ class Tool:
         changed = [
             resource["address"]
             for resource in plan_json.get("resource_changes", [])
-            if resource["change"]["actions"] not in KEPT
+            if resource["change"]["actions"] not in NO_CHANGE_ACTIONS
         ]
         outputs = plan_json.get("output_changes", {}).items()
         return changed + [f"output {name}" for name, change in outputs if change["actions"] != ["no-op"]]

@@ -53,7 +53,7 @@ from clusterspec.steps.vocabulary.names import (
     ZoneRecords,
     await_at_primary,
     await_at_vps,
-    await_in_step,
+    await_zone_replication,
     request_axfr,
 )
 from clusterspec.steps.vocabulary.record import Recorder
@@ -97,7 +97,7 @@ def _compare_with_database(axfr: Axfr, pod: Vantage) -> Difference | str:
 @when("the VPS has the primary's serial")
 def vps_has_serial(eventually: Wait, names: Names, inventory: Planned, within_refresh: Timeouts) -> None:
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
-        assert isinstance(await_in_step(eventually, names, inventory, within_refresh), InStep)
+        assert isinstance(await_zone_replication(eventually, names, inventory, within_refresh), InStep)
 
 
 @then("it serves every record in PowerDNS")

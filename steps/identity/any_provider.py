@@ -33,7 +33,7 @@ from clusterspec.steps.identity.rules import (
     LOGIN_AT_OTHER_PROVIDER,
     LOGIN_MISSING,
 )
-from clusterspec.steps.vocabulary.entrances import AT_ONCE, FollowLogins, Logins, Website
+from clusterspec.steps.vocabulary.entrances import MAX_CONCURRENT_VISITS, FollowLogins, Logins, Website
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.rules import PROVIDER_ENDPOINT_FAILS
 from clusterspec.steps.vocabulary.subjects import first_named
@@ -56,7 +56,9 @@ class LoginReplies:
 
 
 def _probe_websites(probe: Callable[[Website], T], websites: Sequence[Website]) -> list[tuple[Website, T]]:
-    outcomes = map_concurrently(lambda number: probe(websites[number]), range(len(websites)), most=AT_ONCE)
+    outcomes = map_concurrently(
+        lambda number: probe(websites[number]), range(len(websites)), most=MAX_CONCURRENT_VISITS
+    )
     return list(zip(websites, outcomes.values(), strict=True))
 
 

@@ -21,7 +21,7 @@ from clusterspec.steps.wiring import At, InPod
 
 scenarios("networking/cilium.feature")
 
-SOON = "service_answers"
+AGENT_SYNC_TIMEOUT = "service_answers"
 """The name of the timeout for agents to catch up with pods and Services changed by other scenarios."""
 
 
@@ -41,7 +41,11 @@ def agents(api: Api, installed: Cilium, in_pod: InPod) -> Agents:
 
 @then("a Cilium agent is ready on every node, and reports no failure")
 def agents_are_healthy(settles: Settles, agents: Agents) -> None:
-    settles(lambda: cilium.find_unhealthy_agents(agents), "every node has a healthy agent", timeouts=SOON)
+    settles(
+        lambda: cilium.find_unhealthy_agents(agents),
+        "every node has a healthy agent",
+        timeouts=AGENT_SYNC_TIMEOUT,
+    )
 
 
 @then("a pod of Cilium's operator is ready")
@@ -49,7 +53,7 @@ def operator_runs(settles: Settles, api: Api, installed: Cilium) -> None:
     settles(
         lambda: cilium.check_operator(api, installed.namespace, installed.operator),
         "the operator is ready",
-        timeouts=SOON,
+        timeouts=AGENT_SYNC_TIMEOUT,
     )
 
 
@@ -58,7 +62,7 @@ def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: 
     some("pod in the pod network", record("the pods in the pod network", len(cilium.networked_pods(api))))
     if not inventory.conventions:
         some("CiliumEndpoint", cilium.has_endpoints(api))
-    settles(lambda: cilium.find_unmanaged_pods(api), "every pod has an endpoint", timeouts=SOON)
+    settles(lambda: cilium.find_unmanaged_pods(api), "every pod has an endpoint", timeouts=AGENT_SYNC_TIMEOUT)
 
 
 @then(
@@ -69,14 +73,16 @@ def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_no
     settles(
         lambda: cilium_mesh.check_node_mesh(cilium_mesh.responders(api), names, at_node),
         "every responder answers every node",
-        timeouts=SOON,
+        timeouts=AGENT_SYNC_TIMEOUT,
     )
 
 
 @then("no kube-proxy runs, and every agent replaces it")
 def kube_proxy_is_replaced(settles: Settles, agents: Agents) -> None:
     settles(
-        lambda: cilium.check_kube_proxy_replacement(agents), "only Cilium translates Services", timeouts=SOON
+        lambda: cilium.check_kube_proxy_replacement(agents),
+        "only Cilium translates Services",
+        timeouts=AGENT_SYNC_TIMEOUT,
     )
 
 
@@ -85,5 +91,5 @@ def services_are_translated(settles: Settles, api: Api, agents: Agents) -> None:
     settles(
         lambda: cilium.find_untranslated_services(agents, cilium.frontends(api)),
         "every agent has every address",
-        timeouts=SOON,
+        timeouts=AGENT_SYNC_TIMEOUT,
     )

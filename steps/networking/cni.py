@@ -26,7 +26,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
 from clusterspec.steps.vocabulary import node_addresses, subjects
 from clusterspec.steps.vocabulary.egress_clients import Clients
-from clusterspec.steps.vocabulary.load_balancers import CALLS, Balanced, ServiceCalls
+from clusterspec.steps.vocabulary.load_balancers import REQUESTS_PER_POD, Balanced, ServiceCalls
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS
 from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
@@ -151,7 +151,7 @@ def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) 
         ),
     ):
         eventually(
-            lambda: calls.answers(CALLS * len(greeters.pods), greeters.pods),
+            lambda: calls.answers(REQUESTS_PER_POD * len(greeters.pods), greeters.pods),
             lambda responses: {*responses.values()} == {Balanced(greeters.greetings())},
             expected=f"each node's calls to {calls.host} reach every echo pod, and none fails",
             timeouts="service_answers",

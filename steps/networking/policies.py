@@ -20,7 +20,7 @@ from clusterspec.probes.network import greeting
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import ALLOWED_CLIENT_BLOCKED, POLICY_NOT_ENFORCED, POLICY_UNSTEADY
-from clusterspec.steps.vocabulary.load_balancers import REPEATED, Balanced, parse_responses
+from clusterspec.steps.vocabulary.load_balancers import CALL_SCRIPT, Balanced, parse_responses
 from clusterspec.steps.vocabulary.pods import StartGreeters
 from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import InPod, Scratch, Wait
@@ -71,7 +71,9 @@ class PolicyTestPods:
         """Send one request from the named client. The result's `pods` is empty if the server did not respond."""
         # The time limit is inside the pod: a slow `kubectl exec` would look like a dropped packet.
         url = f"http://{self.server.ip}:{greeting.PORT}/"
-        return parse_responses(self.callers[name].run(["sh", "-c", REPEATED, "call", url, "1"], timeout=60.0))
+        return parse_responses(
+            self.callers[name].run(["sh", "-c", CALL_SCRIPT, "call", url, "1"], timeout=60.0)
+        )
 
 
 def _start_pods(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> PolicyTestPods:

@@ -77,11 +77,16 @@ from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("networking/public_path.feature")
 
-WITHDRAWN = Timeouts(within=15.0, every=1.0)
+HOST_REMOVAL_TIMEOUTS = Timeouts(within=15.0, every=1.0)
 """How long to wait for the DNS record and route of another scenario's deleted Ingress to disappear."""
-HOPS = ("resolved by the primary", "resolved by the VPS", "certificate issued", "answers the public internet")
+PUBLICATION_STAGES = (
+    "resolved by the primary",
+    "resolved by the VPS",
+    "certificate issued",
+    "answers the public internet",
+)
 SECRET = "new-tls"  # noqa: S105 - a Secret's name
-GONE = "NXDOMAIN"
+NXDOMAIN = "NXDOMAIN"
 MEGABYTE = 10**6
 
 
@@ -147,7 +152,7 @@ def primary_resolves(
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
         )
-    publication.complete_stage(HOPS[0])
+    publication.complete_stage(PUBLICATION_STAGES[0])
 
 
 @then("within the zone's refresh interval the VPS resolves it too")
@@ -166,7 +171,7 @@ def vps_resolves(
             timeouts=within_refresh,
             vantage=internet.name,
         )
-    publication.complete_stage(HOPS[1])
+    publication.complete_stage(PUBLICATION_STAGES[1])
 
 
 @then("cert-manager issues its certificate")
@@ -186,7 +191,7 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
             expected=f"the certificate of {publication.website.host} is issued",
             timeouts="certificate_issued",
         )
-    publication.complete_stage(HOPS[2])
+    publication.complete_stage(PUBLICATION_STAGES[2])
 
 
 @then("it answers the public internet with a trusted certificate")
@@ -199,16 +204,16 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
             timeouts="website_answers",
             vantage=internet.name,
         )
-    publication.complete_stage(HOPS[3])
+    publication.complete_stage(PUBLICATION_STAGES[3])
 
 
 @then("the report has the seconds of each hop")
 def hops_are_reported(publication: Publication, record: Recorder, internet: Vantage) -> None:
     record("the hops of a new website", publication, internet)
     with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
-        assert tuple(publication.passed) == HOPS, (
+        assert tuple(publication.passed) == PUBLICATION_STAGES, (
             f"the completed publication stages are {format_value(tuple(publication.passed))}; expected "
-            f"{format_value(HOPS)}"
+            f"{format_value(PUBLICATION_STAGES)}"
         )
 
 
@@ -290,14 +295,14 @@ def host_is_gone_at_primary(
         eventually(
             lambda: resolve(workstation, _get_primary_address(inventory), neighbours.first.host),
             _is_nxdomain,
-            expected=f"the primary answers {GONE} for {neighbours.first.host}",
+            expected=f"the primary answers {NXDOMAIN} for {neighbours.first.host}",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
         )
 
 
 def _is_nxdomain(answer: Answer | NetworkFailure) -> bool:
-    return isinstance(answer, Answer) and answer.rcode == GONE
+    return isinstance(answer, Answer) and answer.rcode == NXDOMAIN
 
 
 @then("within the zone's refresh interval the VPS answers NXDOMAIN too")
@@ -308,7 +313,7 @@ def host_is_gone_at_vps(
         eventually(
             lambda: resolve(internet, _get_vps_address(inventory), neighbours.first.host),
             _is_nxdomain,
-            expected=f"the VPS answers {GONE} for {neighbours.first.host}",
+            expected=f"the VPS answers {NXDOMAIN} for {neighbours.first.host}",
             timeouts=within_refresh,
             vantage=internet.name,
         )
@@ -412,7 +417,7 @@ def only_planned_hosts_are_public(
             ),
             lambda answers: not _list_served_hosts(answers, own_answers),
             expected="no unplanned host answers the public internet",
-            timeouts=WITHDRAWN,
+            timeouts=HOST_REMOVAL_TIMEOUTS,
             vantage=internet.name,
         )
 

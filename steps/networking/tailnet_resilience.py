@@ -27,9 +27,9 @@ from clusterspec.steps.wiring import Power, Wait
 
 scenarios("networking/tailnet_resilience.feature")
 
-WITHDRAWN, STOPPED = "route_not_approved", "control_server_stopped"
+ROUTE_UNAPPROVED_FAULT, CONTROL_SERVER_STOPPED_FAULT = "route_not_approved", "control_server_stopped"
 """Names of faults in the fault catalogue."""
-SETTLES = Timeouts(within=120.0, every=1.0, hold=2.0)
+RECONNECT_TIMEOUTS = Timeouts(within=120.0, every=1.0, hold=2.0)
 """How long the tailnet may take to recover. A Tailscale client waits up to 30 s between connection attempts."""
 
 
@@ -65,14 +65,14 @@ def tailnet_works(eventually: Wait, tailnet: Survey, vip_ports: tuple[Place, ...
             lambda: tailnet.connections() or tailnet.holder() or tailnet.forwarding(vip_ports),
             nothing_found,
             expected="every machine is in the tailnet, and the VPS reaches all VIPs",
-            timeouts=SETTLES,
+            timeouts=RECONNECT_TIMEOUTS,
             vantage=tailnet.vps.vantage.name,
         )
 
 
 @when("the approval of the serving router is withdrawn", target_fixture="loss")
 def withdraw(breaking: Breaking, serving_router: Node) -> Loss:
-    breaking.inject(WITHDRAWN)
+    breaking.inject(ROUTE_UNAPPROVED_FAULT)
     return Loss(serving_router, time.monotonic())
 
 
@@ -108,7 +108,7 @@ def route_fails_over(
 
 @when("the control server is stopped")
 def stop_control(breaking: Breaking) -> None:
-    breaking.inject(STOPPED)
+    breaking.inject(CONTROL_SERVER_STOPPED_FAULT)
 
 
 @then(parsers.parse("the VPS reaches all VIPs for {seconds:d} s"))

@@ -48,7 +48,7 @@ from clusterspec.steps.wiring import Wait
 scenarios("networking/vps_proxy.feature")
 
 _UNKNOWN_SNI = "unknown.example"
-HANDSHAKE = 5.0
+IDLE_MARGIN_SECONDS = 5.0
 """Seconds added to the idle period to get the timeout of the idle connection check."""
 Chains = dict[str, "tuple[str, ...] | str"]
 """For each host, the SHA-256 fingerprints of its certificate chain (leaf first), or an error message."""
@@ -227,7 +227,7 @@ def connection_is_idle(
                 connection.idle,
                 lambda connection: not connection.closed,
                 expected=f"the connection stays open for {seconds} s",
-                timeouts=Timeouts(within=seconds + HANDSHAKE, every=1.0, hold=seconds),
+                timeouts=Timeouts(within=seconds + IDLE_MARGIN_SECONDS, every=1.0, hold=seconds),
                 vantage=internet.name,
             )
         yield connection

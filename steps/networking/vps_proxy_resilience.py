@@ -36,11 +36,11 @@ from clusterspec.steps.wiring import KillPod, Power, Wait
 
 scenarios("networking/vps_proxy_resilience.feature")
 
-HOLD = 5.0
+HOLD_SECONDS = 5.0
 """Seconds for which all websites must stay up, because half of the connections may still go to the lost pod or node."""
-FAULT = "advertised_route_missing"
+ROUTE_MISSING_FAULT = "advertised_route_missing"
 """The name of the injectable fault that removes the tailnet route from the VPS."""
-WITH_TAILSCALE = "routes_not_accepted"
+ROUTES_NOT_ACCEPTED_FAULT = "routes_not_accepted"
 """The fault that removes the route through the Tailscale client, which also works on a live cluster."""
 
 
@@ -85,7 +85,7 @@ def websites_are_up_again(
             monitor.check,
             are_all_up,
             expected="every website answers again",
-            timeouts=Timeouts(within=recovery_timeouts[part].within, every=0.5, hold=HOLD),
+            timeouts=Timeouts(within=recovery_timeouts[part].within, every=0.5, hold=HOLD_SECONDS),
             vantage=monitor.internet.name,
         )
     record("the downtime", monitor.downtime, monitor.internet)
@@ -129,7 +129,7 @@ def announcer_on(power: Power, switched: tuple[Node, ...]) -> None:
 
 @when("the VPS loses the tailnet route")
 def lose_route(breaking: Breaking, monitor: Monitor, inventory: Planned) -> None:
-    breaking.inject(WITH_TAILSCALE if inventory.tailnet else FAULT)
+    breaking.inject(ROUTES_NOT_ACCEPTED_FAULT if inventory.tailnet else ROUTE_MISSING_FAULT)
     monitor.restart()
 
 

@@ -32,7 +32,7 @@ from clusterspec.steps.wiring import Scratch, Target, Wait
 
 scenarios("nodes/high_availability.feature")
 
-HOLD = 3.0
+HOLD_SECONDS = 3.0
 """Seconds for which a recovered service must stay available."""
 LEASE = "writes"
 Outcome = Written | WriteRefused | NetworkFailure
@@ -72,7 +72,7 @@ def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeo
             lambda: kubernetes.api_health(writer.workstation, kubeconfig, vip, timeout=2.0),
             lambda health: health.answering,
             expected="the API is ready at its VIP",
-            timeouts=Timeouts(within=timeouts["vip_moves"].within, every=0.25, hold=HOLD),
+            timeouts=Timeouts(within=timeouts["vip_moves"].within, every=0.25, hold=HOLD_SECONDS),
             vantage=writer.workstation.name,
         )
     vip_accepts_writes(eventually, writer, inventory, timeouts["vip_moves"].within)
@@ -90,7 +90,7 @@ def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Planned
             lambda: writer.write(str(inventory.vips.api)),
             lambda outcome: isinstance(outcome, Written),
             expected="the API accepts a write at its VIP",
-            timeouts=Timeouts(within=seconds, every=0.5, hold=HOLD),
+            timeouts=Timeouts(within=seconds, every=0.5, hold=HOLD_SECONDS),
             vantage=writer.workstation.name,
         )
 
@@ -172,5 +172,5 @@ def only_this_one_is_not_ready(
             lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
             lambda ready: ready == expected_readiness,
             expected=f"only {', '.join(node.name for node in switched)} is NotReady",
-            timeouts=Timeouts(within=timeouts["node_missed"].within, every=1.0, hold=HOLD),
+            timeouts=Timeouts(within=timeouts["node_missed"].within, every=1.0, hold=HOLD_SECONDS),
         )

@@ -33,7 +33,7 @@ from clusterspec.steps.wiring import InPod, OnNode, Scratch, ServicesOn, Wait
 
 scenarios("nodes/kernel.feature")
 
-VITAL = {"s6": frozenset({"containerd", "kubelet"}), "talos": frozenset({"cri", "kubelet"})}
+ESSENTIAL_SERVICES = {"s6": frozenset({"containerd", "kubelet"}), "talos": frozenset({"cri", "kubelet"})}
 """The service names of the container runtime and the kubelet, keyed by init system.
 
 On Talos the runtime for pods is "cri"; the "containerd" service runs only Talos's own services.
@@ -222,7 +222,9 @@ def _find_unhealthy_nodes(services: Mapping[str, tuple[NodeService, ...]], init:
 
 def _find_stopped_services(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
     """Return the essential services that are not running. `init` names the node's init system."""
-    return VITAL[init] - {service.name for service in services if service.state is ServiceState.RUNNING}
+    return ESSENTIAL_SERVICES[init] - {
+        service.name for service in services if service.state is ServiceState.RUNNING
+    }
 
 
 @then("the interface of every node has only its planned IPv4 address, besides the API VIP")

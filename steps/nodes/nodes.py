@@ -41,7 +41,7 @@ from clusterspec.steps.nodes.rules import (
     NODE_ROLE_DIFFERS,
     POD_HOSTNAME_DIFFERS,
     POD_RANGE_DIFFERS,
-    against_plan,
+    compare_nodes_with_inventory,
 )
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.nodes import present_nodes
@@ -68,7 +68,7 @@ def stay_ready(
     unhealthy: Unhealthy, judged_objects: JudgedObjects, holds: Wait, api: Api, inventory: Planned
 ) -> None:
     planned = [node.name for node in inventory.nodes]
-    no_findings((*unhealthy("nodes"), *against_plan(judged_objects(), planned)))
+    no_findings((*unhealthy("nodes"), *compare_nodes_with_inventory(judged_objects(), planned)))
     _require_stable_readiness(holds, api, inventory, judged_objects())
 
 

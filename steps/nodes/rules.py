@@ -147,7 +147,7 @@ NODE_MISSING = Rule(
 )
 
 
-def against_plan(snapshot: Snapshot, planned: Collection[str]) -> Iterator[Finding]:
+def compare_nodes_with_inventory(snapshot: Snapshot, planned: Collection[str]) -> Iterator[Finding]:
     """Yield a finding for each non-optional node that is in only one of the inventory and the cluster."""
     present = {node.name for node in snapshot.of("Node")}
     for name in sorted(present.symmetric_difference(planned)):

@@ -26,7 +26,7 @@ from clusterspec.probes.observability.deliveries import Followed, inbox
 from clusterspec.probes.observability.history import Past
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.names import Table
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.vocabulary.subjects import first_named
@@ -44,7 +44,7 @@ def own_route(eventually: Wait, monitoring: Monitoring, scratch: Scratch, workst
     Settles(eventually)(
         lambda: alert.misrouted({"pod": POD, "container": POD}),
         f"{alert.name} would reach only {alert.receiver}",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
     return alert
 
@@ -121,7 +121,7 @@ def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requir
     settles(
         lambda: dispatch.find_unsent_critical(monitoring.metrics(), monitoring.alerts(), time.time()),
         "every critical alert would be sent at every hour of the week",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -138,7 +138,7 @@ def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requir
     settles(
         lambda: dispatch.find_muted_warnings(monitoring.metrics(), monitoring.alerts(), time.time()),
         "no warning is muted for the whole week",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -168,7 +168,7 @@ def notifications_are_steady(
             time.time(),
         ),
         "notifications are sent at their usual rate",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -193,7 +193,7 @@ def silences_are_narrow(settles: Settles, monitoring: Monitoring, inventory: Pla
     settles(
         lambda: alertmanager.silences(monitoring.alerts(), inventory.alerts.longest_silence),
         "no silence is broad or endless",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -202,5 +202,5 @@ def alertmanager_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
     settles(
         lambda: alertmanager.check_replicas(monitoring.alerts.servers()),
         "no reload has failed",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )

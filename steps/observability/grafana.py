@@ -14,7 +14,7 @@ from pytest_bdd import scenarios, then
 from clusterspec.inventory import Planned
 from clusterspec.inventory.observability import NODE_DASHBOARDS
 from clusterspec.probes.observability import grafana
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
 
 scenarios("observability/grafana.feature")
 
@@ -22,7 +22,9 @@ scenarios("observability/grafana.feature")
 @then("Grafana reaches every one of its data sources")
 def data_sources_are_healthy(settles: Settles, monitoring: Monitoring) -> None:
     settles(
-        lambda: grafana.check_data_sources(monitoring.dashboards()), "no data source fails", timeouts=SETTING
+        lambda: grafana.check_data_sources(monitoring.dashboards()),
+        "no data source fails",
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 

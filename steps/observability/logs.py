@@ -26,7 +26,7 @@ from clusterspec.probes.observability import collection, flows, logs, retention,
 from clusterspec.probes.observability.history import Past
 from clusterspec.probes.observability.servers import span
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
 from clusterspec.steps.wiring import SayUnsupported, Scratch
@@ -148,7 +148,7 @@ def lines_are_steady(
             pipeline().store, label, past, shipping.list_running_pods(api), time.time()
         ),
         "log lines arrive at their usual rate",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -165,7 +165,7 @@ def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory
             pipeline().store, settings.namespace_label, settings.retention, time.time()
         ),
         f"the logs of the last {span(settings.retention)} are retained",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -176,7 +176,7 @@ def lines_fit(
     settles(
         lambda: _check_capacity(monitoring, record, unsupported),
         "the log store has enough space for its retention period",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 

@@ -21,7 +21,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import flows, prometheus, retention, rules, series, shipping
 from clusterspec.probes.observability.history import Past
 from clusterspec.probes.observability.servers import Failed, span
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Requires, Settles
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("observability/metrics.feature")
@@ -62,11 +62,11 @@ def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: 
 
 @then("no metric that an alert reads is dropped after its scrape, or stored under another job")
 def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
-    requires(lambda: series.read(monitoring.metrics()), "no alerting rule reads a metric")
+    requires(lambda: series.map_selectors_to_alerts(monitoring.metrics()), "no alerting rule reads a metric")
     settles(
         lambda: series.find_unreadable_series(monitoring.metrics()),
         "every alert gets its metrics",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -104,7 +104,7 @@ def samples_are_kept(settles: Settles, monitoring: Monitoring, inventory: Planne
     settles(
         lambda: retention.metrics_lost(monitoring.metrics(), required_retention, time.time()),
         f"the samples of the last {span(required_retention)} are retained",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -113,7 +113,7 @@ def samples_fit(settles: Settles, monitoring: Monitoring, record: Recorder) -> N
     settles(
         lambda: _check_capacity(monitoring, record),
         "Prometheus has enough space for its retention period",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
@@ -140,5 +140,5 @@ def prometheus_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
             finding for server in monitoring.metrics.servers() for finding in prometheus.check_reload(server)
         ),
         "no reload has failed",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )

@@ -17,7 +17,7 @@ from clusterspec.health.ingress import hosts as published
 from clusterspec.probes.observability import strangers
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.web import routes
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Settles
 from clusterspec.steps.wiring import Target
 
 scenarios("observability/strangers.feature")
@@ -34,7 +34,7 @@ def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Targ
     settles(
         lambda: _find_anonymous_access(monitoring, target, store),
         "no address allows anonymous access",
-        timeouts=SETTING,
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 

@@ -18,7 +18,7 @@ from clusterspec.probes.observability import traces
 from clusterspec.probes.observability.servers import Backend
 from clusterspec.probes.observability.traces import Trace
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.monitoring import SETTING, Monitoring, Settles
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Settles
 from clusterspec.steps.wiring import At
 
 scenarios("observability/traces.feature")
@@ -28,7 +28,9 @@ scenarios("observability/traces.feature")
 def pod_sends_trace(settles: Settles, api: Api, inventory: Planned, pod_on: At) -> Trace:
     pod, trace = pod_on((inventory.workers or inventory.nodes)[0].name), Trace.new()
     settles(
-        lambda: _send_trace(api, inventory, pod, trace), f"the collector accepts {trace}", timeouts=SETTING
+        lambda: _send_trace(api, inventory, pod, trace),
+        f"the collector accepts {trace}",
+        timeouts=CONFIG_CHECK_TIMEOUTS,
     )
     return trace
 

@@ -40,9 +40,9 @@ from clusterspec.steps.wiring import At, Router, Wait
 
 scenarios("platform/cold_start.feature")
 
-HOLD = 10.0
+HOLD_SECONDS = 10.0
 """Seconds for which pods must stay ready, because a pod may crash while a dependency is still starting."""
-SOURCE = "after-the-cut"
+TEST_SOURCE_NAME = "after-the-cut"
 
 
 @dataclass(slots=True)
@@ -132,7 +132,7 @@ def services_start(
             lambda: cold.pending(namespaces),
             lambda pending: not pending,
             expected=f"every workload of {services} has new, ready pods",
-            timeouts=cold.compute_remaining(timeouts["cold_start"], HOLD),
+            timeouts=cold.compute_remaining(timeouts["cold_start"], HOLD_SECONDS),
         )
     record("what has not started without the internet", cold.pending())
 
@@ -180,7 +180,7 @@ def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeout
             cold.pending,
             lambda pending: not pending,
             expected="every workload has new, ready pods",
-            timeouts=cold.compute_remaining(timeouts["cold_start"], HOLD),
+            timeouts=cold.compute_remaining(timeouts["cold_start"], HOLD_SECONDS),
         )
     record("seconds from power-on until each namespace was ready", cold.order())
 
@@ -197,10 +197,12 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
             timeouts=build_reconcile_timeouts(INTERVAL),
         )
     # The Ready condition may predate the power cut, so test with a new source too.
-    own_flux.source(SOURCE)
-    with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(SOURCE))):
+    own_flux.source(TEST_SOURCE_NAME)
+    with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(TEST_SOURCE_NAME))):
         eventually(
-            lambda: filter_by_name(flux.sources(own_flux.platform.api, OURS), *own_flux.place(SOURCE)),
+            lambda: filter_by_name(
+                flux.sources(own_flux.platform.api, OURS), *own_flux.place(TEST_SOURCE_NAME)
+            ),
             lambda sources: any(source.ready for source in sources),
             expected="a new GitRepository of the platform's branch is Ready",
             timeouts=build_reconcile_timeouts(INTERVAL),

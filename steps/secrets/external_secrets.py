@@ -47,7 +47,7 @@ Targets = Mapping[str, "SecretDigests | None"]
 """The target Secret of each ExternalSecret, keyed by "NAMESPACE/NAME", or None if the Secret is missing."""
 NAME = "absent"
 _EXTERNAL_SECRETS = Ref("external-secrets", "", "")
-LATE = timedelta(minutes=2)
+REFRESH_GRACE_PERIOD = timedelta(minutes=2)
 """How late a refresh may be before it is overdue. The operator processes ExternalSecrets in turn and retries."""
 
 
@@ -77,7 +77,7 @@ def external_secrets_are_synced(api: Api, eventually: Wait, some: Some) -> None:
 
 def _is_behind(secret: ExternalSecret) -> bool:
     # The condition Ready stays True when the operator is down: only the refresh time shows it.
-    return not secret.ready or secret.overdue(datetime.now(UTC), LATE)
+    return not secret.ready or secret.overdue(datetime.now(UTC), REFRESH_GRACE_PERIOD)
 
 
 @then("each of their Secrets exists", target_fixture="targets")

@@ -40,7 +40,7 @@ from clusterspec.steps.wiring import KillPod, Wait
 scenarios("secrets/vault_resilience.feature")
 
 KEY = "text"
-BEFORE = 5
+INITIAL_SECRET_COUNT = 5
 """How many secrets are written before the leader is killed."""
 
 
@@ -145,8 +145,8 @@ def write_some(eventually: Wait, writer: Writer) -> None:
     with blaming(VAULT_WRITE_FAILS, VAULT):
         eventually(
             writer.write,
-            lambda acknowledged: acknowledged and len(writer.acknowledged) >= BEFORE,
-            expected=f"{BEFORE} secrets are acknowledged",
+            lambda acknowledged: acknowledged and len(writer.acknowledged) >= INITIAL_SECRET_COUNT,
+            expected=f"{INITIAL_SECRET_COUNT} secrets are acknowledged",
             timeouts="vault",
         )
 

@@ -31,7 +31,7 @@ from clusterspec.steps.wiring import InPod, SayUnsupported, Scratch, Wait
 
 scenarios("storage/moving.feature")
 
-CLAIM, FIRST, SECOND = "moved", "keeper", "next-keeper"
+PVC_NAME, FIRST, SECOND = "moved", "keeper", "next-keeper"
 FILE = "/kept/note"
 
 
@@ -47,7 +47,7 @@ class VolumePods:
 
     def start(self, name: str, avoids: str = "") -> Pod:
         """Start a pod on any node except `avoids`, and wait until it is Ready."""
-        self.scratch.apply("keeper.yaml", name=name, claim=CLAIM, image=self.image, avoids=avoids)
+        self.scratch.apply("keeper.yaml", name=name, claim=PVC_NAME, image=self.image, avoids=avoids)
         self.eventually(
             lambda: self._check_mounted(name, avoids),
             nothing_found,
@@ -61,7 +61,7 @@ class VolumePods:
         return [
             volume
             for volume in storage.volumes(self.api)
-            if volume.claim == f"{self.scratch.namespace}/{CLAIM}"
+            if volume.claim == f"{self.scratch.namespace}/{PVC_NAME}"
         ]
 
     @property
@@ -91,7 +91,7 @@ def keepers(
     Afterwards, the volume's reclaim policy is set to Delete, so that the volume is removed with the PVC.
     """
     class_name = inventory.storage.moving_class_name or inventory.storage.class_name
-    scratch.apply("kept_volume.yaml", name=CLAIM, class_name=class_name)
+    scratch.apply("kept_volume.yaml", name=PVC_NAME, class_name=class_name)
     pods = VolumePods(scratch, api, pod_image, class_name, eventually)
     yield pods
     for volume in pods.volumes():

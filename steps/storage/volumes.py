@@ -43,7 +43,7 @@ from clusterspec.steps.wiring import InPod, JudgedObjects, Scratch, Unhealthy, W
 
 scenarios("storage/volumes.feature")
 
-CLAIM, FIRST, SECOND = "kept", "keeper", "next-keeper"
+PVC_NAME, FIRST, SECOND = "kept", "keeper", "next-keeper"
 FILE = "/kept/note"
 
 
@@ -66,14 +66,14 @@ class OwnClaim:
         Always returns True, so that the call can be passed to `eventually` for retries.
         """
         for volume in storage.volumes(self.api):
-            if volume.claim == f"{self.scratch.namespace}/{CLAIM}":
+            if volume.claim == f"{self.scratch.namespace}/{PVC_NAME}":
                 self.scratch.apply("volume_to_delete.yaml", name=volume.name)
         return True
 
     def start_pod(self, name: str) -> None:
         """Start a pod with the volume, and wait until it is Ready."""
-        self.scratch.apply("keeper.yaml", name=name, claim=CLAIM, image=self.image)
-        with blaming(VOLUME_NOT_PROVIDED, Ref("PersistentVolumeClaim", self.scratch.namespace, CLAIM)):
+        self.scratch.apply("keeper.yaml", name=name, claim=PVC_NAME, image=self.image)
+        with blaming(VOLUME_NOT_PROVIDED, Ref("PersistentVolumeClaim", self.scratch.namespace, PVC_NAME)):
             self.eventually(
                 lambda: kubernetes.pods(self.api, self.scratch.namespace, f"app={name}"),
                 lambda pods: any(pod.ready for pod in pods),
@@ -87,10 +87,10 @@ def own_claim(
     scratch: Scratch, api: Api, pod_image: str, eventually: Wait, inventory: Planned
 ) -> Iterator[OwnClaim]:
     """Create a test PVC with the inventory's StorageClass, and make sure that its volume is deleted afterwards."""
-    scratch.apply("kept_volume.yaml", name=CLAIM, class_name=inventory.storage.class_name)
+    scratch.apply("kept_volume.yaml", name=PVC_NAME, class_name=inventory.storage.class_name)
     pvc = OwnClaim(scratch, api, pod_image, eventually)
     yield pvc
-    with blaming(TEST_OBJECTS_REMAIN, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
+    with blaming(TEST_OBJECTS_REMAIN, Ref("PersistentVolumeClaim", scratch.namespace, PVC_NAME)):
         eventually(
             pvc.delete_volume_with_claim,
             bool,
@@ -223,14 +223,14 @@ def write_and_replace(in_pod: InPod, scratch: Scratch, own_claim: OwnClaim) -> N
 
 def _write_file(in_pod: InPod, scratch: Scratch) -> None:
     process = in_pod(scratch.namespace, FIRST).run(["sh", "-c", f"echo {scratch.namespace} > {FILE}"])
-    with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
+    with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, PVC_NAME)):
         assert process.returncode == 0, f"the pod could not write to its volume: {process}"
 
 
 @then("the new pod reads the same file")
 def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
     process = record("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
-    with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, CLAIM)):
+    with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, PVC_NAME)):
         assert process.stdout.strip() == scratch.namespace, (
             f"the new pod did not read the file that the old pod wrote: {process}"
         )
@@ -240,7 +240,7 @@ def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
 def delete_claim(scratch: Scratch, own_claim: OwnClaim) -> str:
     """Delete the pod and the PVC, and return the name of the PersistentVolume that was bound to the PVC."""
     pvc = own_claim.read()
-    for kind, name in (("Pod", FIRST), ("PersistentVolumeClaim", CLAIM)):
+    for kind, name in (("Pod", FIRST), ("PersistentVolumeClaim", PVC_NAME)):
         scratch.delete(kind, name)
     return pvc.volume if pvc else ""
 

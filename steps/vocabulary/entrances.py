@@ -29,7 +29,7 @@ from clusterspec.steps.wiring import SayUnsupported
 from clusterspec.websites.entrances import addresses
 from clusterspec.websites.visitor import Visitor
 
-AT_ONCE = 8
+MAX_CONCURRENT_VISITS = 8
 """The maximum number of websites requested concurrently. Most of them redirect to the same provider."""
 
 
@@ -149,7 +149,7 @@ def follow_logins(
                 url in required_urls,
             )
 
-        websites = list(map_concurrently(visit, urls, most=AT_ONCE).values())
+        websites = list(map_concurrently(visit, urls, most=MAX_CONCURRENT_VISITS).values())
         for vantage_name in dict.fromkeys(website.stranger.vantage.name for website in websites):
             descriptions = [
                 str(website.entrance) for website in websites if website.stranger.vantage.name == vantage_name

@@ -41,7 +41,7 @@ AUTO_ASSIGNED, INGRESS = "the auto-assigned pool", "the ingress pool"
 """The two pool roles. Steps select a pool by its role, because pool names differ between clusters."""
 PORT = 80
 """The port of the test LoadBalancer Services and of the echo pods' Service, as set in `steps/manifests`."""
-CALLS = 8
+REQUESTS_PER_POD = 8
 """The number of requests to send per backend pod.
 
 A Service picks pods at random, so this usually reaches every pod. Callers retry if it does not.
@@ -49,7 +49,7 @@ A Service picks pods at random, so this usually reaches every pod. Callers retry
 
 _POOL_ADVICE = "Compare the pool's addresses with the inventory, and read the log of MetalLB's controller."
 _LIMIT_SECONDS = 3
-REPEATED = (
+CALL_SCRIPT = (
     f"""for _ in $(seq "$2"); do timeout "${{limit:-{_LIMIT_SECONDS}}}" wget -qO- "$1" || exit; echo; done"""
 )
 """A shell script that takes a URL and a count, and prints one response per line until a request fails."""
@@ -100,7 +100,7 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 
 def _call_repeatedly(client: Vantage, address: str, count: int) -> Balanced:
     seconds = round(deadlines.scale_timeout(_LIMIT_SECONDS))
-    program = ["sh", "-c", f"limit={seconds}; {REPEATED}", "calls", f"http://{address}/", str(count)]
+    program = ["sh", "-c", f"limit={seconds}; {CALL_SCRIPT}", "calls", f"http://{address}/", str(count)]
     return parse_responses(client.run(program, timeout=60.0))
 
 
@@ -122,7 +122,7 @@ class ServiceCalls:
 def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:
     """Send a fixed number of requests per echo pod to their Service, stopping at the first failure."""
     pods: set[Greeting] = set()
-    for _ in range(CALLS * len(greeters.pods)):
+    for _ in range(REQUESTS_PER_POD * len(greeters.pods)):
         answer = greeting.fetch_greeting(vantage, host, PORT, timeout=5.0)
         if not isinstance(answer, Greeting):
             return Balanced(frozenset(pods), answer)

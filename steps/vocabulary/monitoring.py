@@ -23,7 +23,7 @@ from clusterspec.steps.vocabulary.accepted import Unaccepted
 from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
 
-SETTING = Timeouts(within=10.0, every=2.0)
+CONFIG_CHECK_TIMEOUTS = Timeouts(within=10.0, every=2.0)
 """Short timeouts for configuration checks. Waiting for a scrape would not help, so they only allow for a reload."""
 
 

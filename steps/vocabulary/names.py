@@ -274,7 +274,7 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
     return isinstance(answer, Answer) and answer.rcode == NXDOMAIN
 
 
-def await_in_step(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
+def await_zone_replication(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
     """Wait until the VPS has at least the primary's current serial, and return its replication state."""
     target_serial, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):

@@ -139,7 +139,7 @@ def test_a_snapshot_is_restored_and_needs_the_old_keys(start: Callable[[str], Se
     seal = first.call("", lambda api: api.sys.read_seal_status())
     own = drills.initialize_vault(second.client(), HERE, seal).reveal()
     second.becomes(State.ACTIVE)
-    second.run("/bin/sh", "-c", drills._VAULT, "drill", snapshot, token=own)
+    second.run("/bin/sh", "-c", drills._VAULT_RESTORE_SCRIPT, "drill", snapshot, token=own)
     second.becomes(State.SEALED)
 
     def unseal(api: Any) -> Any:

@@ -271,7 +271,7 @@ def settings(context: Context) -> Mapping[str, str]:
 
 def read_mtu_probing(context: Context) -> str:
     """Return the sysctl tcp_mtu_probing of PowerDNS' pod. Raises CannotObserve."""
-    return powerdns.sysctl(_get_pod_vantage(context), powerdns.PROBING)
+    return powerdns.sysctl(_get_pod_vantage(context), powerdns.MTU_PROBING_SYSCTL)
 
 
 def _read_tsig_digests(context: Context) -> Mapping[str, Mapping[str, str]]:

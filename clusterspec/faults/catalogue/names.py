@@ -27,14 +27,14 @@ _PROXY_PORT = 5353
 AXFR = "axfr-complete"
 AXFR_GROWN_ZONE = "axfr-grown-zone"
 AXFR_LARGE_ZONE = "axfr-large-zone"
-BEHIND = "secondary-within-refresh"
+SECONDARY_IN_SYNC_SCENARIO = "secondary-within-refresh"
 NEW_NAME = "new-name-public"
-SERVED = "secondary-serves-every-record"
+SECONDARY_RECORDS_SCENARIO = "secondary-serves-every-record"
 NEW_INGRESS = "new-ingress-name-at-primary"
 NO_NOTIFY = "no-notify-reaches-vps"
 ZONEMASTER = "zonemaster-clean"
 NEW_WEBSITE = "new-website-public"
-BY_PRIMARY = "pods-resolve-by-primary"
+POD_RESOLUTION_SCENARIO = "pods-resolve-by-primary"
 _ORPHANED_OWNER_RECORD = (
     '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
 )
@@ -71,10 +71,10 @@ PRIMARY_ABSENT = Fault(
         "powerdns-answers-at-vip",
         "unknown-name-nxdomain",
         "pods-resolve-owner-names",
-        BY_PRIMARY,
+        POD_RESOLUTION_SCENARIO,
         "unsigned-update-refused",
         AXFR,
-        SERVED,
+        SECONDARY_RECORDS_SCENARIO,
         NEW_NAME,
     ),
     may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods"),
@@ -186,7 +186,7 @@ FORWARD_TO_RETIRED_VIP = Fault(
     says="the cluster DNS still forwards the domain to the old DNS VIP after a renumbering",
     cause="forward-wrong-vip-after-renumber",
     object="ConfigMap {services.coredns.namespace}/coredns",
-    must_fail=("pods-resolve-owner-names", BY_PRIMARY),
+    must_fail=("pods-resolve-owner-names", POD_RESOLUTION_SCENARIO),
     may_fail=PUBLIC_HOST_FEATURES,
 )
 FORWARD_MISSING = Fault(
@@ -199,7 +199,7 @@ FORWARD_MISSING = Fault(
     says="the cluster DNS does not forward the domain: pods resolve it through a public resolver",
     cause="forward-missing",
     object="ConfigMap {services.coredns.namespace}/coredns",
-    must_fail=(BY_PRIMARY,),
+    must_fail=(POD_RESOLUTION_SCENARIO,),
     may_fail=DNS_DEPENDENT_FEATURES,
 )
 NOTIFY_SENT = Fault(
@@ -248,8 +248,8 @@ SECONDARY_STOPPED = Fault(
     cause="secondary-down",
     object="NameServer vps",
     must_fail=(
-        BEHIND,
-        SERVED,
+        SECONDARY_IN_SYNC_SCENARIO,
+        SECONDARY_RECORDS_SCENARIO,
         NEW_NAME,
         "name-servers-authoritative",
         "answer-fits-size",
@@ -405,7 +405,7 @@ SERIAL_BACKWARDS = Fault(
     says="the zone serial is lower on the primary than on the VPS",
     cause="serial-backwards",
     object="Zone {cluster.domain}",
-    must_fail=(BEHIND, NEW_NAME, AXFR_GROWN_ZONE, NEW_WEBSITE),
+    must_fail=(SECONDARY_IN_SYNC_SCENARIO, NEW_NAME, AXFR_GROWN_ZONE, NEW_WEBSITE),
     may_fail=DNS_DEPENDENT_FEATURES,
 )
 TSIG_KEY_RENAMED = Fault(

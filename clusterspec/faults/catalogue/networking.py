@@ -15,7 +15,11 @@ The VPS is the public server in front of the cluster. Names in braces are placeh
 from __future__ import annotations
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import BY_PRIMARY, DNS_DEPENDENT_FEATURES, PUBLIC_HOST_FEATURES
+from clusterspec.faults.catalogue.names import (
+    DNS_DEPENDENT_FEATURES,
+    POD_RESOLUTION_SCENARIO,
+    PUBLIC_HOST_FEATURES,
+)
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, network
 from clusterspec.faults.kinds.patches import TextReplaced
@@ -123,7 +127,7 @@ COREDNS_ABSENT = Fault(
         "cluster-dns",
         "pods-resolve-public-names",
         "pods-resolve-owner-names",
-        BY_PRIMARY,
+        POD_RESOLUTION_SCENARIO,
         "bootstrap/second_run",  # a second bootstrap repairs this fault
     ),
     # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.

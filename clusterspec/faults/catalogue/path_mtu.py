@@ -14,13 +14,19 @@ from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue import names
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
-from clusterspec.probes.nameservers.powerdns import PROBING
+from clusterspec.probes.nameservers.powerdns import MTU_PROBING_SYSCTL
 
 MTU_PROBING_DISABLED = Fault(
     slug="mtu_probing_disabled",
     kind=kubernetes.ObjectChanged(
         kubernetes.workload_path("powerdns"),
-        {"spec": {"template": {"spec": {"securityContext": {"sysctls": [{"name": PROBING, "value": "0"}]}}}}},
+        {
+            "spec": {
+                "template": {
+                    "spec": {"securityContext": {"sysctls": [{"name": MTU_PROBING_SYSCTL, "value": "0"}]}}
+                }
+            }
+        },
     ),
     says="TCP MTU probing is disabled in the PowerDNS pod",
     cause=names.PACKETS_BLACKHOLED.cause,

@@ -38,7 +38,7 @@ from clusterspec.provisioning.target import Target
 
 _ELECTION_TIMEOUTS = Timeouts(within=40.0, every=0.5)
 _UNSEAL_TIMEOUTS = Timeouts(within=90.0, every=0.5)
-_SYNCS = Timeouts(within=90.0, every=3.0)
+_SYNC_TIMEOUTS = Timeouts(within=90.0, every=3.0)
 _SYNC_ANNOTATION = "clusterspec/prompted"
 Json = dict[str, Any]
 _SEALING_KEY_LABEL = "sealedsecrets.bitnami.com/sealed-secrets-key"
@@ -232,7 +232,7 @@ def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
         lambda: trigger_secret_sync(target),
         lambda unsynced_paths: not unsynced_paths,
         expected="all secrets are synced",
-        timeouts=_SYNCS,
+        timeouts=_SYNC_TIMEOUTS,
     )
 
 

@@ -280,7 +280,7 @@ def _check_overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         yield finding
 
 
-def hangs(snapshot: Snapshot, backup: Backup, run: Run) -> bool:
+def is_run_stuck(snapshot: Snapshot, backup: Backup, run: Run) -> bool:
     """Whether a run that is under way takes far too long."""
     usual_seconds = backup.usual_seconds
     limit_seconds = (
@@ -292,7 +292,7 @@ def hangs(snapshot: Snapshot, backup: Backup, run: Run) -> bool:
 def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     usual_seconds = backup.usual_seconds
     for run in backup.under_way:
-        if hangs(snapshot, backup, run):
+        if is_run_stuck(snapshot, backup, run):
             comparison = f"; earlier ones took {duration(usual_seconds)}" if usual_seconds else ""
             yield Finding.of(
                 BACKUP_HANGS,

@@ -105,6 +105,6 @@ def _can_explain(finding: Finding, effect: Finding) -> bool:
 def _blocking_policies(snapshot: Snapshot, finding: Finding) -> Iterator[Finding]:
     """Yield the NetworkPolicies that block a connection that the log reports as unanswered."""
     log = "\n".join(quote.text for quote in log_quotes(finding))
-    if messages.NO_ANSWER.search(log) or messages.NO_NAME.search(log):
+    if messages.NO_RESPONSE.search(log) or messages.DNS_FAILURE.search(log):
         for service in (ref for ref in finding.because if ref.kind == "Service"):
             yield from policies.find_blocking_policies(snapshot, finding.object, service)

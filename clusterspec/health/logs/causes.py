@@ -132,7 +132,7 @@ class ContainerLog:
         proven_findings = [*errors.find_rbac_denials(level), *errors.find_full_pvcs(level)]
         for quote in replace(self, text=errors.text or key_line).quote_tail():
             proven_findings += values.find_blamed_variables(snapshot, self.pod, self.container, quote)
-        unresolved = bool(messages.NO_NAME.search(errors.text))
+        unresolved = bool(messages.DNS_FAILURE.search(errors.text))
         if unresolved or hangs:
             proven_findings += errors.find_missing_services(
                 [service for service in possible_causes if snapshot.lacks(service)], called
@@ -175,7 +175,7 @@ class ContainerLog:
             )
         # Node agents normally use the node's resolver, so suspect it only after a failed lookup.
         has_custom_dns = spec.get("dnsPolicy") == "None"
-        if messages.NO_NAME.search(self.text) or (has_custom_dns and self._may_lack_a_connection()):
+        if messages.DNS_FAILURE.search(self.text) or (has_custom_dns and self._may_lack_a_connection()):
             return replace(
                 finding,
                 message=f"{finding.message}; possible cause: the pod queries {name_servers}, not the cluster's DNS",
@@ -185,7 +185,9 @@ class ContainerLog:
     def _may_lack_a_connection(self) -> bool:
         """Whether the log reports a connection failure, or no other known kind of failure."""
         key_line = crashes.find_key_line(self.text)
-        return bool(messages.NO_CONNECTION.search(self.text)) or crashes.mechanism_of(key_line) is None
+        return (
+            bool(messages.NO_CONNECTION.search(self.text)) or crashes.classify_failure_line(key_line) is None
+        )
 
     def find_rbac_denials(self, level: Level) -> Iterator[Finding]:
         """Report a ServiceAccount whose request was denied, unless a role now grants the permission."""

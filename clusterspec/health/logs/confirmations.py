@@ -49,7 +49,7 @@ def _explain_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
     if snapshot.lacks(service):
         # An unqualified hostname may refer to a machine outside the cluster instead of a Service.
         qualified = f"{service.name}.{service.namespace}" in text
-        return "does not exist" if qualified and messages.NO_NAME.search(text) else ""
+        return "does not exist" if qualified and messages.DNS_FAILURE.search(text) else ""
     # Pods that are not ready have a finding of their own, or are still starting.
     can_check_pods = table(snapshot.get(service), "spec", "selector") and snapshot.knows(
         "Pod", service.namespace
@@ -66,7 +66,7 @@ def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Find
         *peers.check_mixed_backends(snapshot, finding.object, finding.evidence[0]),
     ]
     servers = describe_custom_dns(snapshot, snapshot.get(log.pod))
-    if servers and messages.NO_NAME.search(finding.evidence[0].text):
+    if servers and messages.DNS_FAILURE.search(finding.evidence[0].text):
         finding = replace(
             finding,
             message=f"{finding.message}; possible cause: the pod queries {servers}, not the cluster's DNS",

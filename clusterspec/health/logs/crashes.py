@@ -85,7 +85,7 @@ def error_lines(log: str) -> list[str]:
     return [text for text in _without_frames(log) if _is_error_line(text)]
 
 
-def mechanism_of(text: str) -> Rule | None:
+def classify_failure_line(text: str) -> Rule | None:
     """Return the rule for the kind of failure in a line; None if it is unclear."""
     rule = lines.rule_of(text)
     return rule if lines.level(text) != "info" and not lines.fails_request(text) else None

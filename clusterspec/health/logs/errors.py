@@ -128,7 +128,7 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) ->
         occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1
     ]
     if workload.kind in {"CronJob", "Job"}:
-        if final_error_groups and final_errors.hangs(snapshot, workload, final_error_groups[0][-1]):
+        if final_error_groups and final_errors.is_job_stuck(snapshot, workload, final_error_groups[0][-1]):
             yield _build_finding(
                 snapshot,
                 log,

@@ -52,9 +52,9 @@ def gather(
     reader = _Reader(
         snapshot,
         source,
-        failing=[run for runs in failing[: selection.MOST_FAILING] for run in runs],
-        working=working[: selection.MOST_WORKING],
-        changed=dict([*changed.items()][: selection.MOST_FAILING]),
+        failing=[run for runs in failing[: selection.MAX_FAILING_CONTAINERS] for run in runs],
+        working=working[: selection.MAX_HEALTHY_CONTAINERS],
+        changed=dict([*changed.items()][: selection.MAX_FAILING_CONTAINERS]),
     )
     excerpts = map_concurrently(reader.answer, reader.runs, most=MAX_CONCURRENT_REQUESTS)
     unread = {
@@ -128,14 +128,18 @@ class _Reader:
         lines = loglines.read_tail(partial(read, timestamps="true"), now)
         recent = "\n".join(line.text for line in lines if (now - line.at).total_seconds() < _RECENT_SECONDS)
         errors = loglines.excerpt(lines, now, operator=controllers.is_cluster_controller(self._snapshot, pod))
-        return complaints(self._snapshot, pod, recent), errors, bool(errors) and loglines.ends_in_error(lines)
+        return (
+            extract_dependency_errors(self._snapshot, pod, recent),
+            errors,
+            bool(errors) and loglines.ends_in_error(lines),
+        )
 
     def _read_without_timestamps(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
         """Excerpt a log without timestamps. Recurrence is unknown, so keep only errors about other objects."""
         ready = is_ready(self._snapshot.get(pod))
         texts = clean(read(**(_UNTIMED_LOG_OPTIONS if ready else _JOB_LOG_OPTIONS))).splitlines()
         if ready:
-            excerpt = complaints(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
+            excerpt = extract_dependency_errors(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
         else:
             excerpt = next(filter(loglines.OMITTED.search, reversed(texts)), "")
         return excerpt, NotRead(Why.NO_TIMES) if not excerpt and any(map(loglines.is_error, texts)) else None
@@ -165,7 +169,7 @@ def last_errors(log: str, now: datetime) -> str:
     )
 
 
-def complaints(snapshot: Snapshot, pod: Ref, log: str) -> str:
+def extract_dependency_errors(snapshot: Snapshot, pod: Ref, log: str) -> str:
     """Return the log lines of a ready container that can prove a finding about another object."""
     calls = {text for _, texts in clients.failed_calls(snapshot, pod, log) for text in texts}
     return "\n".join(

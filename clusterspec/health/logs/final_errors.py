@@ -44,7 +44,7 @@ def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
     return ""
 
 
-def hangs(snapshot: Snapshot, workload: Ref, error: Line) -> bool:
+def is_job_stuck(snapshot: Snapshot, workload: Ref, error: Line) -> bool:
     """Whether a Job has logged nothing since an error and blocks the next run of its CronJob (`workload`)."""
     forbids = table(snapshot.get(workload), "spec").get("concurrencyPolicy") == "Forbid"
     return forbids and snapshot.age(error.at) > JOB_HANGS.grace and is_overrun(snapshot, workload)

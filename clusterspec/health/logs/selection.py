@@ -16,9 +16,9 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import ref_of
 
-MOST_FAILING = 40
+MAX_FAILING_CONTAINERS = 40
 """Limit for unready or restarting containers, and separately for reconfigured containers."""
-MOST_WORKING = 150
+MAX_HEALTHY_CONTAINERS = 150
 """Limit for containers that are ready or have succeeded."""
 _MANY_RESTARTS = 3
 

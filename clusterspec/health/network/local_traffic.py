@@ -86,6 +86,6 @@ def _find_connection_failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, 
         log.pod: of_log(log.pod, log.container, to_single_line(text))
         for log in snapshot.logs
         for text in (log.errors if is_ready(snapshot.get(log.pod)) else log.text).splitlines()
-        if not messages.NO_NAME.search(text)
+        if not messages.DNS_FAILURE.search(text)
         and service in messages.find_unreachable_services(snapshot, text, log.pod.namespace, anywhere=False)
     }

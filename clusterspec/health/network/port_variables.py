@@ -128,7 +128,7 @@ def _has_connection_error(snapshot: Snapshot, pod: Ref, service: Ref, log: Evide
         service in messages.find_unreachable_services(snapshot, text, pod.namespace)
         or not _ANY_ADDRESS.search(text)
         for text in log.text.splitlines()
-        if origins.cannot_connect(text) and not messages.NO_NAME.search(text)
+        if origins.cannot_connect(text) and not messages.DNS_FAILURE.search(text)
     )
 
 

@@ -80,7 +80,7 @@ def _find_failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Eviden
     failures = defaultdict[Ref, dict[Ref, Evidence]](dict)
     for log in snapshot.logs:
         log_text = log.errors if is_ready(snapshot.get(log.pod)) else log.text
-        for text in filter(messages.NO_NAME.search, log_text.splitlines()):
+        for text in filter(messages.DNS_FAILURE.search, log_text.splitlines()):
             quote = of_log(log.pod, log.container, to_single_line(text))
             for service in messages.find_unreachable_services(
                 snapshot, text, log.pod.namespace, anywhere=False

@@ -105,7 +105,7 @@ def _may_be_a_victim(container: Container) -> bool:
     if probe := container.find_killing_probe() or container.guess_killing_probe():
         return not probe.is_hopeless and not probe.asks_undeclared_port
     if errors := container.last_words().last_errors():
-        return bool(messages.NO_ANSWER.search(errors)) and "refused" not in crashes.find_key_line(errors)
+        return bool(messages.NO_RESPONSE.search(errors)) and "refused" not in crashes.find_key_line(errors)
     return termination.get("exitCode") in restarts.SIGNALLED
 
 

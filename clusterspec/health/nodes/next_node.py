@@ -16,7 +16,7 @@ from clusterspec.findings.rule import DESCRIBE, Check, Rule
 from clusterspec.findings.rules import CORDONED, NOT_FOUND
 from clusterspec.health.admission import webhooks
 from clusterspec.health.backups import plans
-from clusterspec.health.backups.problems import hangs
+from clusterspec.health.backups.problems import is_run_stuck
 from clusterspec.health.causes.walk import findings
 from clusterspec.health.fields import (
     Pods,
@@ -190,7 +190,7 @@ def running_backups(snapshot: Snapshot) -> Iterator[Finding]:
         ):
             continue
         for run in backup.under_way:
-            if not hangs(snapshot, backup, run):
+            if not is_run_stuck(snapshot, backup, run):
                 message = f"a run of {backup.plan} is in progress"
                 yield Finding.of(BACKUP_RUNNING, run.object, message, since=run.started)
 

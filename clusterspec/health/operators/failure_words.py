@@ -27,7 +27,7 @@ def names_failure(text: object) -> bool:
     return _has_word(words(text), _FAILURE)
 
 
-def names_ill_state(text: object) -> bool:
+def indicates_unhealthy_state(text: object) -> bool:
     """Whether a state indicates a failure or poor health, such as "degraded" or Elasticsearch's "red"."""
     tokens = words(text)
     return tokens == ["red"] or _has_word(tokens, _FAILURE) or _has_word(tokens, _UNHEALTHY_STATE)

@@ -13,7 +13,12 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level, Rule
 from clusterspec.health.fields import get_creation_time, quote_event, to_single_line
 from clusterspec.health.operators import descriptions
-from clusterspec.health.operators.failure_words import camel_case, names_failure, names_ill_state, words
+from clusterspec.health.operators.failure_words import (
+    camel_case,
+    indicates_unhealthy_state,
+    names_failure,
+    words,
+)
 from clusterspec.health.operators.status_parts import Part, Status
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import table
@@ -64,7 +69,7 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
     for part in status.parts:
         for key, state in part.states().items():
             if names_failure(state) or (
-                not at_rest and (names_ill_state(state) or _WARNING_STATE.fullmatch(state))
+                not at_rest and (indicates_unhealthy_state(state) or _WARNING_STATE.fullmatch(state))
             ):
                 yield _report_state(ref, part, key, _choose_level(status, part, key))
     if not (status.works or at_rest):
@@ -73,9 +78,9 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
         yield from _check_error_fields(snapshot, ref, status.top)
 
 
-def is_quoted(word: str) -> bool:
+def can_be_reason(word: str) -> bool:
     """Whether a state value can become the reason of a finding."""
-    return names_ill_state(word) or bool(
+    return indicates_unhealthy_state(word) or bool(
         _WARNING_STATE.fullmatch("_".join(words(word))) or _PENDING_STATE.fullmatch(word)
     )
 

@@ -233,7 +233,7 @@ class Container(ContainerStatus):
             )
         else:
             error_text = runtime_error or crashes.find_key_line(log.text)
-            crash_rule = None if runtime_error else crashes.mechanism_of(error_text)
+            crash_rule = None if runtime_error else crashes.classify_failure_line(error_text)
             message = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
             message += f" with {crash_rule.reason}" if crash_rule else ""
             message += f": {error_text}" if error_text else ""

@@ -15,15 +15,15 @@ from clusterspec.health.references.index import WEBHOOKS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import part, parts, table
 
-NO_NAME = re.compile(rf"{signatures.UNRESOLVED.pattern}|\bnxdomain\b")
+DNS_FAILURE = re.compile(rf"{signatures.UNRESOLVED.pattern}|\bnxdomain\b")
 # dial tcp 10.96.0.7:6379: i/o timeout
-NO_ANSWER = re.compile(
+NO_RESPONSE = re.compile(
     r"(?i)timed? ?out|etimedout|deadline exceeded|no route to host|unreachable|no response"
 )
 # waiting for db:5432    no endpoints available for service "webhook"
 NO_CONNECTION = re.compile(
     rf"(?i)refused|no endpoints|(?:can'?t|cannot|could not|failed to|unable to) (?:connect|reach)|waiting for|"
-    rf"unavailable|\b50[234]\b|sealed|{NO_NAME.pattern[4:]}|{NO_ANSWER.pattern[4:]}"
+    rf"unavailable|\b50[234]\b|sealed|{DNS_FAILURE.pattern[4:]}|{NO_RESPONSE.pattern[4:]}"
 )
 # failed calling webhook "validate.example.org"
 _WEBHOOK = re.compile(r'(?:failed calling|admission) webhook \\?"([^"\\]+)')
@@ -89,7 +89,7 @@ def find_unreachable_services(
         failure = _LOOKUP.sub(r"lookup \1: no such host", error_line)
         hosts = [host for host, _ in addresses(failure, service_names, anywhere=anywhere)]
         hosts += _ADDRESS.findall(failure)
-        hosts += _UNRESOLVED.findall(failure) if NO_NAME.search(failure) else ()
+        hosts += _UNRESOLVED.findall(failure) if DNS_FAILURE.search(failure) else ()
         yield from filter(None, (resolve_service(snapshot, host, namespace) for host in hosts))
 
 

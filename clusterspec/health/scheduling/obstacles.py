@@ -46,11 +46,11 @@ class Obstacle:
 
 
 # pod has unbound immediate PersistentVolumeClaims
-CLAIM = Obstacle(
+UNBOUND_PVC = Obstacle(
     r"persistentvolumeclaim|persistent volumes to bind|volumebinding", "Find out why its PVC is not bound."
 )
 # 3 Insufficient memory
-ROOM = Obstacle(r"insufficient|too many pods", "Lower its requests, or add node capacity.")
+INSUFFICIENT_RESOURCES = Obstacle(r"insufficient|too many pods", "Lower its requests, or add node capacity.")
 # 2 node(s) didn't match pod anti-affinity rules
 _SPREAD = Obstacle(
     r"anti-affinity|topology spread", "Lower its replicas, relax the rule that spreads them, or add a node."
@@ -75,9 +75,9 @@ _UNSEEN_LABELS = Obstacle(
     "",
     "Compare its nodeSelector and affinity with the labels of the nodes: `kubectl get nodes --show-labels`",
 )
-_POD_OBSTACLES = (ROOM, _SPREAD, _PORT, _POD_AFFINITY)
+_POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, _PORT, _POD_AFFINITY)
 _NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)
-_OBSTACLES_BY_PRIORITY = (CLAIM, *_POD_OBSTACLES, _UNKNOWN, VOLUME, *_NODE_OBSTACLES)
+_OBSTACLES_BY_PRIORITY = (UNBOUND_PVC, *_POD_OBSTACLES, _UNKNOWN, VOLUME, *_NODE_OBSTACLES)
 """Obstacles, most informative first.
 
 The scheduler reports the first filter that each node failed. A node that failed a late filter came closest to fitting
@@ -116,17 +116,19 @@ def explain_unschedulable(
         and node_count_match
         and int(node_count_match[1]) > len(snapshot.of("Node"))
     )
-    if obstacle is CLAIM or not snapshot.of("Node"):
+    if obstacle is UNBOUND_PVC or not snapshot.of("Node"):
         return _explain_from_message(spec, reasons)
     blocking_nodes = nodes.find_blocking_nodes(since)
     if nodes.fitting or lacks_nodes:
         descriptions = [text for kind, text in reasons if kind not in _NODE_OBSTACLES]
         if nodes.fitting and not any(node_fit.has_room(snapshot.get(node), spec) for node in nodes.fitting):
             descriptions = (
-                descriptions if obstacle is ROOM else [nodes.describe_shortfall(nodes.fitting), *descriptions]
+                descriptions
+                if obstacle is INSUFFICIENT_RESOURCES
+                else [nodes.describe_shortfall(nodes.fitting), *descriptions]
             )
             taints = nodes.describe_blocking_taints()
-            obstacle, descriptions = _TAINT if taints else ROOM, [*taints, *descriptions]
+            obstacle, descriptions = _TAINT if taints else INSUFFICIENT_RESOURCES, [*taints, *descriptions]
         elif obstacle in _NODE_OBSTACLES:
             # The Node objects contradict the message: it is outdated, or the scheduler has custom rules.
             obstacle, descriptions = _UNKNOWN, [text for _, text in reasons]
@@ -293,7 +295,10 @@ class _Nodes:
         if taints := self.describe_blocking_taints():
             return _TAINT, taints
         if small := [ref for ref in self.eligible if ref in self.usable]:
-            return ROOM, [self.describe_shortfall(small), *self._describe_untolerated_taints(small)]
+            return INSUFFICIENT_RESOURCES, [
+                self.describe_shortfall(small),
+                *self._describe_untolerated_taints(small),
+            ]
         return self._explain_all_unschedulable()
 
     def describe_blocking_taints(self) -> list[str]:

@@ -107,7 +107,10 @@ def _report_unprocessed_pod(
     ]
     remediation = None
     if possible_causes:
-        message, remediation = f"pod {ref.name} waits for {possible_causes[0]}", obstacles.CLAIM.remediation
+        message, remediation = (
+            f"pod {ref.name} waits for {possible_causes[0]}",
+            obstacles.UNBOUND_PVC.remediation,
+        )
     elif scheduler != _DEFAULT_SCHEDULER:
         possible_causes = [other for other in snapshot.of("Deployment") if other.name == scheduler]
     elif within_grace or _has_scheduled_since(snapshot, since):
@@ -176,7 +179,7 @@ def _report_unschedulable_pod(
 
     facts = [*(verdict.facts or ["the scheduler gives no reason"])]
     facts += (_describe_volume_location(snapshot, pvc) for pvc in local_pvcs)
-    if obstacle is obstacles.ROOM:
+    if obstacle is obstacles.INSUFFICIENT_RESOURCES:
         facts += _describe_requests(spec, verdict.facts)
     if conflict:
         remediation = obstacles.VOLUME.remediation
@@ -190,11 +193,11 @@ def _report_unschedulable_pod(
     is_task = spec.get("restartPolicy", "Always") != "Always"
     waits_for_capacity = (
         is_task
-        and obstacle is obstacles.ROOM
+        and obstacle is obstacles.INSUFFICIENT_RESOURCES
         and any(node_fit.can_host_pod(snapshot.get(node), spec) for node in eligible)
     )
     may_be_transient = (
-        obstacle is obstacles.CLAIM
+        obstacle is obstacles.UNBOUND_PVC
         or waits_for_capacity
         or any("deletionTimestamp" in metadata for metadata in siblings)
     )
@@ -205,7 +208,7 @@ def _report_unschedulable_pod(
         quote_condition(ref, scheduled_condition),
         remediation=remediation,
         related=(ref, *local_pvcs, *(node_fit.volume_of(snapshot, pvc) for pvc in local_pvcs)),
-        because=pvcs if obstacle is obstacles.CLAIM else blocking_nodes,
+        because=pvcs if obstacle is obstacles.UNBOUND_PVC else blocking_nodes,
         young=may_be_transient and snapshot.age(since) < UNSCHEDULABLE.grace,
         since=since,
     )

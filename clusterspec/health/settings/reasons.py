@@ -13,7 +13,7 @@ from clusterspec.findings import catalogue, slugs
 from clusterspec.findings.rule import Rule
 from clusterspec.health.operators.events import EVENT_REPEATS
 from clusterspec.health.operators.status_conditions import CONDITION_FAILED
-from clusterspec.health.operators.status_fields import STATUS_FAILED, is_quoted
+from clusterspec.health.operators.status_fields import STATUS_FAILED, can_be_reason
 
 QUOTING = (STATUS_FAILED, CONDITION_FAILED, EVENT_REPEATS)
 """The rules whose findings take their reason from a controller's status or Event."""
@@ -31,7 +31,7 @@ def may_be_quoted(word: str) -> bool:
 
 def find_quoting_rules(word: str) -> tuple[Rule, ...]:
     """Return the rules that can report a controller's failure reason; empty if the word is not one."""
-    return QUOTING if is_quoted(word) and may_be_quoted(word) else ()
+    return QUOTING if can_be_reason(word) and may_be_quoted(word) else ()
 
 
 def is_known(reason: str) -> bool:

@@ -8,15 +8,15 @@ from clusterspec.health.snapshots import tokens
 from clusterspec.redaction import shapes
 
 REDACTED = "[redacted]"
-TELLING = (
-    r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"
+SECRET_KEYWORDS = (
+    r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"  # noqa: S105
 )
 """Keywords that indicate a secret."""
 _SECRET_ASSIGNMENT = re.compile(
-    rf"(?i)(?P<keep>{TELLING}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
-    rf"|--[\w-]*{TELLING}\s+|{TELLING} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
+    rf"(?i)(?P<keep>{SECRET_KEYWORDS}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
+    rf"|--[\w-]*{SECRET_KEYWORDS}\s+|{SECRET_KEYWORDS} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
 )
-_ABOUT_A_SECRET = re.compile(rf"(?i)(?:{TELLING}|key|licen[cs]e)s?(?![a-z])")
+_ABOUT_A_SECRET = re.compile(rf"(?i)(?:{SECRET_KEYWORDS}|key|licen[cs]e)s?(?![a-z])")
 # The prefix of a commit subject, such as "secrets: " in "secrets: rotate all".
 _COMPONENT = re.compile(r"[\w()/!-]+: (?=[a-z]+ )")
 _QUERY = re.compile(r"\?[\w.%\[\]-]+=[^\s\"'`]*")

@@ -219,5 +219,5 @@ def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
 
     `previous` selects the log from before the last restart, as `kubectl logs --previous` does.
     """
-    for runs in selection.select_failing(items)[: selection.MOST_FAILING]:
+    for runs in selection.select_failing(items)[: selection.MAX_FAILING_CONTAINERS]:
         yield from runs

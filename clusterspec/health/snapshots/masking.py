@@ -11,12 +11,12 @@ import re
 from base64 import b64encode
 from collections.abc import Collection, Mapping
 
-from clusterspec.health.snapshots.free_text import REDACTED, TELLING, is_token, without_assigned
+from clusterspec.health.snapshots.free_text import REDACTED, SECRET_KEYWORDS, is_token, without_assigned
 from clusterspec.redaction.redactor import STRONG, Redactor
 
 _WORD = re.compile(r"\w(?:[\w.-]*\w)?")
 _MARK_OR_WORD = re.compile(rf"\[redacted[^\]\n]{{0,300}}\]|{_WORD.pattern}")
-_COMMON_LOG_WORD = re.compile(rf"(?i){TELLING}")
+_COMMON_LOG_WORD = re.compile(rf"(?i){SECRET_KEYWORDS}")
 _LONGEST_WORD = 15
 
 

@@ -40,7 +40,7 @@ from clusterspec.redaction.redactor import STRONG
 
 REDACTED = free_text.REDACTED
 _BUILT_IN = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
-_SECRET_NAME = re.compile(rf"(?i){free_text.TELLING}|key$|auth|salt")
+_SECRET_NAME = re.compile(rf"(?i){free_text.SECRET_KEYWORDS}|key$|auth|salt")
 _NON_SECRET_NAME = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
 )

@@ -182,7 +182,7 @@ def _find_rejected_clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Itera
 
 
 def _classify_rejection(text: str) -> Rule | None:
-    rule = crashes.mechanism_of(text)
+    rule = crashes.classify_failure_line(text)
     is_client_side_limit = rule is RESOURCE_EXHAUSTED and not _CONNECTION_LIMIT.search(text)
     return rule if rule in _REMEDIATIONS and not is_client_side_limit else None
 

@@ -77,7 +77,7 @@ class CronJob:
         files = {self._config_map_keys[name]: content for name, content in self.contents.files.items()}
         return [
             *self._build_roles("readonly" if self.plan.profile == "readonly" else "conformance"),
-            *(wide_rights() if self.wide else []),
+            *(load_privileged_rbac() if self.wide else []),
             _set_namespace(volume),
             _build_config_map("clusterspec-client", client_files),
             _build_config_map("clusterspec-inventory", files),
@@ -86,7 +86,7 @@ class CronJob:
     def list_obsolete_bindings(self) -> list[Object]:
         """Return the unneeded role bindings that an installation with other options may have left behind."""
         required = self.build_prerequisites()
-        candidates = (*self._build_roles("conformance"), *wide_rights())
+        candidates = (*self._build_roles("conformance"), *load_privileged_rbac())
         return [
             manifest
             for manifest in candidates
@@ -171,7 +171,7 @@ class CronJob:
         }
 
 
-def wide_rights() -> list[Object]:
+def load_privileged_rbac() -> list[Object]:
     """Return the root-equivalent RBAC manifests that the scenarios of the "conformance" profile need."""
     return _load_template("example/wide-rights.yaml")
 

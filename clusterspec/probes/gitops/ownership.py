@@ -149,7 +149,7 @@ def find_shared_objects(kustomizations: Collection[Kustomization]) -> tuple[Shar
     return tuple(Shared(key, tuple(sorted(names))) for key, names in sorted(owners.items()) if len(names) > 1)
 
 
-def place(api: Api, key: str) -> str:
+def get_api_path(api: Api, key: str) -> str:
     """Return the API path of an object given as "KIND.GROUP NAMESPACE/NAME". Raises CannotObserve."""
     qualified_kind, _, rest = key.partition(" ")
     kind, _, group = qualified_kind.partition(".")
@@ -162,7 +162,7 @@ def place(api: Api, key: str) -> str:
 
 def owner(api: Api, key: str) -> str:
     """Return the Kustomization that the labels of an object name, as "NAMESPACE/NAME". Raises CannotObserve."""
-    return _get_labelled_owner(part(api.get(key, place(api, key)) or {}, "metadata", "labels"))
+    return _get_labelled_owner(part(api.get(key, get_api_path(api, key)) or {}, "metadata", "labels"))
 
 
 def _get_labelled_owner(labels: Mapping[str, str]) -> str:

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Completed, Vantage
 
 API_PORT = 8081
-PROBING = "net.ipv4.tcp_mtu_probing"
+MTU_PROBING_SYSCTL = "net.ipv4.tcp_mtu_probing"
 DENYLIST = "io.cilium.proxy.denylist"
 LOOPBACK = "127.0.0.1"
 SETTINGS = (

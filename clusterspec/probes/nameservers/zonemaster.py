@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 LEVELS = ("WARNING", "ERROR", "CRITICAL")
 """The levels of findings that are returned."""
-SECONDS = 150.0
+TIMEOUT_SECONDS = 150.0
 _RESULTS = "results"
 
 
@@ -59,7 +59,7 @@ def examine(vantage: Vantage, domain: str, *, root: str | None = None) -> Report
 
     """
     what = f"the delegation of {domain}"
-    process = vantage.run(("sh", "-c", _build_script(domain, root)), timeout=SECONDS)
+    process = vantage.run(("sh", "-c", _build_script(domain, root)), timeout=TIMEOUT_SECONDS)
     try:
         entries = _parse_entries(process.stdout)
     except (ValueError, KeyError):

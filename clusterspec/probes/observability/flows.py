@@ -55,7 +55,7 @@ _EVENT_METRIC_SUFFIXES = ("_total", "_count", "_sum", "_bucket")
 def check_series(server: Server, past: Past, running: Iterable[JsonObject], now: float) -> Iterator[Finding]:
     """Yield findings for jobs whose series count changed sharply, unscraped pods, and lost metrics that alerts use."""
     alerts_by_metric = dict[str, set[str]]()
-    for selector, alerts in series.read(server).items():
+    for selector, alerts in series.map_selectors_to_alerts(server).items():
         if not selector.metric.endswith(_EVENT_METRIC_SUFFIXES) and selector.metric not in {"up", "ALERTS"}:
             alerts_by_metric.setdefault(selector.metric, set()).update(alerts)
     history = past.history(partial(_read_series_at, server, alerts_by_metric), now)

@@ -50,7 +50,7 @@ NO_DATA = Rule(
 )
 
 
-_THROUGH = {"alertmanager": "/api/v2/status", "loki": "/loki/api/v1/labels"}
+_PROXY_HEALTH_PATHS = {"alertmanager": "/api/v2/status", "loki": "/loki/api/v1/labels"}
 """Fallback health paths: the Alertmanager plugin has no check, and Loki 2.6 rejects Grafana's."""
 _NO_HEALTH_CHECK_ERRORS = frozenset({"plugin.unavailable", "plugin.notImplemented"})
 _VARIABLE = re.compile(r"\$\{(\w+)(?::\w+)?\}|\$(\w+)|\[\[(\w+)\]\]")
@@ -67,7 +67,7 @@ def check_data_sources(server: Server) -> Iterator[Finding]:
         health = parse_json_object(reply.body) or {}
         if health.get("status") == "OK":
             continue
-        if path := _THROUGH.get(source["type"]):
+        if path := _PROXY_HEALTH_PATHS.get(source["type"]):
             if server.ask(f"/api/datasources/proxy/uid/{source['uid']}{path}").status == HTTPStatus.OK:
                 continue
         elif health.get("messageId") in _NO_HEALTH_CHECK_ERRORS:

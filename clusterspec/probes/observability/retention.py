@@ -173,13 +173,13 @@ def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage
             volume=data_bytes + total(server_metrics.get("vl_free_disk_space_bytes")),
             refusing=bool(total(server_metrics.get("vl_storage_is_read_only"))),
         )
-    used = _volumes(metrics, server, "used")
+    used = _query_volume_bytes(metrics, server, "used")
     return None if used is None else Usage(server.object, used, used / age, kept=retention_seconds)
 
 
 def add_volume_size(usage: Usage, api: Api, server: Server, metrics: Server | None) -> Usage:
     """Add the volume size to `usage`, from kubelet metrics or else from the PVCs' capacity."""
-    free = _volumes(metrics, server, "available")
+    free = _query_volume_bytes(metrics, server, "available")
     if free is not None:
         return replace(usage, volume=usage.held + free)
     if usage.volume is not None or not server.claims:
@@ -227,7 +227,7 @@ def size(count: float) -> str:
     return f"{count / 1024**power:.1f} {' KMGT'[power]}iB"
 
 
-def _volumes(metrics: Server | None, server: Server, statistic: str) -> float | None:
+def _query_volume_bytes(metrics: Server | None, server: Server, statistic: str) -> float | None:
     """Return the "used" or "available" bytes of a server's PVCs from kubelet metrics, or None if unknown."""
     if metrics is None or not server.claims:
         return None

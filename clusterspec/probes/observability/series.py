@@ -59,7 +59,7 @@ _SUFFIX = re.compile(r"_(bucket|sum|count|total)$")
 _MAX_LISTED = 5
 
 
-def read(server: Server) -> dict[Selector, set[str]]:
+def map_selectors_to_alerts(server: Server) -> dict[Selector, set[str]]:
     """Return the scraped metrics that alerts read, also through recording rules, with the names of these alerts."""
     recorded, alerting = dict[str, list[str]](), list[JsonObject]()
     for rule in (rule for group in rules.groups(server) for rule in parts(group, "rules")):
@@ -150,7 +150,7 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
 
 def find_unreadable_series(server: Server) -> Iterator[Finding]:
     """Yield findings for scraped metrics that alerts cannot read. Metrics that no target exposes are fine."""
-    alerts_by_selector, targets = read(server), prometheus.targets(server)
+    alerts_by_selector, targets = map_selectors_to_alerts(server), prometheus.targets(server)
     for metric in _CONTAINER_METRICS:
         alerts_by_selector.setdefault(Selector(metric), set())
     present = list_stored_series(

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 SEVERITIES = ("DEBUG", "INFO", "WARN", "OK", "LOW", "MEDIUM", "HIGH", "CRITICAL", "FATAL")
 """Severities in ascending order. WARN means that the check could not run."""
-SECONDS = 480.0
+TIMEOUT_SECONDS = 480.0
 """A scan takes a minute on an idle machine, and several on a busy one."""
 
 # The script may run on another machine, so it reads the CA certificates from stdin and prints the report to stdout.
@@ -80,7 +80,7 @@ class Report:
 
 
 def scan(
-    vantage: Vantage, host: str, address: str, roots: Path | None = None, *, timeout: float = SECONDS
+    vantage: Vantage, host: str, address: str, roots: Path | None = None, *, timeout: float = TIMEOUT_SECONDS
 ) -> Report:
     """Scan port 443 of an address for a host.
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeobjects import Pod
     from clusterspec.provisioning.lab.lab import Lab
 
-CRASH_LOOP, WITHIN = 5, timedelta(minutes=10)
+CRASH_LOOP_RESTARTS, CRASH_LOOP_MAX_POD_AGE = 5, timedelta(minutes=10)
 """The restart count from which a pod counts as crash-looping, and the maximum age of such a pod.
 
 An older pod may have restarted just as often during an API outage, and its next start will succeed.
@@ -47,8 +47,8 @@ def readiness_problems(lab: Lab, namespace: str, *names: str) -> tuple[str, ...]
 
 
 def _is_crash_looping(pod: Pod) -> bool:
-    is_new = pod.started is not None and datetime.now(UTC) - pod.started < WITHIN
-    return is_new and pod.restarts >= CRASH_LOOP
+    is_new = pod.started is not None and datetime.now(UTC) - pod.started < CRASH_LOOP_MAX_POD_AGE
+    return is_new and pod.restarts >= CRASH_LOOP_RESTARTS
 
 
 def _describe_problem(name: str, workload: Workload | None) -> str:

@@ -17,7 +17,7 @@ def test_a_snapshot_is_restored_by_the_program_that_the_server_has(
     (tmp_path / program).write_text(f'#!/bin/sh\necho "${variable} $*"\n')
     (tmp_path / program).chmod(0o755)
     done = subprocess.run(
-        ["/bin/sh", "-c", drills._VAULT, "drill", "/snapshots/one"],
+        ["/bin/sh", "-c", drills._VAULT_RESTORE_SCRIPT, "drill", "/snapshots/one"],
         input="s.1\n",
         env={"PATH": str(tmp_path)},
         capture_output=True,

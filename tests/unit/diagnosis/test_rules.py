@@ -150,7 +150,7 @@ def test_an_exception_in_a_step_gets_no_suspect():
     ).diagnosis
 
 
-@pytest.mark.parametrize(("key", "place"), snapshot._PLACE_BY_FIELD.items())
+@pytest.mark.parametrize(("key", "place"), snapshot._ENDPOINT_BY_FIELD.items())
 def test_a_place_that_is_out_of_reach_gives_no_evidence(key, place):
     chapter, field = key
     module = snapshot.load_category_modules()[chapter]

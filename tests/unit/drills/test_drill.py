@@ -43,8 +43,8 @@ def restic(*, host="web", path="/data", free_kib=10**6, connects=lambda: True):
 
 @pytest.fixture
 def shop(monkeypatch):
-    monkeypatch.setattr(isolation, "_CONNECTS", Timeouts(0.0))
-    monkeypatch.setattr(isolation, "_TAKES_EFFECT", Timeouts(0.05, every=0.01, hold=0.01))
+    monkeypatch.setattr(isolation, "_BASELINE_TIMEOUTS", Timeouts(0.0))
+    monkeypatch.setattr(isolation, "_ENFORCEMENT_TIMEOUTS", Timeouts(0.05, every=0.01, hold=0.01))
     site = Site("shop")
     default = {"annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}
     site.add("StorageClass", "fast", metadata=default, provisioner="example.org")

@@ -287,8 +287,8 @@ def test_dumps_of_one_name_are_refused(repositories):
 
 @pytest.fixture
 def archive(monkeypatch):
-    monkeypatch.setattr(isolation, "_CONNECTS", Timeouts(0.0))
-    monkeypatch.setattr(isolation, "_TAKES_EFFECT", Timeouts(0.05, every=0.01, hold=0.01))
+    monkeypatch.setattr(isolation, "_BASELINE_TIMEOUTS", Timeouts(0.0))
+    monkeypatch.setattr(isolation, "_ENFORCEMENT_TIMEOUTS", Timeouts(0.05, every=0.01, hold=0.01))
     recording = Recording("drill-barman")
     secret(recording.site, "store", id="pantry", key="battery staple")
     return recording

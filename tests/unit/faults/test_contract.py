@@ -421,7 +421,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     monkeypatch.setattr(interception, "list_proxy_pids", lambda _lab: list(made.proxies))
     monkeypatch.setattr(interception, "subprocess", SimpleNamespace(run=made.start_proxy, DEVNULL=None))
     monkeypatch.setattr(interception.os, "kill", made.kill)
-    monkeypatch.setattr(secrets, "_SYNCS", replace(secrets._SYNCS, every=0.01))
+    monkeypatch.setattr(secrets, "_SYNC_TIMEOUTS", replace(secrets._SYNC_TIMEOUTS, every=0.01))
     monkeypatch.setattr(secrets.vault_api, "root_token", lambda _lab: None)
     monkeypatch.setattr(secrets.vault_api, "connect", made.vault)
     other = Planned.of(target().inventory).acme.other.directory

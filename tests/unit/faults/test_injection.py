@@ -23,8 +23,8 @@ ROOT = Path(__file__).parents[3]
 @pytest.fixture(autouse=True)
 def _impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(injection, "eventually", partial(eventually, clock=FakeClock()))
-    monkeypatch.setattr(injection, "SHOWS", Timeouts(within=1.0, every=0.01))
-    monkeypatch.setattr(injection, "REVERTS", Timeouts(within=1.0, every=0.01))
+    monkeypatch.setattr(injection, "SYMPTOM_TIMEOUTS", Timeouts(within=1.0, every=0.01))
+    monkeypatch.setattr(injection, "REVERT_TIMEOUTS", Timeouts(within=1.0, every=0.01))
 
 
 def test_the_journal_has_the_fault_for_as_long_as_it_is_there(tmp_path: Path) -> None:

@@ -60,7 +60,7 @@ def test_reports_name_the_product_as_never_met_in_the_version_of_its_description
 
 
 def test_what_grafana_passes_on_to_loki_is_a_request_of_loki():
-    assert list(description("loki").of_request("GET", grafana._THROUGH["loki"], {}, None)) == []
+    assert list(description("loki").of_request("GET", grafana._PROXY_HEALTH_PATHS["loki"], {}, None)) == []
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from clusterspec.kube.flux import GROUP, OWNER, OWNER_SPACE
+from clusterspec.kube.flux import GROUP, OWNER, OWNER_NAMESPACE_LABEL
 from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
 from clusterspec.probes.gitops import applied, flux, ownership
 from clusterspec.probes.gitops import flux_troubles as troubles
@@ -193,7 +193,7 @@ def _object(name: str, manager: str, **metadata: Any) -> dict[str, Any]:
 
 
 def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
-    labels = {OWNER: "core", OWNER_SPACE: "flux-system"}
+    labels = {OWNER: "core", OWNER_NAMESPACE_LABEL: "flux-system"}
     web.replies["/apis"] = 200, {"groups": []}
     kinds = [{"name": "configmaps", "kind": "ConfigMap", "verbs": ["list"]}]
     web.replies["/api/v1"] = 200, {"resources": kinds}
@@ -216,7 +216,7 @@ def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
     )
     assert [one.key for one in found.edited] == ["ConfigMap a/edited"]
     assert found.without(["ConfigMap a/*"]).found == ()
-    assert ownership.place(api, "ConfigMap a/edited") == "/api/v1/namespaces/a/configmaps/edited"
+    assert ownership.get_api_path(api, "ConfigMap a/edited") == "/api/v1/namespaces/a/configmaps/edited"
 
 
 def test_an_edited_secret_of_a_certificate_is_not_one_that_was_made_by_hand(api: Api, web: WebServer) -> None:

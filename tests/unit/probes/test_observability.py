@@ -181,7 +181,7 @@ def test_a_loki_that_deletes_nothing_is_projected_from_what_it_holds(
     listening, monkeypatch, config, held, found
 ):
     server = replace(listening(lambda *_: recorded.Answer(config)), created=NOW - 57 * DAY)
-    monkeypatch.setattr(retention, "_volumes", lambda *_: held * GIB)
+    monkeypatch.setattr(retention, "_query_volume_bytes", lambda *_: held * GIB)
     usage = replace(retention.measure_log_store(logs.store("loki", server), server, NOW), volume=20 * GIB)
     messages = [finding.message for finding in retention.check_space(usage, WEEK)]
     assert len(messages) == len(found)

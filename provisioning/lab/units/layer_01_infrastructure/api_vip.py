@@ -14,7 +14,7 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure.apiserver import
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-HIGHEST = 150
+HIGHEST_VRRP_PRIORITY = 150
 
 
 def start(lab: Lab, beside: tuple[str, ...] = ()) -> None:
@@ -27,7 +27,9 @@ def start(lab: Lab, beside: tuple[str, ...] = ()) -> None:
         lab.write(
             host.name,
             "/etc/keepalived/keepalived.conf",
-            lab.render("keepalived.conf", host=host, priority=HIGHEST - 10 * rank, beside=beside),
+            lab.render(
+                "keepalived.conf", host=host, priority=HIGHEST_VRRP_PRIORITY - 10 * rank, beside=beside
+            ),
         )
         lab.declare(
             host.name,

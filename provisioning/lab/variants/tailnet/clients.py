@@ -51,7 +51,7 @@ def join(lab: Lab, host: str) -> None:
         tailscale.status,
         lambda status: status.state != NO_DAEMON,
         expected=f"{PROGRAM} of {host} answers",
-        timeouts=control.STARTS,
+        timeouts=control.STARTUP_TIMEOUTS,
     )
     (user,) = json.loads(control.headscale(lab, "users", "list"))
     tags = (f"--tags={control.TAG}",) if is_router else ()

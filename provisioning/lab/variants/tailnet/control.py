@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 HOST, PROGRAM = "vps", "headscale"
 USER, TAG = "owner", "tag:cluster-router"
 ADDRESSES = IPv4Network("100.64.0.0/10")
-STARTS = Timeouts(within=60.0, every=0.5)
+STARTUP_TIMEOUTS = Timeouts(within=60.0, every=0.5)
 
 
 def files(state: Path) -> dict[str, Path]:
@@ -96,7 +96,7 @@ def start(lab: Lab) -> None:
         lambda: http.get(lab.vantage(HOST), f"{url.geturl()}/health", verify=ca, timeout=3.0),
         lambda answer: isinstance(answer, http.Response),
         expected="Headscale listens",
-        timeouts=STARTS,
+        timeouts=STARTUP_TIMEOUTS,
     )
     if not json.loads(headscale(lab, "users", "list")):
         headscale(lab, "users", "create", USER)

@@ -39,6 +39,6 @@ def test_a_repeated_error_counts_where_an_object_explains_it(address, lines, fin
         "web", READY, app=app, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
     )
     objects, pod = health.of_objects(copy.deepcopy(site.items)), health.Ref("Pod", "shop", "web-0")
-    kept = excerpts.complaints(objects, pod, "\n".join(["GET /private 502", *lines]))
+    kept = excerpts.extract_dependency_errors(objects, pod, "\n".join(["GET /private 502", *lines]))
     site.log(kept)
     assert (kept.splitlines(), found(site)) == ((lines, [(*finding, "references")]) if finding else ([], []))

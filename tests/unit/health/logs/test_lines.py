@@ -169,7 +169,7 @@ ADVICE = "[ERROR] Data folder '/data' doesn't exist.\n[ERROR] Create the data fo
 )
 def test_the_telling_line_of_a_crash(log, beginning, rule):
     line = crashes.find_key_line(log)
-    assert (line[: len(beginning)], crashes.mechanism_of(line)) == (beginning, rule)
+    assert (line[: len(beginning)], crashes.classify_failure_line(line)) == (beginning, rule)
 
 
 @pytest.mark.parametrize(

@@ -98,7 +98,7 @@ def test_of_several_pods_one_is_read_whose_log_the_file_has(tmp_path):
 
 
 def test_logs_that_a_file_lacks_are_not_beyond_the_limit(tmp_path, monkeypatch):
-    monkeypatch.setattr(selection, "MOST_WORKING", 1)
+    monkeypatch.setattr(selection, "MAX_HEALTHY_CONTAINERS", 1)
     site = Site("shop")
     for name in "abcd":
         site.workload(name, READY)

@@ -64,7 +64,7 @@ def test_a_node_that_does_not_report_is_not_asked():
 
 
 def test_logs_beyond_the_limit_are_counted(monkeypatch):
-    monkeypatch.setattr(selection, "MOST_WORKING", 2)
+    monkeypatch.setattr(selection, "MAX_HEALTHY_CONTAINERS", 2)
     unread = with_answers(site_with(5), Answering(lambda *_: "")).unread_logs
     assert [log.why for log in unread] == [Why.BEYOND_LIMIT] * 3
 

@@ -8,7 +8,7 @@ from pytest_bdd.parser import FeatureParser
 from clusterspec import health
 from clusterspec.health.scenarios import coverage, facts
 from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
-from clusterspec.steps.nodes.rules import against_plan
+from clusterspec.steps.nodes.rules import compare_nodes_with_inventory
 from tests.apiserver.objects import READY, condition, crashing
 from tests.apiserver.site import Site, ago, said
 from tests.architecture.code import features
@@ -67,7 +67,9 @@ def test_an_optional_node_may_be_away(site, check):
 def test_only_an_optional_node_may_differ_from_the_plan(site):
     for name in ("a", "stray", "laptop-1"):
         objects.node(site, name)
-    found = against_plan(snapshot_of(site, optional_nodes=("laptop-*",)), ["a", "lost", "laptop-2"])
+    found = compare_nodes_with_inventory(
+        snapshot_of(site, optional_nodes=("laptop-*",)), ["a", "lost", "laptop-2"]
+    )
     assert [(finding.object, finding.reason) for finding in found] == [
         ("Node lost", "NodeMissing"),
         ("Node stray", "NodeUnplanned"),
