@@ -203,11 +203,13 @@ def _complete_if_reachable(
 
     An unreachable cluster results only in a note, because the suite's other files can still be written.
     """
-    from clusterspec.inventory.problem import UserError
+    from clusterspec.inventory.problem import Refusal, UserError
     from clusterspec.probes.outcomes import CannotObserve
 
     try:
         draft, conflicts = _complete_inventory(args, existing, file)
+    except Refusal:
+        raise
     except (UserError, CannotObserve) as error:
         return None, [f"{file} was not completed: {error}"]
     return draft, [f"not added, because it conflicts with your settings: {key}" for key in conflicts]

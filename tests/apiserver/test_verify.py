@@ -145,7 +145,7 @@ def test_a_command_that_fails_is_red(verify):
     [
         (["--", "no-such-program"], "there is no program no-such-program"),
         (["--revision=abcdef12"], "--revision needs a Flux Kustomization or an Argo CD Application"),
-        (["--revision=main"], "--revision 'main' is no commit"),
+        (["--revision=main"], "--revision 'main' is neither a commit SHA nor a Git ref"),
         (["--commit-status"], "--commit-status needs the commit"),
         (["--notify"], "--notify needs an inventory"),
         (["--repository=absent"], "--repository absent is not a folder"),
