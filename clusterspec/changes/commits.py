@@ -47,7 +47,7 @@ class Blame:
             return ""
         revisions = "..".join(_abbreviate_revision(revision) for revision in self.range)
         if self.candidates:
-            return f"within {revisions}, perhaps by {text.join_with_and([*map(str, self.candidates)], 3)}"
+            return f"within {revisions}, possibly caused by {text.join_with_and([*map(str, self.candidates)], 3)}"
         return f"within {revisions}"
 
 

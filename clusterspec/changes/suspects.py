@@ -31,7 +31,7 @@ from clusterspec.reports.run_evaluation import is_planned
 
 CHANGED = Rule(
     "Changed",
-    summary="A scenario fails for no known reason, and an object it depends on has changed since it last passed.",
+    summary="A scenario fails with no known cause, and an object that it depends on changed after the scenario last passed.",
     remediation="Review the change, and revert it if it is the cause.",
     failing="A website fails without any finding, and its ConfigMap was edited last night.",
     harmless="A ConfigMap was edited, but the website does not depend on it.",
@@ -259,4 +259,4 @@ def _is_renamed(field: Field) -> bool:
 
 def _describe_other_leads(leads: Sequence[_Lead]) -> str:
     others = [str(lead.edited.object) for lead in leads[1:] if lead.distance < _COSMETIC_PENALTY]
-    return f" Also changed on this path: {text.join_with_and(others, _OTHERS_SHOWN)}." if others else ""
+    return f" Other dependencies that changed: {text.join_with_and(others, _OTHERS_SHOWN)}." if others else ""

@@ -77,7 +77,7 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
 
     live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
     if args.snapshot and (options := [name for name in live_only if getattr(args, name)]):
-        raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
+        raise Failure(f"--snapshot cannot be combined with --{options[0].replace('_', '-')}")
     settings = user_settings.load_settings(args)
     with check_result.without_garbage_collection():
         name, snapshot, notes = (_load_snapshot if args.snapshot else _take_snapshot)(
@@ -136,7 +136,7 @@ def _load_snapshot(
         raise Failure(f"{file} has no object in the namespace {args.namespace}")
     snapshot.namespace = args.namespace or snapshot.namespace
     notes = (
-        ["backups whose objects are missing from the file are not shown"] if snapshot.clock_inferred else []
+        ["backups are shown only if the file contains their Kubernetes objects"] if snapshot.clock_inferred else []
     )
     return "standard input" if str(file) == "-" else file.name, snapshot, notes
 
@@ -185,4 +185,4 @@ def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
     if not rows and snapshot.clock_inferred:
         return ["the file contains no PVCs or databases"]
     unknown = sum(row.state == "unknown" for row in rows)
-    return [f"the backup status of {pluralize(unknown, 'row')} is unknown"] if unknown else []
+    return [f"the backup status of {pluralize(unknown, 'table row')} is unknown"] if unknown else []

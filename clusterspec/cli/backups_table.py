@@ -52,7 +52,7 @@ def _describe_limits(backup: Copy) -> Iterator[str]:
     if backup.part:
         yield f"{backup.object} covers only {backup.part}"
     limits = [
-        *([] if backup.where else ["the objects do not show where the backup is stored"]),
+        *([] if backup.where else ["the backup's Kubernetes objects do not specify a storage location"]),
         *([] if backup.tried else ["support is untested against the real product"]),
     ]
     if limits:

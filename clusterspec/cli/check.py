@@ -144,7 +144,7 @@ def _run_check(args: argparse.Namespace) -> CommandResult:
     if args.ca_file and not args.network:
         raise Failure("--ca-file requires --network")
     if args.snapshot and (options := [name for name in _LIVE_ONLY_OPTIONS if getattr(args, name)]):
-        raise Failure(f"--snapshot reads a file: leave out --{options[0].replace('_', '-')}")
+        raise Failure(f"--snapshot cannot be combined with --{options[0].replace('_', '-')}")
     from clusterspec.cli import user_settings
 
     settings = user_settings.load_settings(args)

@@ -30,7 +30,7 @@ from clusterspec.reports.run_evaluation import RunEvaluation
 _STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
 _LIMITATIONS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
 _LIMITATIONS_WITH_NETWORK = (
-    "Websites were requested anonymously from this machine, in place of a client on the internet.",
+    "Websites were requested without logging in, and from this machine rather than from an internet client.",
     "Only GET requests were sent: upload sizes were declared, but no body was sent. No node was probed.",
 )
 

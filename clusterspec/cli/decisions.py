@@ -74,9 +74,9 @@ def add(commands: parsing.Commands) -> None:
     baseline_group = parser.add_mutually_exclusive_group()
     baseline_group.add_argument("--write-baseline", action="store_true", help="accept all current findings")
     baseline_group.add_argument(
-        "--no-baseline", action="store_true", help="also list the findings of the baseline"
+        "--no-baseline", action="store_true", help="also list the findings that the baseline file accepts"
     )
-    parser.add_argument("--annotations", choices=("github",), help="print the findings as annotations too")
+    parser.add_argument("--annotations", choices=("github",), help="also print the findings as GitHub Actions annotations")
 
 
 def _run_decisions(args: argparse.Namespace) -> CommandResult:
@@ -97,7 +97,7 @@ def _validate_args(args: argparse.Namespace) -> None:
     for error_message in settings.report_unknown_rules(set(args.enable) - {settings.ALL}, discover()):
         raise Failure(f"--enable: {error_message}")
     if args.against is not None and args.write_baseline:
-        raise Failure("--write-baseline accepts the whole repository, and cannot be combined with --against")
+        raise Failure("--write-baseline accepts all findings in the repository, and cannot be combined with --against")
 
 
 def _check_repository(args: argparse.Namespace) -> CommandResult:

@@ -42,7 +42,7 @@ CHECKS_WITHOUT_SCENARIO = {
     ),
     listing.WAIVERS: (
         "Every waiver is needed and has not expired",
-        "An old waiver would hide the next violation.",
+        "An obsolete waiver could hide a new violation of the same rule.",
     ),
     **catalogue.CHANGE_RULES,
 }
@@ -284,12 +284,12 @@ def explain_rule(slug: str) -> CommandResult:
 
         known_issue = causes.discover()[rule.incident]
         default, key = (
-            ("off, because many repositories deliberately differ", "enable")
+            ("off, because many repositories deliberately do not follow this rule", "enable")
             if rule.optional
             else ("on", "disable")
         )
         if rule.warns:
-            default, key = "a warning, which fails only a change that introduces it (--against)", "enable"
+            default, key = "a warning; the check fails only if --against shows that the finding is new", "enable"
         fields |= {
             "Symptom": known_issue.symptom,
             "Cure": known_issue.remediation,

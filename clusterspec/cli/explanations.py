@@ -185,7 +185,7 @@ def list_shared_steps() -> CommandResult:
     notes = (
         "Every Then step, except in a restore test, may end in `within 30 seconds` or `within 5 minutes`.",
         (
-            "Before that, a step about a URL, hostname or certificate may add `from` and one of: "
+            "Before `within`, a step about a URL, hostname or certificate may add `from` and one of: "
             f"{', '.join(sentences.PLACES)}."
         ),
         "In quotation marks, {KEY} is replaced with an inventory value: {cluster.domain}, {extra.wiki.host}.",

@@ -43,7 +43,7 @@ def add(commands: parsing.Commands) -> None:
         _run_init,
         *("--kubeconfig", "--context"),
         more="Changes nothing in the cluster, reads no Secret values, and overwrites no file.\n"
-        "An existing small inventory is completed; its values and comments are kept.",
+        "If the inventory already exists, missing keys are added; its values and comments are kept.",
     )
     parser.add_argument(
         "folder",
@@ -51,7 +51,7 @@ def add(commands: parsing.Commands) -> None:
         type=parsing.path,
         default=Path(),
         metavar="FOLDER",
-        help="where to write (default: .)",
+        help="the output folder (default: .)",
     )
     parsing.add(parser, "--inventory", help=f"the inventory to write (default: FOLDER/{suites.INVENTORY})")
     parser.add_argument("--print", action="store_true", help="only print the inventory")
@@ -72,7 +72,7 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
         metavar="FILE",
         help="also discover settings through the Talos API",
     )
-    parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the VPS in front of the cluster")
+    parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the SSH login of the VPS that forwards public traffic to the cluster")
 
 
 def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
@@ -119,8 +119,8 @@ def list_draft_notes(draft: Draft) -> list[str]:
             if draft.out_of_reach
             else []
         ),
-        *(f"only partly discovered, so commented out: [{section}]" for section in draft.incomplete),
-        *(f"seen, but not supported: {product}" for product in draft.unsupported),
+        *(f"commented out in the inventory because some of its keys could not be discovered: [{section}]" for section in draft.incomplete),
+        *(f"detected in the cluster, but not supported: {product}" for product in draft.unsupported),
         *(f"did not answer: {note}" for note in draft.notes),
         *(f"missing: {key}" for key in draft.missing),
     ]
@@ -211,7 +211,7 @@ def _complete_if_reachable(
     except Refusal:
         raise
     except (UserError, CannotObserve) as error:
-        return None, [f"{file} was not completed: {error}"]
+        return None, [f"could not add the missing keys to {file}: {error}"]
     return draft, [f"not added, because it conflicts with your settings: {key}" for key in conflicts]
 
 
@@ -235,7 +235,7 @@ def _complete_inventory(
         and access(apply_kubeconfig_overrides(existing, context=source.context)).destination
         != source.destination
     ):
-        raise Failure(f"{file} names another cluster than --kubeconfig or --context", Status.REFUSED)
+        raise Failure(f"{file} describes a different cluster than the one selected by --kubeconfig or --context", Status.REFUSED)
     with trust_ca(cluster.ca_file):
         draft = draft_inventory(args, file, source.path)
     if cluster.identity not in {None, tomllib.loads(draft.text)["cluster"].get("identity")}:
@@ -272,7 +272,7 @@ def _load_suite_templates(folder: Path) -> dict[Path, str]:
     """Return the contents of a new suite's files by path. Raises ``Failure`` before anything is written."""
     if suites.is_checkout(folder):
         raise Failure(
-            "this is the checkout of clusterspec itself\n  to do: name a folder: clusterspec init FOLDER"
+            "this is the checkout of clusterspec itself\n  to do: choose another folder: clusterspec init FOLDER"
         )
     for path in (folder, folder / suites.FEATURES, folder / suites.STEPS):
         if _exists(path) and not path.is_dir():

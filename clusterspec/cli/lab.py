@@ -41,7 +41,7 @@ def add(commands: parsing.Commands) -> None:
         return parser
 
     lab_run.add(subcommands)
-    add_lab_command("up", "build the lab, or converge the running one", up)
+    add_lab_command("up", "build the lab, or bring a running lab to its desired state", up)
     add_lab_command("down", "remove the lab, even if incomplete; keep its persistent state (layer 00)", down)
     add_lab_command("status", "show the machines and their services", status)
     add_shell(add_lab_command("shell", "open a shell on a host, or run a command there", shell))
@@ -68,7 +68,7 @@ def add(commands: parsing.Commands) -> None:
         subcommands, "bench", "benchmark builds and outages; needs a source checkout", bench
     )
     bench_parser.add_argument(
-        "parts", nargs="*", metavar="PART", help="`-- --help` lists the parts and options"
+        "parts", nargs="*", metavar="PART", help="`-- --help` lists the benchmarks and their options"
     )
     bench_parser.passes = True
 
@@ -149,7 +149,7 @@ def down(args: argparse.Namespace) -> CommandResult:
     provider.destroy()
     seconds = time.monotonic() - started
     return CommandResult(
-        f"the lab {provider.name} was removed in {seconds:.1f} s\n  layer 00 remains in {provider.persistent}",
+        f"the lab {provider.name} was removed in {seconds:.1f} s\n  its persistent state (layer 00) remains in {provider.persistent}",
         {"lab": provider.name, "seconds": seconds, "persistent": provider.persistent},
     )
 
@@ -164,7 +164,7 @@ def rehearse(args: argparse.Namespace) -> CommandResult:
         print(text, file=sys.stderr, flush=True)
 
     provider.begin_rebuild(print_progress)
-    print_progress("The lab is destroyed. The rehearsal builds it again by --resume.")
+    print_progress("The lab is destroyed. Rebuilding it with `rebuild --resume`.")
     target = provider.end_rebuild()
     add_tools_to_path()
     # The accepted settings were destroyed with the lab.
@@ -261,7 +261,7 @@ def shell(args: argparse.Namespace) -> NoReturn:
     pids = {process.host: process.pid for process in machine.list_running(provider.name)}
     netns = network.NETNS / network.namespace(provider.name, args.host)
     if not netns.exists():
-        raise UserError(f"{args.host} is off", "start the lab: `clusterspec lab up`")
+        raise UserError(f"{args.host} is powered off", "start the lab: `clusterspec lab up`")
     command = args.words or ["/bin/sh", "-i"]
     # A host with a running machine process has Linux namespaces of every type; other hosts have only a network
     # namespace.
@@ -296,6 +296,6 @@ def image(args: argparse.Namespace) -> CommandResult:
 def bench(args: argparse.Namespace) -> int:
     """Run the benchmarks, which exist only in a source checkout."""
     if paths.CHECKOUT is None:
-        raise Failure("the benchmarks are not installed\n  to do: run them in a checkout")
+        raise Failure("the benchmarks are not installed\n  to do: run them in a checkout of the clusterspec source")
     command = [sys.executable, "-m", "bench", *args.parts, *args.passed]
     return Status.RED if subprocess.run(command, cwd=paths.CHECKOUT, check=False).returncode else Status.OK

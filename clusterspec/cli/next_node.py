@@ -66,7 +66,7 @@ def add(commands: parsing.Commands) -> None:
         type=parsing.parse_seconds,
         default=0,
         metavar="TIME",
-        help="retry for up to this long until it is safe, such as 90s or 20m",
+        help="retry for up to this long until a node can be drained safely, such as 90s or 20m",
     )
     parser.add_argument(
         "--accepted",
@@ -157,7 +157,7 @@ def _evaluate_check(snapshot: Snapshot, check: Check, settings: UserSettings) ->
     # A kind that could not be listed may hide a PodDisruptionBudget or a running backup.
     if unread := scenario.unread_in(snapshot):
         return _Result(
-            scenario.id, scenario.title, "unknown", f"the kind {unread[0]} could not be listed", ()
+            scenario.id, scenario.title, "unknown", f"{unread[0]} objects could not be listed", ()
         )
     if check_coverage.extent == "none":
         return _Result(scenario.id, scenario.title, "unsupported", check_coverage.why, ())

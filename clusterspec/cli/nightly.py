@@ -74,7 +74,7 @@ def _add_run_options(parser: parsing.Parser) -> None:
     parsing.add(parser, "--inventory", action="append")
     _add_scenario_options(parser)
     mode_group = parser.add_mutually_exclusive_group()
-    mode_group.add_argument("--gate", choices=("before", "after"), help="run before and after an upgrade")
+    mode_group.add_argument("--gate", choices=("before", "after"), help="gate an upgrade: run with `before`, upgrade, then run with `after`")
     mode_group.add_argument(
         "--test-channels", action="store_true", help="only send a test message to each notification channel"
     )
@@ -101,7 +101,7 @@ def _add_install_options(parser: parsing.Parser) -> None:
         "--at", type=_parse_time, default="01:00", metavar="HH:MM", help="the start time (default: 01:00)"
     )
     schedule_group.add_argument(
-        "--every", type=_parse_interval, metavar="INTERVAL", help="run this often instead, from 5m to 12h"
+        "--every", type=_parse_interval, metavar="INTERVAL", help="run at this interval (5m to 12h) instead of once a night"
     )
     parser.add_argument(
         "--time-zone",
@@ -169,7 +169,7 @@ def _default_inventory() -> Path:
 def _find_suite(args: argparse.Namespace, file: Path) -> Path | None:
     """Find the user's own suite, in the same way as `clusterspec run`."""
     if args.suite and not suites.is_own(args.suite):
-        raise Failure(f"--suite: {args.suite} has no conftest.py that names {suites.PLUGIN}")
+        raise Failure(f"--suite: {args.suite} has no conftest.py that loads the plugin {suites.PLUGIN}")
     return next((suite.root for suite in suites.find_suites(args.suite, file) if suite.own), None)
 
 
@@ -288,7 +288,7 @@ def _build_plan(args: argparse.Namespace) -> Plan:
     if (applies_cronjob or schedules_writes) and not (args.context or original_inventory.names_cluster):
         raise Failure(
             f"{'installing a CronJob' if applies_cronjob else f'the profile {args.profile}'} can change "
-            f"the cluster, but {file} does not say which cluster\n"
+            f"the cluster, but {file} does not identify the target cluster\n"
             f"  to do: add --context={inventory.cluster.context}, or run `clusterspec init`",
             Status.REFUSED,
         )
@@ -301,7 +301,7 @@ def _apply_cronjob(schedule: CronJob) -> Iterator[str]:
     from clusterspec.provisioning.provider import Options, provider_for
 
     target = provider_for(schedule.plan.inventory, Options()).attach()
-    yield f"installing in {target.name}, whose identity is {target.identity}"
+    yield f"installing the CronJob in cluster {target.name} (identity {target.identity})"
     yield from kubernetes.install(schedule, Api(target.kubeconfig, target.vantages["workstation"]))
 
 

@@ -36,7 +36,7 @@ def add(commands: parsing.Commands) -> None:
         required=True,
         type=_parse_ids,
         metavar="ID,…",
-        help="the IDs of the only VMs that may be switched",
+        help="the IDs of the VMs that this command may power on or off",
     )
     parser.add_argument(
         "--token-file",
@@ -67,7 +67,7 @@ def _run_proxmox(args: argparse.Namespace) -> CommandResult:
     token = (file.read_text("utf-8", "replace") if file else os.environ.get(VARIABLE, "")).strip()
     if not token:
         raise Failure(
-            f"{file} is empty" if file else f"there is no token: use --token-file, or set {VARIABLE}"
+            f"{file} is empty" if file else f"no Proxmox API token was provided: use --token-file, or set {VARIABLE}"
         )
     proxmox = Proxmox(args.url, args.host, args.ids, Secret("proxmox", token), args.roots)
     if args.action == "status":

@@ -49,7 +49,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(interrupted=INTERRUPTED)
     parsing.add(parser, "--inventory", help="the description of the cluster; required without --plan")
     parsing.add(parser, "--confirm-target", help="the cluster name, to confirm that it may be destroyed")
-    parser.add_argument("--confirm-plan", metavar="SHA256", help="the hash that the first run printed")
+    parser.add_argument("--confirm-plan", metavar="SHA256", help="the plan hash, as printed by a run without this option")
     parser.add_argument("--resume", action="store_true", help="continue an interrupted rebuild")
     parser.add_argument(
         "--destroy-only", action="store_true", help="destroy the cluster without rebuilding it"
@@ -99,7 +99,7 @@ def rebuild(args: argparse.Namespace) -> CommandResult:
         getattr(args, name, None) for name in ("procedure", "ephemeral", "draft")
     )
     if procedure_action and (args.destroy_only or not args.resume):
-        raise Failure("--procedure needs --resume, without --destroy-only")
+        raise Failure("--procedure needs --resume and cannot be combined with --destroy-only")
     if ephemeral and not root:
         raise Failure("--ephemeral needs --draft")
     inventory = load(args.inventory, destroyed=args.resume)
@@ -177,6 +177,6 @@ def _confirm_plan(agreement: Agreement) -> bool:
         return False
     print(agreement)
     reply = input(
-        f"The plan is {agreement.digest}.\nType its first {_CONFIRMATION_LENGTH} characters to agree: "
+        f"The plan hash is {agreement.digest}.\nType its first {_CONFIRMATION_LENGTH} characters to agree: "
     )
     return reply.strip() == agreement.digest[:_CONFIRMATION_LENGTH]

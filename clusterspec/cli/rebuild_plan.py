@@ -46,7 +46,7 @@ def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> C
         lines.append(f"red: {changes}, and destroys a resource that holds data or an identity.")
         lines.append(f"Do not apply it. If the loss is intended, allow it: {option}")
     elif assessment.doubts:
-        lines.append(f"unknown: {changes}, and may do more than it shows.")
+        lines.append(f"unknown: {changes}, but applying it may make changes that it does not list.")
     elif unchecked:
         option = shlex.quote(f"--allow={unchecked[0].address}")
         lines.append(f"unknown: {changes}, and it is not known whether that destroys data.")

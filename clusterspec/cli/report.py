@@ -59,7 +59,7 @@ def add(commands: parsing.Commands) -> None:
         "then",
         nargs="?",
         metavar="A",
-        help="id or date of a run (default: the last green one, or else the previous)",
+        help="id or date of a run (default: the last green run, or the previous run if none was green)",
     )
     compare_parser.add_argument(
         "now", nargs="?", metavar="B", help="id or date of a later run (default: the newest)"
@@ -145,7 +145,7 @@ def _add_rbac_command(subcommands: parsing.Commands) -> None:
         action="store_true",
         help="use the permissions that the newest run needed, including your own scenarios",
     )
-    parser.add_argument("--save", action="store_true", help="in a checkout: update deploy/rbac from the run")
+    parser.add_argument("--save", action="store_true", help="in a source checkout: write the permissions that the run needed to deploy/rbac")
 
 
 def _get_default_command(words: Sequence[str]) -> str | None:

@@ -29,7 +29,7 @@ def list_rules(expectations: Expectations) -> CommandResult:
         for rule in rules:
             level = "off" if rule in disabled else reference.level_of(rule)
             lines.append(f"  {rule.reason:<{width}}  {level:<9}  {rule.summary}")
-    lines += ("", "`clusterspec explain REASON` has examples and what to do.")
+    lines += ("", "`clusterspec explain REASON` shows examples and how to fix the problem.")
     data = [{**_serialize_rule(rule), "disabled": rule in disabled} for rule in all_rules.values()]
     return CommandResult("\n".join(lines[1:]), {"rules": data})
 
@@ -58,7 +58,7 @@ def format_reason_hint(reason: str) -> str:
     if not may_be_quoted(reason):
         return ""
     rules = in_a_list([*(rule.reason for rule in QUOTING), "AlertFiring"])
-    return f"\nA reason may also come from an object's status or an alert name. Its rule is one of {rules}."
+    return f"\nIf this name comes from an object's status or from an alert, run `clusterspec explain` with one of these general rules instead: {rules}."
 
 
 def _find_generic_rules(reason: str) -> tuple[Rule, ...]:
@@ -71,7 +71,7 @@ def _describe_relation(reason: str, rule: Rule) -> str:
         return ""
     if reason.lower() in map(str.lower, rule.former_reasons):
         return f"Earlier releases printed {reason} for this rule:"
-    return f"{reason} is reported by the product itself, and is covered by this rule:"
+    return f"{reason} comes from Kubernetes or an operator; clusterspec reports it under this rule:"
 
 
 def _format_rule(rule: Rule) -> list[str]:

@@ -76,7 +76,7 @@ def add_selection(parser: parsing.Parser, profile: str) -> None:
         "-k", dest="keywords", metavar="WORDS", help="select by words in scenario names, as in pytest"
     )
     parser.add_argument(
-        "-n", dest="workers", metavar="NUMBER", help="processes that run scenarios in parallel"
+        "-n", dest="workers", metavar="NUMBER", help="the number of processes that run scenarios in parallel"
     )
     parser.add_argument(
         "--fault", action="append", default=[], metavar="NAME", help="inject this fault for the whole run"
@@ -143,7 +143,7 @@ def locate_inventory(args: argparse.Namespace) -> None:
         raise Failure(
             f"there is no {suites.INVENTORY} in this folder\n"
             "  to do: pass one with --inventory, or create one with `clusterspec init`; "
-            "`clusterspec check` and `clusterspec lab run` need none"
+            "`clusterspec check` and `clusterspec lab run` need no inventory"
         )
     if args.suite is None and suites.find_inventory_suite(args.inventory) is None and suites.is_own(Path()):
         args.suite = Path()

@@ -76,7 +76,7 @@ def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list
     new, known = archive.import_runs(out, places)
     archive.prune_runs(out)
     were = "was" if len(known) == 1 else "were"
-    duplicates_note = f"; {text.pluralize(len(known), 'run')} {were} there already" if known else ""
+    duplicates_note = f"; {text.pluralize(len(known), 'run')} {were} already imported" if known else ""
     return f"{text.pluralize(len(new), 'run')} imported into {out}{duplicates_note}.", new, known
 
 
@@ -270,7 +270,7 @@ COMMANDS: Mapping[str, Command] = {
                 "help": "a run's folder (default: the newest run)",
             },
             "--profile": {"choices": rights.PROFILES, "default": rights.PROFILES[0]},
-            "--save": {"action": "store_true", "help": "update deploy/rbac from the run"},
+            "--save": {"action": "store_true", "help": "write the permissions that the run needed to deploy/rbac"},
         },
         _run_rbac_command,
     ),

@@ -105,7 +105,7 @@ def _run_scenarios(
     slow_list = folder / "slow"
     if not args.all_scenarios:
         options += [f"--slow-from={slow_seconds}", f"--slow-ones={slow_list}"]
-    print("running the scenarios that the change touches", file=sys.stderr)
+    print("running the scenarios that the change affects", file=sys.stderr)
     progress_plugin = _ProgressPlugin(comparison, stops=not args.all_scenarios)
     session_result = temporary_inventory.run_quietly(options, [*plugins, progress_plugin], may_be_empty=True)
     if session_result.status is Status.INTERRUPTED:
@@ -194,7 +194,7 @@ class _ProgressPlugin:
         """Stop scheduling scenarios. Running scenarios finish, so that they remove their objects and accounts."""
         if self._session:
             xdist_session: Any = self._session.config.pluginmanager.getplugin("dsession")
-            (xdist_session or self._session).shouldstop = "a new problem has ended the verification"
+            (xdist_session or self._session).shouldstop = "verification stopped because a new problem was found"
             self.has_stopped = True
 
     def _print_progress(self, line: str) -> None:

@@ -29,7 +29,7 @@ Simulates the scheduler and changes nothing. The result is red if a workload sta
 and unknown if the objects do not show where a copy is stored."""
 _REQUIRED_KINDS = ("Node", "Pod", "PersistentVolume", "PersistentVolumeClaim")
 _LIMITATIONS_NOTE = (
-    "dependents of stopped workloads are not traced; only Longhorn's storage replicas are located"
+    "workloads that depend on a stopped workload are not listed; storage replica locations are known only for Longhorn"
 )
 
 
@@ -102,7 +102,7 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
     from clusterspec.provisioning import kubeconfig, vantages
 
     if args.snapshot and (args.kubeconfig or args.context):
-        raise Failure("--snapshot reads a file: leave out --kubeconfig and --context")
+        raise Failure("--snapshot cannot be combined with --kubeconfig or --context")
     if args.snapshot:
         try:
             snapshot = health.load(parsing.resolve_snapshot(args.snapshot))
@@ -124,7 +124,7 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
     if snapshot.namespace:
         raise Failure(f"the snapshot has only the namespace {snapshot.namespace}", Status.UNKNOWN)
     if unread := [kind for kind in required_kinds if kind not in snapshot.complete]:
-        raise Failure(f"the objects of the kind {unread[0]} were not read", Status.UNKNOWN)
+        raise Failure(f"{unread[0]} objects are required for the simulation, but were not read", Status.UNKNOWN)
     return snapshot
 
 
@@ -143,7 +143,7 @@ def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
     from clusterspec.text import join_with_and
 
     if loss.control_plane:
-        yield "stops", f"the control plane, so no pod moves: {loss.control_plane}"
+        yield "stops", f"the control plane, so no pod can be rescheduled: {loss.control_plane}"
     yield from (("stops", f"{workload}: {reason}") for workload, reason in loss.stopped.items())
     for lost_data in loss.data:
         backup_status = (
@@ -157,7 +157,7 @@ def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
                 if lost_data.backup
                 else f"no backup is known: {lost_data.doubt}"
             )
-        peers = "; other pods of its StatefulSet keep theirs" if lost_data.has_peers else ""
+        peers = "; other pods of its StatefulSet keep their volumes" if lost_data.has_peers else ""
         yield "gone", f"{lost_data.ref}: {backup_status}{peers}"
     if loss.moved:
         yield "moves", join_with_and([*map(str, loss.moved)])

@@ -109,14 +109,14 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
         eventually(
             lambda: bool(refusals.count() or _SIGNED_IN_URL.search(page.url)),
             bool,
-            expected="Vault opens its pages or refuses the login",
+            expected="the Vault UI loads or rejects the login",
             timeouts=Timeouts(SECONDS),
         )
     if not _SIGNED_IN_URL.search(page.url):
         message = " ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).strip()
         if message:
             return Refused("Vault", message)
-        return Stuck(strip_query(page.url), page.title(), "Vault does not open its pages")
+        return Stuck(strip_query(page.url), page.title(), "the Vault UI did not load after the login")
     status, token_info = _request_with_token(page, held(page, site), _LOOKUP_SELF)
     name = (
         str(part(cast("JsonObject", token_info), "data").get("display_name", ""))

@@ -259,7 +259,7 @@ KNOWN_ISSUES = define_issues(
             "anonymous-request-refused[the API at every control-plane node, its own health]",
             "decision-api-listens-on-ipv4",
         ),
-        unproven="No fault makes an API server listen over IPv6 only; the lab has no IPv6.",
+        unproven="This issue cannot be injected as a fault, because the lab has no IPv6.",
     ),
     KnownIssue(
         slug="etcd-member-down",
@@ -308,7 +308,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="leaderless-controller-manager",
         symptom="New namespaces get no ServiceAccount, workloads get no pods, and failed nodes stay Ready.",
-        cause="kube-controller-manager is not running on any node that reported its services.",
+        cause="kube-controller-manager is not running on any node whose services could be listed.",
         remediation="Start the controller managers, and check their connection to the API.",
         matches=match_snapshot(nodes.Observations, _match_stopped_everywhere("kube-controller-manager")),
         object="Lease kube-system/kube-controller-manager",
@@ -351,7 +351,7 @@ KNOWN_ISSUES = define_issues(
         slug="etcd-open",
         symptom="Any client in the network can read and change every object, Secrets included.",
         cause="The etcd member returned HTTP 200 to a client without a certificate.",
-        remediation="Set --client-cert-auth and --trusted-ca-file for every member.",
+        remediation="Set --client-cert-auth and --trusted-ca-file for every etcd member.",
         finds=lambda evidence: [
             response.peer
             for response in evidence.facts(Response)
@@ -365,7 +365,7 @@ KNOWN_ISSUES = define_issues(
         symptom="All running etcd members are healthy, but the cluster tolerates fewer member failures than expected.",
         observation="The etcd member list contains a member that has never started.",
         cause="A node was replaced, or did not finish joining.",
-        remediation="Start the member. If its node was permanently removed, run `etcdctl member remove`.",
+        remediation="Start the etcd member. If its node was permanently removed, run `etcdctl member remove`.",
         finds=lambda evidence: [member.id for member in evidence.facts(Member) if not member.name],
         object="EtcdMember *",
         reproduce="clusterspec lab run --profile conformance --fault etcd_member_missing",
@@ -395,9 +395,9 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="cluster-certificate-ending",
-        symptom="The API, its kubelets or its webhooks will soon reject each other's certificates.",
+        symptom="The API server, kubelets or webhooks will soon reject each other's certificates.",
         observation="The certificate has expired or expires within 30 days.",
-        cause="Rotation is disabled, or the certificate was created manually.",
+        cause="Certificate rotation is disabled, or the certificate was created manually.",
         remediation=(
             "Renew the certificate (kubeadm certs renew, talosctl or cert-manager), and restart the "
             "components that use it."

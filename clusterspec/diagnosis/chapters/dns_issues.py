@@ -54,7 +54,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="axfr-pmtud-blackhole",
-        symptom="Small queries work, and zone transfers hang after their first bytes.",
+        symptom="Small DNS queries work, but zone transfers hang after the first few bytes.",
         observation=(
             "TCP MTU probing is disabled in the PowerDNS pod, or the tailnet route of the VPS has an MTU "
             "above 1280 bytes."
@@ -121,11 +121,11 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="forward-wrong-vip-after-renumber",
-        symptom="After a renumbering, one route or forwarder still uses the old addresses.",
+        symptom="After an IP address change, one route or forwarder still uses the old addresses.",
         observation="CoreDNS does not forward the cluster's domain to the DNS VIP.",
         cause="The Corefile was not updated after an address change.",
         describes=messages.describe_forwarding,
-        remediation="Search the live configuration for the old network; derive addresses from a single source.",
+        remediation="Replace the old IP addresses in the live configuration, and define each address in only one place.",
         inspection="Run `{describe}`.",
         matches=match_snapshot(Observations, symptoms.forwards_elsewhere),
         object="ConfigMap {services.coredns.namespace}/coredns",
@@ -143,7 +143,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="notify-source-rejected",
-        symptom="The VPS logs a NOTIFY from an unknown primary, and changes do not arrive sooner.",
+        symptom="The VPS logs a DNS NOTIFY from an unknown primary, and zone changes still wait for the next refresh.",
         cause="The zone kind or a PowerDNS setting enables NOTIFY; the platform requires it to be disabled.",
         remediation="Set the zone kind to Native and disable NOTIFY; the SOA refresh interval is sufficient.",
         matches=match_any(has_violation, match_snapshot(Observations, symptoms.is_notify_enabled)),
@@ -154,7 +154,7 @@ KNOWN_ISSUES = define_issues(
         slug="ns-points-elsewhere",
         symptom="cert-manager reports 'no such host'; resolvers that follow the zone's NS records find no server.",
         cause="The zone and its parent zone have different NS records.",
-        remediation="Set the NS records in both zones to the name servers in the inventory.",
+        remediation="Set the NS records in the zone and its parent zone to the name servers listed in the inventory.",
         matches=match_snapshot(Observations, symptoms.name_servers_differ),
         about=(
             "parent-delegates",
@@ -175,7 +175,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="powerdns-api-exposed",
-        symptom="Port 8081 is open at a load balancer address.",
+        symptom="The PowerDNS API port (8081) is open at a load balancer address.",
         cause="The Service exposes the PowerDNS API port at an external address.",
         remediation="Change the type of the API's Service to ClusterIP.",
         finds=find_in_snapshot(Observations, symptoms.api_exposed),
@@ -227,8 +227,8 @@ KNOWN_ISSUES = define_issues(
         slug="vip-unannounced",
         symptom="The Service has its EXTERNAL-IP and pods reach it, but no client outside the cluster does.",
         observation="PowerDNS has a ready pod, but the DNS VIP does not respond to the workstation.",
-        cause="No L2Advertisement covers the address pool, or no speaker may announce it.",
-        remediation="Read the speakers' logs, and add the VIP's pool to the L2Advertisement if it is missing there.",
+        cause="No L2Advertisement covers the address pool, or no MetalLB speaker is allowed to announce the VIP.",
+        remediation="Read the MetalLB speaker logs, and add the VIP's pool to the L2Advertisement if it is missing there.",
         inspection=(
             "Run `kubectl get l2advertisements,ipaddresspools -A`, and see whether the workstation is in the "
             "VIP's network."
@@ -239,7 +239,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="zone-transfer-public",
-        symptom="Anonymous clients can list every host name.",
+        symptom="Anonymous clients can list every hostname in the DNS zone.",
         observation="The VPS allowed a zone transfer from the public internet.",
         cause="The allow-axfr-ips setting on the VPS is too broad.",
         remediation="Clear allow-axfr-ips on the VPS, which has no secondaries.",
@@ -260,7 +260,7 @@ KNOWN_ISSUES = define_issues(
         symptom="The domain stops resolving after a short outage of the primary name server.",
         cause="The SOA expire value is shorter, or its minimum value is longer, than the inventory specifies.",
         describes=messages.describe_soa_expiry,
-        remediation="Set expire to at least a week and minimum to at most an hour.",
+        remediation="In the SOA record, set `expire` to at least one week and `minimum` to at most one hour.",
         matches=match_snapshot(Observations, symptoms.short_expire),
         reproduce="clusterspec lab run --profile conformance --fault soa_expires_soon",
     ),

@@ -50,7 +50,7 @@ KNOWN_ISSUES = define_issues(
     "Zone {cluster.domain}",
     KnownIssue(
         slug="external-dns-owner-changed",
-        symptom="Records of deleted Ingresses stay, and external-dns does not change existing ones.",
+        symptom="DNS records of deleted Ingresses remain, and external-dns does not update existing records.",
         observation="The zone contains ownership TXT records with more than one owner ID.",
         cause="The --txt-owner-id of external-dns was changed.",
         remediation=(

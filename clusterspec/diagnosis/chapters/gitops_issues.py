@@ -120,7 +120,7 @@ KNOWN_ISSUES = define_issues(
     "*",
     KnownIssue(
         slug="git-branch-wrong",
-        symptom="Merged commits are not applied; every object is Ready, or the branch is not found.",
+        symptom="Merged commits are not applied; Flux either shows every object as Ready or cannot find the branch.",
         cause="The GitRepository follows a branch that does not exist or that differs from the inventory.",
         remediation=issue_rules.GIT_BRANCH_WRONG.remediation,
         finds=find_in_snapshot(Observations, _find_sources_on_wrong_branch),
@@ -128,7 +128,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="git-history-rewritten",
-        symptom="A change that was applied is undone, and no commit reverts it.",
+        symptom="An applied change disappears from the cluster, although no commit reverts it.",
         observation="A commit that Flux applied is no longer on the branch.",
         cause="The branch was force-pushed.",
         remediation=(
@@ -143,7 +143,7 @@ KNOWN_ISSUES = define_issues(
         slug="pruned-in-use",
         symptom="A component works now, but loses a volume or its namespace at the next restart.",
         observation="The object is being deleted and no longer belongs to a Kustomization; only a finalizer keeps it.",
-        cause="A commit removed or moved its manifest, and Flux pruned it.",
+        cause="A commit removed or moved the object's manifest, so Flux pruned the object.",
         remediation=issue_rules.DELETED_WHILE_IN_USE.remediation,
         finds=lambda evidence: [
             resource.key
@@ -169,7 +169,7 @@ KNOWN_ISSUES = define_issues(
             "source-controller lost its files in a restart, or its Service or a NetworkPolicy is "
             "misconfigured."
         ),
-        remediation="Check the Service's endpoints, then run `flux reconcile source git`.",
+        remediation="Check the endpoints of the source-controller Service, then run `flux reconcile source git`.",
         matches=_is_artifact_unavailable,
         object="Service {gitops.namespace}/source-controller",
         reproduce="clusterspec lab run --profile conformance --fault artifacts_unavailable",
@@ -178,8 +178,8 @@ KNOWN_ISSUES = define_issues(
         slug="alert-undelivered",
         symptom="Flux fails for days without sending a notification.",
         observation="Flux failed to send a notification for this Alert.",
-        cause="The provider rejects the messages, or its address is wrong.",
-        remediation="Correct the address or the token in the Provider.",
+        cause="The notification provider rejects the messages, or its address is wrong.",
+        remediation="Correct the address or the token in the Flux Provider.",
         finds=find_in_snapshot(
             Observations, lambda snapshot: [alert for alert in value_or(snapshot.alerts, ()) if alert.failed]
         ),
@@ -220,7 +220,7 @@ KNOWN_ISSUES = define_issues(
         finds=_find_edited_tls_secrets,
         breaks_tls=True,
         about=("no-edit-beside-git",),
-        unproven="No lab fault edits such a Secret with an interactive tool like kubectl.",
+        unproven="No lab fault edits a Certificate's Secret with an interactive tool like kubectl.",
     ),
     KnownIssue(
         slug="helm-release-pending",
@@ -238,8 +238,8 @@ KNOWN_ISSUES = define_issues(
         slug="helm-release-forced",
         symptom="A HelmRelease has a new revision with the same chart and values as the one before.",
         observation="The release has a new revision with the same chart and values as the previous one.",
-        cause="A user or a script forced an upgrade.",
-        remediation="Find the client that sets its annotation reconcile.fluxcd.io/forceAt, and change releases "
+        cause="A user or a script forced a Helm upgrade.",
+        remediation="Find the client that sets the HelmRelease annotation reconcile.fluxcd.io/forceAt, and change releases "
         "only in Git.",
         finds=find_in_facts(HelmRelease, lambda release: release.repeated),
         reproduce="clusterspec lab run --profile conformance --fault release_forced",

@@ -166,7 +166,7 @@ KNOWN_ISSUES = define_issues(
         slug="apiserver-to-pod-blocked",
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
         cause="No control-plane node has a route to the pods of one of the workers.",
-        remediation="Route host traffic to pods; in Cilium by hostLegacyRouting, endpointRoutes and socketLB.",
+        remediation="Allow traffic from nodes to pods. In Cilium, check hostLegacyRouting, endpointRoutes and socketLB.",
         matches=match_snapshot(Observations, _are_pods_unreachable_from_api),
         object="PodNetwork {cluster.pod_network}",
         about=(
@@ -180,7 +180,7 @@ KNOWN_ISSUES = define_issues(
         symptom="Connections between some pods time out.",
         observation="A request to a pod timed out, although all pod routes exist.",
         cause="A NetworkPolicy or a stale firewall rule on a node drops the traffic.",
-        remediation="Read the packet counters of the node's rules (iptables, nft, the CNI's policies).",
+        remediation="Find the rule that drops the traffic: check the packet counters of iptables, nftables and the CNI policies on the node.",
         matches=_is_traffic_filtered,
         object="PodNetwork {cluster.pod_network}",
         about=(
@@ -217,7 +217,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="flux-manages-cni",
         symptom="After a reconciliation workers stay NotReady, and image pulls fail.",
-        cause="This object of the CNI plugin has a label or annotation of a GitOps tool.",
+        cause="This CNI plugin object has a label or annotation that marks it as managed by a GitOps tool.",
         remediation=(
             "Annotate the CNI objects with `kustomize.toolkit.fluxcd.io/prune: disabled` so that Flux does "
             "not delete them. Then remove them from Git."
@@ -254,8 +254,8 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="pool-outside-route",
         symptom="A Service is reachable from the local network, but not from the VPS.",
-        cause="The pool contains addresses outside the advertised tailnet route.",
-        remediation="Advertise a network that covers all pools, or shrink the pool.",
+        cause="The load balancer address pool contains addresses outside the advertised tailnet route.",
+        remediation="Advertise a tailnet route that covers all load balancer address pools, or shrink the pool.",
         matches=has_violation,
         finds=find_in_snapshot(Observations, _find_pools_outside_route),
         about=("decision-routes-cover-pools",),
@@ -264,7 +264,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="reserved-pool-open",
         symptom="Another Service has taken the address of the ingress controller, and every website is down.",
-        cause="The autoAssign setting of the pool differs from the inventory.",
+        cause="The autoAssign setting of the IPAddressPool differs from the inventory.",
         remediation="Set autoAssign to match the inventory: false for reserved pools, true for the shared pool.",
         matches=match_violation("auto-assign"),
         finds=find_in_snapshot(Observations, _find_wrong_auto_assign),

@@ -302,7 +302,7 @@ KNOWN_ISSUES = define_issues(
         symptom="A control-plane node lacks its role or runs ordinary workloads, or a worker has a NoSchedule taint.",
         cause="The node's role label or taints do not match its role in the inventory.",
         remediation=(
-            "Give the node the label and the taint of its role in the inventory, using `kubectl label` and `kubectl "
+            "Set the node label and taint to match its role in the inventory, using `kubectl label` and `kubectl "
             "taint`."
         ),
         finds=find_in_snapshot(Observations, _find_role_mismatches),
@@ -321,21 +321,21 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="node-count-mismatch",
         symptom="The cluster has more or fewer nodes than the inventory, and the bootstrap waits for a missing node.",
-        cause="The node is in only one of the cluster and the inventory.",
+        cause="The node is in the cluster but not in the inventory, or the other way around.",
         describes=messages.describe_node_names,
         remediation="Compare `kubectl get nodes` with the inventory: join a missing node, or correct the inventory.",
         inspection="Compare `kubectl get nodes` with the nodes of the inventory.",
         matches=has_violation,
         finds=find_in_snapshot(Observations, _find_name_mismatches),
         about=("nodes/*", "decision-gates-count-nodes", "nodes-ready"),
-        unproven="No fault adds a machine to the lab, or removes one from the API.",
+        unproven="No injectable fault adds a node to the lab or deletes a Node object.",
     ),
     KnownIssue(
         slug="node-clock-off",
         symptom="On one node, certificates are expired or not yet valid, leases are lost, and tokens are refused.",
         observation="The node's clock is off by more than 60 s.",
-        cause="The time service is down or cannot reach its servers.",
-        remediation="Start the time service; `talosctl time` shows the offset.",
+        cause="The node's time synchronization (NTP) service is down or cannot reach its servers.",
+        remediation="Start the time synchronization (NTP) service on the node; `talosctl time` shows the clock offset.",
         inspection="On {name}, compare the time with that of another machine.",
         finds=find_in_snapshot(Observations, _find_skewed_clocks),
         about=("identity/*", "nodes/*", "certificates/*"),
@@ -375,10 +375,10 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="node-under-pressure",
         symptom="Pods are evicted from one node, and no new pod starts there.",
-        observation="The node is Ready, but another of its conditions is True.",
+        observation="The node is Ready, but also reports a condition such as MemoryPressure or DiskPressure.",
         cause="The node is low on memory, disk space or process IDs.",
         describes=messages.describe_node_conditions,
-        remediation="Free the resource: remove unused images and logs, or move a workload.",
+        remediation="Free up resources on the node: remove unused images and logs, or move a workload.",
         finds=find_in_snapshot(Observations, _find_nodes_under_pressure),
         reproduce="clusterspec lab run --profile conformance --fault node_under_pressure",
     ),
@@ -386,7 +386,7 @@ KNOWN_ISSUES = define_issues(
         slug="node-excluded",
         symptom="A load balancer address moves although its node is healthy, or no node announces it.",
         cause="The node has the label node.kubernetes.io/exclude-from-external-load-balancers.",
-        remediation="Remove the label from the worker.",
+        remediation="Remove the label node.kubernetes.io/exclude-from-external-load-balancers from the worker node.",
         finds=find_in_snapshot(
             Observations,
             lambda snapshot: [node for node in value_or(snapshot.nodes, ()) if not node.balanced],
@@ -406,7 +406,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="node-without-resolver",
         symptom="Image pulls fail on one node with 'no such host', while its pods resolve hostnames normally.",
-        cause="This DNS resolver of a node did not resolve a public hostname.",
+        cause="A node uses this DNS resolver, which failed to resolve a public hostname.",
         remediation="Correct the node's resolvers.",
         inspection="Read /etc/resolv.conf on the nodes, and query {name} for a public hostname from there.",
         finds=lambda evidence: [

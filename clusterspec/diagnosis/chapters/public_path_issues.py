@@ -125,7 +125,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="http-passed-on",
         symptom="A website of the cluster is served on port 80 of the VPS.",
-        observation="The VPS did not respond to a plain HTTP request with its own HTTP 404.",
+        observation="The VPS should return its own HTTP 404 for plain HTTP requests, but it did not.",
         cause="The VPS forwards port 80 to the cluster.",
         remediation="Serve port 80 on the VPS itself instead of forwarding it.",
         matches=match_snapshot(Observations, _is_http_forwarded),
@@ -228,8 +228,8 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="login-missing",
         symptom="An application that should require a login serves unauthenticated users.",
-        cause="A path that should require a login did not, and no Ingress configures authentication for it.",
-        remediation="Restore the annotation (auth-url), or list the path in public_paths of the service in the "
+        cause="A protected path was served without a login, and no Ingress configures authentication for it.",
+        remediation="Restore the auth-url annotation on the Ingress, or list the path in public_paths of the service in the "
         "inventory.",
         finds=lambda evidence: _find_hosts_without_login(evidence, covered=False),
         object="Ingress of *",
@@ -240,7 +240,7 @@ KNOWN_ISSUES = define_issues(
         slug="public-path-too-wide",
         symptom="Pages next to an intentionally public path, such as a webhook, are also served without a login.",
         observation="A path did not require a login, although an Ingress configures authentication for it.",
-        cause="The rule that exempts a public path has too short a prefix.",
+        cause="The path prefix that is exempt from authentication is too broad and also matches protected paths.",
         remediation=(
             "Use the full public path in the exemption, or add the prefix to the service's public_paths in "
             "the inventory."
