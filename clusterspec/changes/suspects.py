@@ -31,7 +31,8 @@ from clusterspec.reports.run_evaluation import is_planned
 
 CHANGED = Rule(
     "Changed",
-    summary="A scenario fails with no known cause, and an object that it depends on changed after the scenario last passed.",
+    summary="A scenario fails with no known cause, and an object that it depends on changed after the scenario "
+    "last passed.",
     remediation="Review the change, and revert it if it is the cause.",
     failing="A website fails without any finding, and its ConfigMap was edited last night.",
     harmless="A ConfigMap was edited, but the website does not depend on it.",

@@ -136,7 +136,9 @@ def _load_snapshot(
         raise Failure(f"{file} has no object in the namespace {args.namespace}")
     snapshot.namespace = args.namespace or snapshot.namespace
     notes = (
-        ["backups are shown only if the file contains their Kubernetes objects"] if snapshot.clock_inferred else []
+        ["backups are shown only if the file contains their Kubernetes objects"]
+        if snapshot.clock_inferred
+        else []
     )
     return "standard input" if str(file) == "-" else file.name, snapshot, notes
 

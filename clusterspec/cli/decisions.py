@@ -76,7 +76,9 @@ def add(commands: parsing.Commands) -> None:
     baseline_group.add_argument(
         "--no-baseline", action="store_true", help="also list the findings that the baseline file accepts"
     )
-    parser.add_argument("--annotations", choices=("github",), help="also print the findings as GitHub Actions annotations")
+    parser.add_argument(
+        "--annotations", choices=("github",), help="also print the findings as GitHub Actions annotations"
+    )
 
 
 def _run_decisions(args: argparse.Namespace) -> CommandResult:
@@ -97,7 +99,9 @@ def _validate_args(args: argparse.Namespace) -> None:
     for error_message in settings.report_unknown_rules(set(args.enable) - {settings.ALL}, discover()):
         raise Failure(f"--enable: {error_message}")
     if args.against is not None and args.write_baseline:
-        raise Failure("--write-baseline accepts all findings in the repository, and cannot be combined with --against")
+        raise Failure(
+            "--write-baseline accepts all findings in the repository, and cannot be combined with --against"
+        )
 
 
 def _check_repository(args: argparse.Namespace) -> CommandResult:

@@ -289,7 +289,10 @@ def explain_rule(slug: str) -> CommandResult:
             else ("on", "disable")
         )
         if rule.warns:
-            default, key = "a warning; the check fails only if --against shows that the finding is new", "enable"
+            default, key = (
+                "a warning; the check fails only if --against shows that the finding is new",
+                "enable",
+            )
         fields |= {
             "Symptom": known_issue.symptom,
             "Cure": known_issue.remediation,

@@ -72,7 +72,12 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
         metavar="FILE",
         help="also discover settings through the Talos API",
     )
-    parser.add_argument("--ssh", default="", metavar="USER@HOST", help="the SSH login of the VPS that forwards public traffic to the cluster")
+    parser.add_argument(
+        "--ssh",
+        default="",
+        metavar="USER@HOST",
+        help="the SSH login of the VPS that forwards public traffic to the cluster",
+    )
 
 
 def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
@@ -119,7 +124,10 @@ def list_draft_notes(draft: Draft) -> list[str]:
             if draft.out_of_reach
             else []
         ),
-        *(f"commented out in the inventory because some of its keys could not be discovered: [{section}]" for section in draft.incomplete),
+        *(
+            f"commented out in the inventory because some of its keys could not be discovered: [{section}]"
+            for section in draft.incomplete
+        ),
         *(f"detected in the cluster, but not supported: {product}" for product in draft.unsupported),
         *(f"did not answer: {note}" for note in draft.notes),
         *(f"missing: {key}" for key in draft.missing),
@@ -235,7 +243,10 @@ def _complete_inventory(
         and access(apply_kubeconfig_overrides(existing, context=source.context)).destination
         != source.destination
     ):
-        raise Failure(f"{file} describes a different cluster than the one selected by --kubeconfig or --context", Status.REFUSED)
+        raise Failure(
+            f"{file} describes a different cluster than the one selected by --kubeconfig or --context",
+            Status.REFUSED,
+        )
     with trust_ca(cluster.ca_file):
         draft = draft_inventory(args, file, source.path)
     if cluster.identity not in {None, tomllib.loads(draft.text)["cluster"].get("identity")}:

@@ -149,7 +149,10 @@ def down(args: argparse.Namespace) -> CommandResult:
     provider.destroy()
     seconds = time.monotonic() - started
     return CommandResult(
-        f"the lab {provider.name} was removed in {seconds:.1f} s\n  its persistent state (layer 00) remains in {provider.persistent}",
+        (
+            f"the lab {provider.name} was removed in {seconds:.1f} s\n  its persistent state (layer 00) "
+            f"remains in {provider.persistent}"
+        ),
         {"lab": provider.name, "seconds": seconds, "persistent": provider.persistent},
     )
 
@@ -296,6 +299,8 @@ def image(args: argparse.Namespace) -> CommandResult:
 def bench(args: argparse.Namespace) -> int:
     """Run the benchmarks, which exist only in a source checkout."""
     if paths.CHECKOUT is None:
-        raise Failure("the benchmarks are not installed\n  to do: run them in a checkout of the clusterspec source")
+        raise Failure(
+            "the benchmarks are not installed\n  to do: run them in a checkout of the clusterspec source"
+        )
     command = [sys.executable, "-m", "bench", *args.parts, *args.passed]
     return Status.RED if subprocess.run(command, cwd=paths.CHECKOUT, check=False).returncode else Status.OK

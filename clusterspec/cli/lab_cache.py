@@ -31,7 +31,9 @@ def add(commands: parsing.Commands) -> None:
     choice.add_argument(
         "--save", metavar="FILE", type=parsing.path, help="write the cache to a file; print its hash"
     )
-    choice.add_argument("--restore", metavar="FILE", type=parsing.path, help="import a file written by --save into the cache")
+    choice.add_argument(
+        "--restore", metavar="FILE", type=parsing.path, help="import a file written by --save into the cache"
+    )
     parser.add_argument("--sha256", metavar="HASH", help="with --restore: the hash that the file must have")
 
 

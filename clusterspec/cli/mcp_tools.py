@@ -155,7 +155,10 @@ class Verify(Tool):
                 **_STRING_ARRAY,
                 "description": "Problems that the change resolved or that disappeared.",
             },
-            "still_there": {**_STRING_ARRAY, "description": "Problems that existed before the change and remain."},
+            "still_there": {
+                **_STRING_ARRAY,
+                "description": "Problems that existed before the change and remain.",
+            },
             "unrelated": {
                 **_STRING_ARRAY,
                 "description": "New problems that the change did not cause.",
@@ -202,7 +205,10 @@ class NextNode(Tool):
     """Check whether it is safe to drain and restart the next node. Only a green verdict means safe."""
 
     wait_seconds: int = Field(
-        default=0, ge=0, le=_MAX_SECONDS, description="Retry for up to this many seconds until a node can be drained safely."
+        default=0,
+        ge=0,
+        le=_MAX_SECONDS,
+        description="Retry for up to this many seconds until a node can be drained safely.",
     )
 
     def command(self, setting: ServerConfig) -> Command:

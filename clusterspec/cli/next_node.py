@@ -156,9 +156,7 @@ def _evaluate_check(snapshot: Snapshot, check: Check, settings: UserSettings) ->
         return _Result(scenario.id, scenario.title, "fail", "", problems)
     # A kind that could not be listed may hide a PodDisruptionBudget or a running backup.
     if unread := scenario.unread_in(snapshot):
-        return _Result(
-            scenario.id, scenario.title, "unknown", f"{unread[0]} objects could not be listed", ()
-        )
+        return _Result(scenario.id, scenario.title, "unknown", f"{unread[0]} objects could not be listed", ())
     if check_coverage.extent == "none":
         return _Result(scenario.id, scenario.title, "unsupported", check_coverage.why, ())
     return _Result(scenario.id, scenario.title, "pass", "", ())

@@ -74,7 +74,11 @@ def _add_run_options(parser: parsing.Parser) -> None:
     parsing.add(parser, "--inventory", action="append")
     _add_scenario_options(parser)
     mode_group = parser.add_mutually_exclusive_group()
-    mode_group.add_argument("--gate", choices=("before", "after"), help="gate an upgrade: run with `before`, upgrade, then run with `after`")
+    mode_group.add_argument(
+        "--gate",
+        choices=("before", "after"),
+        help="gate an upgrade: run with `before`, upgrade, then run with `after`",
+    )
     mode_group.add_argument(
         "--test-channels", action="store_true", help="only send a test message to each notification channel"
     )
@@ -101,7 +105,10 @@ def _add_install_options(parser: parsing.Parser) -> None:
         "--at", type=_parse_time, default="01:00", metavar="HH:MM", help="the start time (default: 01:00)"
     )
     schedule_group.add_argument(
-        "--every", type=_parse_interval, metavar="INTERVAL", help="run at this interval (5m to 12h) instead of once a night"
+        "--every",
+        type=_parse_interval,
+        metavar="INTERVAL",
+        help="run at this interval (5m to 12h) instead of once a night",
     )
     parser.add_argument(
         "--time-zone",

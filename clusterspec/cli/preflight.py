@@ -28,7 +28,10 @@ def run_preflight(args: argparse.Namespace) -> CommandResult:
     inventory = cluster.load_inventory(args, args.inventory)
     if inventory.cluster.provider == "lab":
         provider_for(inventory, Options()).check()
-        return CommandResult("the lab can be built here; its dependencies are built automatically during the run", {"missing": []})
+        return CommandResult(
+            "the lab can be built here; its dependencies are built automatically during the run",
+            {"missing": []},
+        )
     refuse_outside_its_lab(inventory)
     add_tools_to_path()
     started = time.monotonic()

@@ -67,7 +67,9 @@ def _run_proxmox(args: argparse.Namespace) -> CommandResult:
     token = (file.read_text("utf-8", "replace") if file else os.environ.get(VARIABLE, "")).strip()
     if not token:
         raise Failure(
-            f"{file} is empty" if file else f"no Proxmox API token was provided: use --token-file, or set {VARIABLE}"
+            f"{file} is empty"
+            if file
+            else f"no Proxmox API token was provided: use --token-file, or set {VARIABLE}"
         )
     proxmox = Proxmox(args.url, args.host, args.ids, Secret("proxmox", token), args.roots)
     if args.action == "status":

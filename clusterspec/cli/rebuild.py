@@ -49,7 +49,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(interrupted=INTERRUPTED)
     parsing.add(parser, "--inventory", help="the description of the cluster; required without --plan")
     parsing.add(parser, "--confirm-target", help="the cluster name, to confirm that it may be destroyed")
-    parser.add_argument("--confirm-plan", metavar="SHA256", help="the plan hash, as printed by a run without this option")
+    parser.add_argument(
+        "--confirm-plan", metavar="SHA256", help="the plan hash, as printed by a run without this option"
+    )
     parser.add_argument("--resume", action="store_true", help="continue an interrupted rebuild")
     parser.add_argument(
         "--destroy-only", action="store_true", help="destroy the cluster without rebuilding it"

@@ -145,7 +145,11 @@ def _add_rbac_command(subcommands: parsing.Commands) -> None:
         action="store_true",
         help="use the permissions that the newest run needed, including your own scenarios",
     )
-    parser.add_argument("--save", action="store_true", help="in a source checkout: write the permissions that the run needed to deploy/rbac")
+    parser.add_argument(
+        "--save",
+        action="store_true",
+        help="in a source checkout: write the permissions that the run needed to deploy/rbac",
+    )
 
 
 def _get_default_command(words: Sequence[str]) -> str | None:

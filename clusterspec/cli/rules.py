@@ -58,7 +58,10 @@ def format_reason_hint(reason: str) -> str:
     if not may_be_quoted(reason):
         return ""
     rules = in_a_list([*(rule.reason for rule in QUOTING), "AlertFiring"])
-    return f"\nIf this name comes from an object's status or from an alert, run `clusterspec explain` with one of these general rules instead: {rules}."
+    return (
+        "\nIf this name comes from an object's status or from an alert, run `clusterspec explain` with one "
+        f"of these general rules instead: {rules}."
+    )
 
 
 def _find_generic_rules(reason: str) -> tuple[Rule, ...]:

@@ -270,7 +270,10 @@ COMMANDS: Mapping[str, Command] = {
                 "help": "a run's folder (default: the newest run)",
             },
             "--profile": {"choices": rights.PROFILES, "default": rights.PROFILES[0]},
-            "--save": {"action": "store_true", "help": "write the permissions that the run needed to deploy/rbac"},
+            "--save": {
+                "action": "store_true",
+                "help": "write the permissions that the run needed to deploy/rbac",
+            },
         },
         _run_rbac_command,
     ),

@@ -67,7 +67,11 @@ def add(commands: parsing.Commands) -> None:
         help="set the commit status in this repository on Gitea, Forgejo or GitHub (default: the workflow's); "
         "the token is $CLUSTERSPEC_FORGE_TOKEN",
     )
-    parser.add_argument("--notify", action="store_true", help="report the result to the notification channels and issue tracker set in the inventory")
+    parser.add_argument(
+        "--notify",
+        action="store_true",
+        help="report the result to the notification channels and issue tracker set in the inventory",
+    )
     check.add_scope(parser, secrets="names")
     check.add_expectations(parser)
     check.add_levels(parser)

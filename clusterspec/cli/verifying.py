@@ -304,7 +304,11 @@ def _check_network(
 def _require_gitops(request: _VerifyRequest, poll: Poller) -> None:
     if request.target is None or request.given.passed or delivery.sources(poll()):
         return
-    reason = f"; the kubeconfig user may not list {text.join_with_and(sorted(poll.forbidden))}" if poll.forbidden else ""
+    reason = (
+        f"; the kubeconfig user may not list {text.join_with_and(sorted(poll.forbidden))}"
+        if poll.forbidden
+        else ""
+    )
     raise Failure(
         f"--revision needs a Flux Kustomization or an Argo CD Application, but none was found{reason}\n"
         "  to do: omit --revision, or verify a command: clusterspec verify -- kubectl apply …"

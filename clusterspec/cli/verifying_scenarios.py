@@ -194,7 +194,9 @@ class _ProgressPlugin:
         """Stop scheduling scenarios. Running scenarios finish, so that they remove their objects and accounts."""
         if self._session:
             xdist_session: Any = self._session.config.pluginmanager.getplugin("dsession")
-            (xdist_session or self._session).shouldstop = "verification stopped because a new problem was found"
+            (
+                xdist_session or self._session
+            ).shouldstop = "verification stopped because a new problem was found"
             self.has_stopped = True
 
     def _print_progress(self, line: str) -> None:

@@ -29,7 +29,8 @@ Simulates the scheduler and changes nothing. The result is red if a workload sta
 and unknown if the objects do not show where a copy is stored."""
 _REQUIRED_KINDS = ("Node", "Pod", "PersistentVolume", "PersistentVolumeClaim")
 _LIMITATIONS_NOTE = (
-    "workloads that depend on a stopped workload are not listed; storage replica locations are known only for Longhorn"
+    "workloads that depend on a stopped workload are not listed; storage replica locations are known only "
+    "for Longhorn"
 )
 
 
@@ -124,7 +125,9 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
     if snapshot.namespace:
         raise Failure(f"the snapshot has only the namespace {snapshot.namespace}", Status.UNKNOWN)
     if unread := [kind for kind in required_kinds if kind not in snapshot.complete]:
-        raise Failure(f"{unread[0]} objects are required for the simulation, but were not read", Status.UNKNOWN)
+        raise Failure(
+            f"{unread[0]} objects are required for the simulation, but were not read", Status.UNKNOWN
+        )
     return snapshot
 
 

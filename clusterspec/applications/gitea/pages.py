@@ -107,7 +107,8 @@ def signed_in(page: Page, site: Site) -> bool | Stuck:
     if status == OK and page.locator(_USERNAME_INPUT).count():
         return True
     return report_stuck(
-        page, f"the user settings page returned HTTP {status}; expected the settings or a redirect to the login page"
+        page,
+        f"the user settings page returned HTTP {status}; expected the settings or a redirect to the login page",
     )
 
 

@@ -67,7 +67,8 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     if roles and roles <= {_ADMINISTRATOR, _VIEWER}:
         return _ADMINISTRATOR in roles
     return report_stuck(
-        page, f"listing the user's organizations returned HTTP {status}; roles: {', '.join(sorted(roles)) or 'none'}"
+        page,
+        f"listing the user's organizations returned HTTP {status}; roles: {', '.join(sorted(roles)) or 'none'}",
     )
 
 

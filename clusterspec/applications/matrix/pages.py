@@ -77,7 +77,9 @@ def is_administrator(page: Page, site: Site) -> bool | Stuck:
     """Return whether the user can list registration tokens. A 403 counts only if it comes from Synapse itself."""
     status, body = _request_with_token(page, held(page, site), "/_synapse/admin/v1/registration_tokens")
     if status == FORBIDDEN and _FORBIDDEN_ERROR_CODE not in str(body):
-        return report_stuck(page, "a proxy in front of Synapse blocks the request to list registration tokens")
+        return report_stuck(
+            page, "a proxy in front of Synapse blocks the request to list registration tokens"
+        )
     return interpret_access_status(page, "the list of registration tokens", status, FORBIDDEN)
 
 

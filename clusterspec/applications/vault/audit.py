@@ -24,5 +24,8 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     for path in ("/v1/sys/metrics", "/v1/sys/in-flight-req"):
         if visitor.data(path) is not None:
             yield visitor.may(
-                INTERNALS_PUBLIC, f"read {path}", path, "Disable unauthenticated access in Vault's listener configuration."
+                INTERNALS_PUBLIC,
+                f"read {path}",
+                path,
+                "Disable unauthenticated access in Vault's listener configuration.",
             )

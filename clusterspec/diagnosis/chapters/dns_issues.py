@@ -125,7 +125,8 @@ KNOWN_ISSUES = define_issues(
         observation="CoreDNS does not forward the cluster's domain to the DNS VIP.",
         cause="The Corefile was not updated after an address change.",
         describes=messages.describe_forwarding,
-        remediation="Replace the old IP addresses in the live configuration, and define each address in only one place.",
+        remediation="Replace the old IP addresses in the live configuration, and define each address in only one "
+        "place.",
         inspection="Run `{describe}`.",
         matches=match_snapshot(Observations, symptoms.forwards_elsewhere),
         object="ConfigMap {services.coredns.namespace}/coredns",
@@ -228,7 +229,8 @@ KNOWN_ISSUES = define_issues(
         symptom="The Service has its EXTERNAL-IP and pods reach it, but no client outside the cluster does.",
         observation="PowerDNS has a ready pod, but the DNS VIP does not respond to the workstation.",
         cause="No L2Advertisement covers the address pool, or no MetalLB speaker is allowed to announce the VIP.",
-        remediation="Read the MetalLB speaker logs, and add the VIP's pool to the L2Advertisement if it is missing there.",
+        remediation="Read the MetalLB speaker logs, and add the VIP's pool to the L2Advertisement if it is missing "
+        "there.",
         inspection=(
             "Run `kubectl get l2advertisements,ipaddresspools -A`, and see whether the workstation is in the "
             "VIP's network."

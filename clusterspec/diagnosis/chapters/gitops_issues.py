@@ -239,7 +239,8 @@ KNOWN_ISSUES = define_issues(
         symptom="A HelmRelease has a new revision with the same chart and values as the one before.",
         observation="The release has a new revision with the same chart and values as the previous one.",
         cause="A user or a script forced a Helm upgrade.",
-        remediation="Find the client that sets the HelmRelease annotation reconcile.fluxcd.io/forceAt, and change releases "
+        remediation="Find the client that sets the HelmRelease annotation reconcile.fluxcd.io/forceAt, and change "
+        "releases "
         "only in Git.",
         finds=find_in_facts(HelmRelease, lambda release: release.repeated),
         reproduce="clusterspec lab run --profile conformance --fault release_forced",

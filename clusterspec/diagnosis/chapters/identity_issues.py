@@ -228,10 +228,12 @@ KNOWN_ISSUES = define_issues(
         symptom="The login of one application redirects to an internal hostname; the others work.",
         observation="An application redirects its login to a host other than the identity provider.",
         cause="The application uses the same identity provider URL for internal API calls and for browser redirects.",
-        remediation="Configure two identity provider URLs: the public URL for browsers and the internal URL for API calls.",
+        remediation="Configure two identity provider URLs: the public URL for browsers and the internal URL for "
+        "API calls.",
         matches=match_snapshot(Observations, _redirects_to_wrong_host),
         about=("identity/*", "login-leads-to-provider"),
-        unproven="The lab cannot reproduce this issue, because its applications use only one identity provider address.",
+        unproven="The lab cannot reproduce this issue, because its applications use only one identity provider "
+        "address.",
     ),
     KnownIssue(
         slug="provider-certificate-untrusted",

@@ -166,7 +166,8 @@ KNOWN_ISSUES = define_issues(
         slug="apiserver-to-pod-blocked",
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
         cause="No control-plane node has a route to the pods of one of the workers.",
-        remediation="Allow traffic from nodes to pods. In Cilium, check hostLegacyRouting, endpointRoutes and socketLB.",
+        remediation="Allow traffic from nodes to pods. In Cilium, check hostLegacyRouting, endpointRoutes and "
+        "socketLB.",
         matches=match_snapshot(Observations, _are_pods_unreachable_from_api),
         object="PodNetwork {cluster.pod_network}",
         about=(
@@ -180,7 +181,8 @@ KNOWN_ISSUES = define_issues(
         symptom="Connections between some pods time out.",
         observation="A request to a pod timed out, although all pod routes exist.",
         cause="A NetworkPolicy or a stale firewall rule on a node drops the traffic.",
-        remediation="Find the rule that drops the traffic: check the packet counters of iptables, nftables and the CNI policies on the node.",
+        remediation="Find the rule that drops the traffic: check the packet counters of iptables, nftables and the "
+        "CNI policies on the node.",
         matches=_is_traffic_filtered,
         object="PodNetwork {cluster.pod_network}",
         about=(

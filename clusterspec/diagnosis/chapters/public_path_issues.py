@@ -229,7 +229,8 @@ KNOWN_ISSUES = define_issues(
         slug="login-missing",
         symptom="An application that should require a login serves unauthenticated users.",
         cause="A protected path was served without a login, and no Ingress configures authentication for it.",
-        remediation="Restore the auth-url annotation on the Ingress, or list the path in public_paths of the service in the "
+        remediation="Restore the auth-url annotation on the Ingress, or list the path in public_paths of the "
+        "service in the "
         "inventory.",
         finds=lambda evidence: _find_hosts_without_login(evidence, covered=False),
         object="Ingress of *",
