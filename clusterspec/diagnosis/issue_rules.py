@@ -11,7 +11,7 @@ from clusterspec.findings.rule import Rule
 KUSTOMIZATION_CYCLE = Rule(
     "KustomizationCycle",
     summary="Kustomizations or bootstrap units depend on each other in a cycle.",
-    remediation="Remove one dependency of the cycle, or split a Kustomization into an early and a late part.",
+    remediation="Remove one dependency from the cycle, or split one of the Kustomizations in two.",
     failing="Two Kustomizations list each other in dependsOn.",
     harmless="Two Kustomizations depend on the same third one.",
 )
@@ -39,7 +39,7 @@ ETCD_MEMBER_DOWN = Rule(
 ETCD_QUORUM_LOST = Rule(
     "EtcdQuorumLost",
     summary="No API server is ready, and at least half of the etcd members do not accept connections.",
-    remediation="Start the stopped members. Restore a snapshot only if the data of a majority is lost.",
+    remediation="Start the stopped etcd members. Restore a snapshot only if most members have lost their data.",
     failing="Two of three members are stopped.",
     harmless="etcd listens only on loopback, and the API is ready.",
 )
@@ -54,7 +54,8 @@ PATH_MTU_BLACK_HOLE = Rule(
     "PathMtuBlackHole",
     summary="The tunnel to the VPS is configured so that large packets can be dropped silently.",
     remediation=(
-        "Set net.ipv4.tcp_mtu_probing = 1 in PowerDNS' pod, and allow it in the kubelet; keep the MTU at "
+        "Set net.ipv4.tcp_mtu_probing = 1 in the PowerDNS pod, and allow that sysctl in the kubelet. "
+        "Keep the tunnel MTU at "
         "1280."
     ),
     failing="The PowerDNS pod has TCP MTU probing disabled.",
@@ -97,7 +98,7 @@ GIT_BRANCH_WRONG = Rule(
 )
 DELETED_WHILE_IN_USE = Rule(
     "DeletedWhileInUse",
-    summary="An object is marked for deletion, and only a finalizer keeps it.",
+    summary="An object is marked for deletion, and only a finalizer prevents its removal.",
     remediation=(
         "Save the object's data before its pod exits. Annotate such objects with "
         "`kustomize.toolkit.fluxcd.io/prune: disabled`."
@@ -115,7 +116,7 @@ HELM_RELEASE_PENDING = Rule(
 OIDC_CLIENT_PUBLIC = Rule(
     "OidcClientPublic",
     summary="An application's OIDC client does not require a client secret.",
-    remediation="Make the client confidential, with the secret that Vault keeps for it.",
+    remediation="Make the OIDC client confidential, and give it the client secret that is stored in Vault.",
     failing="Gitea is registered as a public client.",
     harmless="The client is confidential and also uses PKCE.",
 )
@@ -130,7 +131,7 @@ REDIRECT_URI_REJECTED = Rule(
     "RedirectUriRejected",
     summary="The identity provider rejects the redirect URI that an application sends.",
     remediation=(
-        "If the URI that the application sends is right, register exactly that; otherwise correct the "
+        "If the application sends the correct redirect URI, register it with the identity provider. Otherwise, fix the "
         "application's public URL."
     ),
     failing="The application has a new hostname, and its client still has the old one.",
@@ -146,7 +147,7 @@ CLIENT_SECRET_REJECTED = Rule(
 INGRESS_WITHOUT_ROOT_PATH = Rule(
     "IngressWithoutRootPath",
     summary="No Ingress routes the root path of a website.",
-    remediation='Add the path "/" to the rule of its host.',
+    remediation='Add the path "/" to the Ingress rule for this host.',
     failing="The only Ingress of a host has the path /app.",
     harmless="A Matrix server routes only its API paths.",
 )
@@ -160,7 +161,7 @@ POD_ROUTE_MISSING = Rule(
 DNS_FORWARDING_LOOP = Rule(
     "DnsForwardingLoop",
     summary="The cluster DNS forwards queries to itself.",
-    remediation="Forward to a resolver outside the cluster.",
+    remediation="Configure the cluster DNS to forward queries to a resolver outside the cluster.",
     failing="The Corefile forwards public names to a loopback address.",
     harmless="CoreDNS forwards public names to the router.",
 )
@@ -188,9 +189,9 @@ KUBELET_STOPPED = Rule(
 VPS_HANDSHAKE_FAILS = Rule(
     "VpsHandshakeFails",
     summary="TLS handshakes succeed at the ingress VIP, but fail for every website at the VPS.",
-    remediation="Set proxy_protocol on both sides or on neither.",
+    remediation="Enable proxy_protocol on both the VPS and the ingress controller, or disable it on both.",
     failing="Only the VPS has the PROXY protocol enabled.",
-    harmless="The VPS and the ingress controller both have it enabled.",
+    harmless="The VPS and the ingress controller both have the PROXY protocol enabled.",
 )
 STORE_KV_VERSION_MISMATCH = Rule(
     "StoreKvVersionMismatch",

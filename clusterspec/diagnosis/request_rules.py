@@ -34,7 +34,7 @@ NAME_SERVER_SILENT = Rule(
 )
 ZONE_OUTDATED = Rule(
     "ZoneOutdated",
-    summary="The VPS lacks a record that the primary name server has.",
+    summary="A DNS record exists on the primary name server, but is missing on the VPS.",
     remediation="Find out why the zone is not transferred from the primary.",
     failing="The VPS serves a zone that is a day old.",
     harmless="Both servers have the record.",
@@ -42,7 +42,7 @@ ZONE_OUTDATED = Rule(
 )
 WRONG_ADDRESS = Rule(
     "WrongAddress",
-    summary="In public DNS, a host of the domain resolves to an unreachable address instead of the VPS.",
+    summary="Public DNS resolves a cluster hostname to an unreachable address instead of the VPS.",
     remediation="Point the DNS record to the address of the VPS.",
     failing="The record has the private address of the ingress controller.",
     harmless="The record points to a CDN that serves the website.",
@@ -51,7 +51,7 @@ WRONG_ADDRESS = Rule(
 HOST_OUTSIDE_ZONE = Rule(
     "HostOutsideZone",
     summary="A host does not resolve, and is not in a zone that the cluster serves.",
-    remediation="Use a host of the cluster's domain, or add the record in the zone that it belongs to.",
+    remediation="Use a hostname in the cluster's domain, or add a DNS record to the hostname's own zone.",
     failing="An Ingress has the host wiki.example.com in a cluster that serves example.org.",
     harmless="The cluster's name server also serves example.com, and has the record.",
 )
@@ -66,7 +66,7 @@ NO_CONNECTION = Rule(
 TUNNEL_BROKEN = Rule(
     "TunnelBroken",
     summary="The ingress VIP responds on the local network, but the VPS cannot reach it.",
-    remediation="Check the tunnel, and that the VPS has the route to the VIPs.",
+    remediation="Check that the tunnel is up and that the VPS has a route to the VIPs.",
     failing="No node advertises the route to the tailnet.",
     harmless="The VPS connects to the VIP through the tunnel.",
     former_reasons=("NoRoute",),
@@ -74,7 +74,7 @@ TUNNEL_BROKEN = Rule(
 )
 NOT_FORWARDED = Rule(
     "NotForwarded",
-    summary="A website works at the ingress VIP, but two requests through the VPS fail.",
+    summary="A website works at the ingress VIP, but failed twice when requested through the VPS.",
     remediation="Check the configuration and the log of the proxy on the VPS.",
     failing="The host is missing from the proxy's SNI map.",
     harmless="The website has recovered since the first request.",
@@ -89,7 +89,7 @@ TARGET_PORT_CLOSED = Rule(
 )
 ERROR_ANSWER = Rule(
     "ErrorAnswer",
-    summary="A website returns an HTTP error that no finding about its Kubernetes objects explains.",
+    summary="A website returns an HTTP error, and no cause was found in its Kubernetes objects.",
     remediation="Read the logs of the application's pods and of the ingress controller.",
     failing="A ready pod returns HTTP 500.",
     harmless="A website redirects to its login page.",

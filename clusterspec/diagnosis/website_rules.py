@@ -134,7 +134,7 @@ NO_LONGER_SERVED = Rule(
     "NoLongerServed",
     summary=(
         "A URL that worked in an earlier run and is still needed no longer works. "
-        "This is a problem in the first run that detects it, and then a warning for a week."
+        "The first run that detects this reports a problem; later runs report a warning for a week."
     ),
     remediation="Revert the recent change to the route, its controller or the application's settings.",
     failing="After a change to `rewrite-target`, the path `/api` returns 404.",
@@ -152,7 +152,7 @@ LOGIN_ADDED = Rule(
     summary="A URL that was public in an earlier run now requires a login.",
     remediation="",
     failing="A Middleware with `basicAuth` was added to the route.",
-    harmless="A new path has a login from the start.",
+    harmless="A new path has required a login since it was added.",
     level="warning",
 )
 UNPUBLISHED = Rule(

@@ -33,7 +33,9 @@ def discover_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
     yield Fact("repository.path", str(root.absolute()))
     repository = read(root)
     if registries := sorted({registry for registry, _, _ in mirrors(repository)}):
-        yield Fact("registry.mirrored", registries, "the machines' mirrors in the repository")
+        yield Fact(
+            "registry.mirrored", registries, "the nodes' registry mirrors, as configured in the repository"
+        )
     for route in routes(repository):
         if route.network is not None and within.subnet_of(route.network):
             yield Fact("routes.advertised", str(route.network), str(route.place))

@@ -26,10 +26,10 @@ from clusterspec.inventory.reference import read_field_docs
 from clusterspec.text import join_with_and
 
 PLACES: Mapping[str, str] = {
-    "cluster.domain": "the zone of your host names",
-    "node.services": "only Talos and the lab have it",
+    "cluster.domain": "the DNS zone that contains your hostnames",
+    "node.services": "applies only to Talos and the lab",
     "talos": "on Talos, `talosctl version` and `talosctl get extensions`",
-    "vips": "the addresses of the API, the ingress controller and the DNS server, if they are virtual ones",
+    "vips": "the VIPs, if any, of the Kubernetes API, the ingress controller and the DNS server",
     "routes": "the route that the cluster advertises on a tailnet, if it has one",
     "cluster.gateway": "the default route of a node; --talosconfig finds it",
     "node.resolvers": "the nodes' DNS resolvers; --talosconfig or --repository finds them",
@@ -44,7 +44,7 @@ PLACES: Mapping[str, str] = {
     "registry.unseen": "small images with BusyBox that the registry has not cached yet",
     "identity.foreign_audience": "an optional scope of the identity provider",
     "storage": "the cluster has no default StorageClass, or several",
-    "probe": "install its DaemonSet: the manifest is in inventories/README.md",
+    "probe": "install the probe DaemonSet: the manifest is in inventories/README.md",
     "repository": "--repository=DIR",
     "vips.api": "the address in the kubeconfig is not a VIP",
 }

@@ -23,7 +23,7 @@ def discover_flux(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the `[gitops]` settings and the credentials for the Git repository."""
     roots = _find_roots(known)
     for root, repository in roots[:1]:
-        source = f"the Kustomization {'/'.join(place(root))}, which no other creates"
+        source = f"the Kustomization {'/'.join(place(root))}, which no other Kustomization creates"
         alternatives = (
             place(other)[1] for other, _ in roots if _applies_itself(other) == _applies_itself(root)
         )

@@ -142,7 +142,9 @@ class ZoneLookup:
         for server in self.servers:
             response = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT_SECONDS)
             if isinstance(response, Answer) and (data := response.data(kind)):
-                return tuple(value.rstrip(".") for value in data), f"the {kind} record of {name}, by {server}"
+                return tuple(
+                    value.rstrip(".") for value in data
+                ), f"the {kind} record of {name}, as returned by {server}"
         return (), ""
 
     def timers(self, zone: str) -> Iterator[Fact]:

@@ -80,7 +80,7 @@ def nodes(known: DiscoveredCluster) -> Iterator[Fact]:
         str(sysctl["name"]) for pod in pods for sysctl in parts(pod, "spec", "securityContext", "sysctls")
     )
     if unsafe := sorted(set(sysctls) - _SAFE_SYSCTLS):
-        yield Fact("node.unsafe_sysctls", unsafe, "the pods that set them")
+        yield Fact("node.unsafe_sysctls", unsafe, "the pods that set these sysctls")
     interfaces = {
         str(name)
         for advertisement in known.snapshot.all("L2Advertisement")
@@ -156,7 +156,7 @@ def vips(known: DiscoveredCluster) -> Iterator[Fact]:
         yield Fact(
             "routes.advertised",
             str(find_enclosing_network(routed_addresses)),
-            "the smallest network with these addresses",
+            "the smallest network that contains the load balancer addresses",
             guess=True,
         )
 
@@ -172,7 +172,12 @@ def ranges(known: DiscoveredCluster) -> Iterator[Fact]:
     ]
     if node_addresses:
         lan = widen_to_common_prefix(find_enclosing_network([*node_addresses, *_list_pool_bounds(known)]))
-        yield Fact("cluster.node_network", str(lan), "a usual network with all nodes and pools", guess=True)
+        yield Fact(
+            "cluster.node_network",
+            str(lan),
+            "a common subnet size that covers all nodes and address pools",
+            guess=True,
+        )
     yield from (fact for fact in _discover_configured_networks(known) if _matches_pod_ips(known, fact))
     for service_cidr in cluster.snapshot.all("ServiceCIDR"):
         for cidr in part(service_cidr, "spec").get("cidrs") or ():

@@ -86,7 +86,7 @@ def _make_website_facts(name: str, workload: Workload, host: str, *, public: boo
     if workload.name != name:
         yield Fact(f"services.{name}.workload", workload.name)
     if public:
-        yield Fact(f"services.{name}.public_paths", ["/"], "Matrix has a login of its own")
+        yield Fact(f"services.{name}.public_paths", ["/"], "Matrix handles its own authentication")
 
 
 def _find_test_websites(known: DiscoveredCluster) -> Iterator[tuple[Workload, str]]:
@@ -138,7 +138,11 @@ def discover_idle_workloads(known: DiscoveredCluster) -> Iterator[Fact]:
         if part(workload.body, "spec").get("replicas") == 0
     ]
     if idle:
-        yield Fact("cluster.idle_workloads", sorted(idle), "scaled to 0 now; remove those that should run")
+        yield Fact(
+            "cluster.idle_workloads",
+            sorted(idle),
+            "scaled to 0 now; remove any workload that should be running from this list",
+        )
 
 
 def discover_vault(known: DiscoveredCluster) -> Iterator[Fact]:

@@ -54,7 +54,7 @@ def discover_provider_host(
         return Fact(KEY, host, source).tied_with(configured_hosts)
     if not hosts:
         return None
-    source = f"no login was seen to lead there, but it leads to {known.products[known.provider]}"
+    source = f"this host routes to {known.products[known.provider]}, but no login redirect to it was observed"
     return Fact(KEY, hosts[0], source, guess=len(hosts) > 1, assumed=True).tied_with(hosts)
 
 

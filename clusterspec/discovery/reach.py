@@ -196,4 +196,8 @@ def discover_missing_programs(known: DiscoveredCluster, workstation: Workstation
         probes["talosctl"] = lambda: any(map_concurrently(workstation.can_reach_talos, addresses).values())
     availability = map_concurrently(lambda name: probes[name](), probes)
     if missing := sorted(name for name, works in availability.items() if not works):
-        yield Fact(PROGRAMS_KEY, missing, "not usable on this machine; remove what you install")
+        yield Fact(
+            PROGRAMS_KEY,
+            missing,
+            "not usable on this machine; remove a program from this list once you install it",
+        )

@@ -62,13 +62,17 @@ def _discover_from_redirects(client: Stranger, sso_pages: list[Entrance]) -> Ite
     metadata = issuers.search(client, first)
     if issuer := _issuer_of(metadata.document if metadata else None):
         yield Fact(
-            "sign_in.issuer", issuer, f"its discovery document, found by the login of {first.host}"
+            "sign_in.issuer",
+            issuer,
+            f"the OIDC discovery document, found by following the login redirect of {first.host}",
         ).tied_with(alternatives)
     else:
         yield Fact("sign_in.provider", provider, f"the login of {first.host}").tied_with(alternatives)
     if websites := entrances.websites(sso_pages, provider):
         yield Fact(
-            "sign_in.websites", [website.url for website in websites], f"their logins lead to {provider}"
+            "sign_in.websites",
+            [website.url for website in websites],
+            f"these websites redirect to {provider} for login",
         )
 
 
@@ -88,7 +92,7 @@ def _discover_from_settings(client: Stranger, known: DiscoveredCluster, hosts: s
 
 def _discover_from_root_urls(client: Stranger, hosts: set[str]) -> list[Fact]:
     served = _fetch_issuers(client, (f"https://{host}" for host in sorted(hosts)))
-    source = "the only published host with a discovery document"
+    source = "the only published host with an OIDC discovery document"
     return [Fact("sign_in.issuer", issuer, source) for issuer in served.values() if len(served) == 1]
 
 

@@ -39,7 +39,7 @@ def describe_unsupported(known: DiscoveredCluster) -> Iterator[str]:
                 yield f"{program} ({matches[0]}): {explanation}"
     talos, all_nodes = networks.talos_nodes(known), known.snapshot.all("Node")
     if 0 < len(talos) < len(all_nodes):
-        yield f"Talos on {len(talos)} of {len(all_nodes)} nodes: its scenarios need it on every node"
+        yield f"Talos on {len(talos)} of {len(all_nodes)} nodes: the Talos scenarios require Talos on every node"
     others = (workload for workload in known.workloads if workload not in explained)
     if hosts := sorted({host for workload in others for host in hosts_of(known.cluster, workload)}):
         yield f"the applications at {text.join_with_and(hosts)}: only the generic website checks apply"

@@ -292,7 +292,7 @@ def _require_started(site: Site, workload: Ref, name: str, failure_reason: str) 
         raise rules.failed(
             workload,
             rules.NOT_STARTING_ON_COPY,
-            f"it does not start on the restored data: {failure_reason}",
+            f"the application does not start on the restored data: {failure_reason}",
             output,
         )
 

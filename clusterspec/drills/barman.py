@@ -45,7 +45,9 @@ def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref)
     if _get_backup_method(plan) != PLUGIN:
         return {}
     if not (name := _get_plugin_parameters(source).get("barmanObjectName")):
-        raise CannotDrill(f"{ref} has no destination: its Cluster names no ObjectStore in spec.plugins")
+        raise CannotDrill(
+            f"{ref} has no backup destination: its Cluster names no ObjectStore in spec.plugins"
+        )
     store = Ref("ObjectStore", ref.namespace, name)
     if not (manifest := site.get(store, _API_VERSION)):
         raise rules.failed(store, NOT_FOUND, "it does not exist, and the restore needs it")
@@ -79,7 +81,7 @@ def object_store(
     elif store := part(source, "spec", "backup", BUILT_IN):
         server = store.get("serverName")
     else:
-        raise CannotDrill(f"{ref} has no destination: its Cluster lacks spec.backup.{BUILT_IN}")
+        raise CannotDrill(f"{ref} has no backup destination: its Cluster lacks spec.backup.{BUILT_IN}")
     if identity := next(
         (key for table in _list_credentials(store) for key in _WORKLOAD_IDENTITY_KEYS if table.get(key)), ""
     ):

@@ -66,7 +66,7 @@ _KNOWN_ERRORS = (
     (
         "first needed WAL",
         rules.BACKUP_DAMAGED,
-        "its object store lacks the WAL with which its newest backup starts",
+        "its object store lacks the WAL segment at the start of the newest backup",
     ),
     ("An error occurred (403)", rules.REPOSITORY_UNREADABLE, "its object store refuses the credential"),
     ("Can't connect to cloud provider", rules.REPOSITORY_UNREADABLE, "its object store does not answer"),
@@ -117,7 +117,7 @@ def restore(site: Site, origin: Origin) -> Copy:
     keeper.wait_for(site, job, preflight_pvc)
     pod = _wait_for_instance(site, origin, name, "Initialized", "the backup is recovered")
     site.scratch.delete("NetworkPolicy", storage_policy["metadata"]["name"])
-    _wait_for_instance(site, origin, name, "Ready", "the server on the copy is ready")
+    _wait_for_instance(site, origin, name, "Ready", "the restored database server is ready")
     return Copy(
         origin,
         backup.get("stoppedAt", ""),
@@ -309,7 +309,7 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
 
     def poll_pods() -> tuple[str, Place | None]:
         cluster_pods = site.api.list(
-            "the pods of the copy",
+            "the pods of the restored Cluster",
             f"/api/v1/namespaces/{site.namespace}/pods",
             labelSelector=f"{CLUSTER_LABEL}={name}",
         )
@@ -328,7 +328,9 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
             origin.backup.plan, "\n".join(site.log(container, _LOG_LINES) for container in log_containers)
         )
     status = part(site.get(Ref("Cluster", site.namespace, name), _API_VERSION) or {}, "status")
-    phase = f"{status.get('phase', 'the operator has not begun')} {status.get('phaseReason', '')}".strip()
+    phase = (
+        f"{status.get('phase', 'no status from the operator yet')} {status.get('phaseReason', '')}".strip()
+    )
     reason = f'the timeout "restored" expired; the restored Cluster reports: {phase}\n{site.warnings()}'
     raise CannotObserve("the recovery", "the restore test's namespace", reason.strip())
 

@@ -137,10 +137,10 @@ def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
         message = f"pg_restore cannot read its dump {dump.file} to the end"
         raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
     if process.returncode == NO_PROGRAM:
-        message = f"the server's image lacks its client, or {dump.unpack.split()[0]}"
+        message = f"the database server's image lacks either the database client or {dump.unpack.split()[0]}"
         raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, process.stderr)
     if process.returncode or set(_SQLSTATE.findall(process.stderr)) - _HARMLESS_SQLSTATES:
-        message = f"a new server does not accept its dump {dump.file}"
+        message = f"a new database server failed to load the dump {dump.file}"
         # The MariaDB client echoes the failed statement, which contains row data.
         errors = [line for line in process.stderr.splitlines() if "error" in line[:80].lower()]
         raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))

@@ -164,7 +164,7 @@ class Drill:
         if ping.returncode == NO_PROGRAM:
             raise CannotDrill(f"the image of {application.workload} has no client to load the dump")
         if ping.returncode:
-            message = "a new server rejects the credentials in its environment variables"
+            message = "the new database server rejects the credentials in its environment variables"
             raise rules.failed(application.workload, rules.NOT_STARTING_ON_COPY, message, ping.stderr)
         databases.load(server, origin.backup.plan, dump, applications.get_mount_path(files))
         self.copies[-1] = replace(
@@ -213,7 +213,8 @@ class Drill:
         )
         if tools is None:
             raise CannotDrill(
-                f"no restore in this test provides an image for checking the isolation of {workload}"
+                f"cannot check the network isolation of {workload}: no restore step provides an image "
+                "to run the check in"
             )
         application = applications.start(
             site,

@@ -99,7 +99,12 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
             polls.append(list_reachable())
             return polls[-1]
 
-        site.wait(poll_targets, not_, "the NetworkPolicy stops the copy's connections", _ENFORCEMENT_TIMEOUTS)
+        site.wait(
+            poll_targets,
+            not_,
+            "the NetworkPolicy blocks the restored application's connections",
+            _ENFORCEMENT_TIMEOUTS,
+        )
         reached = polls[-1] or (polls[-2] if len(polls) > 1 else [*targets])
         if len(reached) == len(targets):
             reason = "the network does not enforce a NetworkPolicy"

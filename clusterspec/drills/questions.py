@@ -197,7 +197,7 @@ def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Findin
     visit = site.wait(
         lambda: pages.visit(vantage, url),
         lambda visit: isinstance(visit, pages.Page) and not visit.dead_end,
-        f"the copy answers for {path}",
+        f"the restored application responds at {path}",
         "website_answers",
     )
     if not isinstance(visit, pages.Page):
@@ -224,5 +224,5 @@ def check_age(drill: Drill, at_most: timedelta) -> list[Finding]:
         raise CannotDrill("the backup time is unknown because the scenario uses a custom restore command")
     if datetime.now(UTC) - datetime.fromisoformat(copy.taken) <= at_most:
         return []
-    message = f"the newest backup in its store was taken at {copy.taken}"
+    message = f"the newest backup in the backup storage was taken at {copy.taken}"
     return [rules.finding(copy.origin.backup.plan, rules.BACKUP_TOO_OLD, message)]

@@ -122,7 +122,10 @@ class Repository:
         if not process.returncode:
             return process.stdout
         if process.returncode == _WRONG_PASSWORD or _NO_KEY_MESSAGE in process.stderr:
-            rule, message = rules.REPOSITORY_PASSWORD_WRONG, "its password does not open its repository"
+            rule, message = (
+                rules.REPOSITORY_PASSWORD_WRONG,
+                "the configured password does not unlock the backup repository",
+            )
         elif unknown := sorted(
             name for name, value in self._call.variables.items() if _is_unresolved_setting(name, value)
         ):
@@ -130,7 +133,10 @@ class Repository:
                 f"{self.plan} determines {in_words(unknown)} only at run time: {RESTORE_COMMAND_ADVICE}"
             )
         elif process.returncode == _NO_REPOSITORY:
-            rule, message = rules.REPOSITORY_MISSING, "there is no repository at its address"
+            rule, message = (
+                rules.REPOSITORY_MISSING,
+                "there is no repository at the configured backup address",
+            )
         elif arguments[0] == "snapshots":
             rule, message = (
                 rules.REPOSITORY_UNREADABLE,
@@ -139,7 +145,7 @@ class Repository:
         else:
             rule, message = (
                 rules.BACKUP_DAMAGED,
-                "the list of the files in its newest snapshot cannot be read",
+                "the files in its newest snapshot cannot be listed",
             )
         raise rules.failed(self.plan, rule, message, _extract_messages(process.stderr))
 
@@ -159,7 +165,10 @@ class Repository:
             ) from None
         matching_snapshots = self._select_snapshots(snapshots, path)
         if not matching_snapshots:
-            message = f"none of the {len(snapshots)} snapshots in its repository has its host, tags and paths"
+            message = (
+                f"none of the {len(snapshots)} snapshots in the repository matches this backup's host, tags "
+                "and paths"
+            )
             raise rules.failed(
                 self.plan, rules.BACKUP_MISSING, message if snapshots else "its repository is empty"
             )

@@ -11,7 +11,7 @@ from clusterspec.findings.rule import Rule
 
 REPOSITORY_PASSWORD_WRONG = Rule(
     "RepositoryPasswordWrong",
-    summary="The password of a backup does not open its repository.",
+    summary="The configured password does not unlock the backup repository.",
     remediation="Restore the password that the repository was created with.",
     failing="The Secret was regenerated.",
     harmless="The repository cannot be reached at all.",
@@ -49,7 +49,7 @@ BACKUP_EMPTY = Rule(
     summary="The newest backup contains no files, or only empty files.",
     remediation="Check that the backup reads the directory that the application writes to.",
     failing="The backup reads the wrong directory.",
-    harmless="Some of its files are empty.",
+    harmless="Some files in the backup are empty.",
 )
 BACKUP_DAMAGED = Rule(
     "BackupDamaged",
@@ -60,10 +60,10 @@ BACKUP_DAMAGED = Rule(
 )
 BACKUP_TOO_OLD = Rule(
     "BackupTooOld",
-    summary="The newest backup in the store is older than the scenario allows.",
+    summary="The newest backup in the backup storage is older than the scenario allows.",
     remediation="",
     failing="The Job succeeds every night but writes to another location.",
-    harmless="Old snapshots are kept beside last night's.",
+    harmless="The repository has old snapshots as well as one from last night.",
 )
 DUMP_TRUNCATED = Rule(
     "DumpTruncated",
@@ -77,7 +77,7 @@ DUMP_NOT_LOADED = Rule(
     summary="A database dump cannot be loaded into a new server.",
     remediation="",
     failing="The dump needs an extension that the image lacks.",
-    harmless="The dump names a role that only the source has.",
+    harmless="The dump refers to a role that exists only on the production database server.",
 )
 NO_ROOM_FOR_RESTORE = Rule(
     "NoRoomForRestore",

@@ -39,14 +39,22 @@ _KNOWN_ERRORS = (
     (
         "invalid repository password",
         rules.REPOSITORY_PASSWORD_WRONG,
-        "its password does not open its repository",
+        "the configured password does not unlock the backup repository",
     ),
-    ("repository not initialized", rules.REPOSITORY_MISSING, "there is no repository at its address"),
-    ("snapshot not found", rules.BACKUP_MISSING, "its repository lacks the snapshot of its newest upload"),
-    ("BLOB not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
-    ("content not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
-    ("object not found", rules.BACKUP_DAMAGED, "its repository lacks a part of its newest upload"),
-    ("invalid checksum", rules.BACKUP_DAMAGED, "its newest upload cannot be read completely"),
+    (
+        "repository not initialized",
+        rules.REPOSITORY_MISSING,
+        "there is no repository at the configured backup address",
+    ),
+    (
+        "snapshot not found",
+        rules.BACKUP_MISSING,
+        "the newest backup's snapshot is missing from the repository",
+    ),
+    ("BLOB not found", rules.BACKUP_DAMAGED, "part of the newest backup is missing from the repository"),
+    ("content not found", rules.BACKUP_DAMAGED, "part of the newest backup is missing from the repository"),
+    ("object not found", rules.BACKUP_DAMAGED, "part of the newest backup is missing from the repository"),
+    ("invalid checksum", rules.BACKUP_DAMAGED, "the newest backup cannot be read completely"),
     ("error to initialize data path", rules.REPOSITORY_UNREADABLE, "its repository cannot be opened"),
 )
 """Maps text in Velero and Kopia errors to a rule and a message."""
@@ -146,10 +154,13 @@ def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
         message = f"its newest completed run, {run.name}, has no upload of {pvc}"
         raise rules.failed(plan, rules.BACKUP_MISSING, message)
     if not part(upload, "status").get("snapshotID"):
-        raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} has found {pvc} empty, and has stored nothing")
+        raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} stored nothing because {pvc} was empty")
     # A Restore needs Kubernetes objects as well as files. `backup.copied` only lists runs that have them.
     if not uncertainties:
-        message = f"{run} has the files of {pvc}, but lacks the PVC or the location that a Restore needs"
+        message = (
+            f"{run} has the files of {pvc}, but lacks the PVC object or the storage location that a Velero "
+            "Restore needs"
+        )
         raise rules.failed(plan, rules.BACKUP_MISSING, message)
     if all(uncertainties):
         raise CannotDrill(
@@ -189,8 +200,8 @@ def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObjec
         for repository in site.api.list("Velero's repositories", path)
     ):
         raise CannotDrill(
-            f"Velero has no BackupRepository for {pvc.namespace} in {location}. For a restore it would create "
-            "one, and that may write to the store; its next backup creates it too"
+            f"Velero has no BackupRepository for {pvc.namespace} in {location}. A restore would create "
+            "one, which may write to the store (the backup bucket). Run a Velero backup first to create it"
         )
     return {
         "backupStorageLocation": location,
@@ -207,7 +218,7 @@ def _reject_host_path_volume(site: Site, files: Files) -> None:
     name = part(pvc, "spec").get("volumeName")
     if name and "hostPath" in part(site.get(Ref("PersistentVolume", "", name)) or {}, "spec"):
         raise CannotDrill(
-            f"the StorageClass {files.class_name} makes hostPath volumes, which Velero cannot write: "
+            f"the StorageClass {files.class_name} provisions hostPath volumes, which Velero cannot restore to: "
             "set drills.storage_class in the inventory to another StorageClass"
         )
 
@@ -235,7 +246,7 @@ def _run_pod_volume_restore(site: Site, plan: Ref, namespace: str, source: JsonO
     try:
         status = site.wait(poll_status, _is_accepted, "Velero's node agent begins", "volume_mounted")
         if not _is_accepted(status):
-            reason = f"no Velero node agent on {pod['spec'].get('nodeName')} has accepted it"
+            reason = f"no Velero node agent on {pod['spec'].get('nodeName')} has accepted the restore request"
             raise CannotObserve("the restore", "the restore test's namespace", reason)
         status = site.wait(
             poll_status,
@@ -267,4 +278,4 @@ def classify_failure(plan: Ref, status: JsonObject) -> Exception:
         if error_text in status_message:
             remediation = _DAMAGED_BACKUP_ADVICE if rule is rules.BACKUP_DAMAGED else None
             return rules.failed(plan, rule, message, chain, remediation=remediation)
-    return rules.failed(plan, rules.RESTORE_FAILED, "Velero has not restored its newest upload", chain)
+    return rules.failed(plan, rules.RESTORE_FAILED, "Velero failed to restore the newest backup", chain)

@@ -155,10 +155,13 @@ def find_stop_error(site: Site) -> Found | None:
         )
         if match := _NO_SPACE_MESSAGE.search("\n".join((log, *termination_messages))):
             disk = "its disk" if match[1].startswith(VOLUMES) else "the node's own disk"
-            message = f"the copy was stopped, because {disk} came near the reserve of {int(match[3]) / 2**10:,.0f} MiB"
+            message = (
+                f"the restore test was stopped because free space on {disk} was near the reserve of "
+                f"{int(match[3]) / 2**10:,.0f} MiB"
+            )
             return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
         # The termination message may be lost with the container, but only the watchdog overfills this volume.
         if _STATE_VOLUME in part(pod, "status").get("message", ""):
-            message = "the copy was stopped, because a disk came near its reserve"
+            message = "the restore test was stopped because a disk was nearly full"
             return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
     return None

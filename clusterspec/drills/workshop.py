@@ -180,7 +180,7 @@ class RestorePods:
             status["name"] == container["name"] and part(status, "state", "terminated")
             for status in list_container_statuses(site.pod(name))
         ):
-            raise CannotDrill(f"no shell runs in the image {container['image']}: {startup_problem}")
+            raise CannotDrill(f"cannot start a shell in the image {container['image']}: {startup_problem}")
         reason = f"the pod for the restore does not start: {startup_problem}"
         if (
             pvc_name
@@ -278,5 +278,5 @@ class RestorePods:
         if not self._site.shell(files.reader)(
             _FIND_FIRST_FILE_SCRIPT.format("-size +0"), files.folder
         ).stdout:
-            message = f"{what} has no file with content"
+            message = f"{what} contains no files, or only empty files"
             raise rules.failed(self._origin.backup.plan, rules.BACKUP_EMPTY, message)

@@ -44,7 +44,7 @@ KNOWN_ISSUES = define_issues(
         slug="rollout-paused",
         symptom="A new version of a Deployment is applied, but its pods are not replaced.",
         cause="The Deployment is paused.",
-        remediation="Run `kubectl rollout resume` once the new version is meant to start.",
+        remediation="Run `kubectl rollout resume` when you are ready to deploy the new version.",
         finds=find_in_facts(Rollout, lambda rollout: rollout.paused),
         reproduce="clusterspec lab run --profile conformance --fault rollout_paused",
     ),

@@ -73,7 +73,9 @@ def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Com
     if unread_count:
         result.notes.append(f"{format_count_with_verb(unread_count, 'file')} compared only by size")
     if second_listing.unread:
-        result.doubts.append(f"{original} may not list {pluralize(second_listing.unread, 'folder')}")
+        result.doubts.append(
+            f"{original} has no permission to list {pluralize(second_listing.unread, 'folder')}"
+        )
     if all(mount.folder != "/" for mount in original.mounts):
         folders = join_with_and([mount.folder for mount in original.mounts])
         result.notes.append(f"{original} mounts only {folders} of the PVC")
@@ -81,9 +83,9 @@ def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Com
 
 
 _DESCRIPTIONS = {
-    "missing": "missing that the original already had",
-    "different": "different from what the original already had",
-    "excluded": "missing that the backup is configured to exclude",
+    "missing": "missing from the backup despite existing when the backup started",
+    "different": "different from the backup despite being unchanged since the backup started",
+    "excluded": "missing, as the backup is configured to exclude such files",
     "undated": "missing or different whose age is not known",
     "excepted": "excepted",
     "passing": "left out as caches, locks and sessions",

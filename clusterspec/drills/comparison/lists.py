@@ -40,7 +40,11 @@ def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, dat
     if isinstance(original_items, str):
         raise CannotObserve(f"the page {path}", str(original), f"it {original_items}")
     if not original_items:
-        raise CannotObserve(f"the page {path}", str(original), f"no object in it has “{name}” and “{date}”")
+        raise CannotObserve(
+            f"the page {path}",
+            str(original),
+            f"no object in the response has the fields “{name}” and “{date}”",
+        )
     restored_items = _fetch_items(gets[1], path, name, date)
     if isinstance(restored_items, str):
         result.losses.append((rules.BACKUP_LACKS_ITEMS, f"the page {path} {restored_items}"))
@@ -73,7 +77,9 @@ def _fetch_items(get: Get, path: str, name: str, date: str) -> dict[str, float |
         response = get(path)
         if response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
             raise CannotObserve(
-                f"the page {path}", "the restore test", f"it is refused with the status {response.status}"
+                f"the page {path}",
+                "the restore test",
+                f"the request was rejected with HTTP status {response.status}",
             )
         if response.status != HTTPStatus.OK:
             return f"returns HTTP status {response.status}"

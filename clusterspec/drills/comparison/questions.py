@@ -36,7 +36,9 @@ def _get_restored_files(drill: Drill, *, require_unmodified: bool = False) -> tu
     if copy.files is None or copy.dump:
         raise ValueError(f"the backup of {copy.origin.data.ref} is a database: compare its rows")
     if require_unmodified and _is_application_started(drill):
-        raise ValueError("an application changes its files: compare them before it is started on the copy")
+        raise ValueError(
+            "a running application changes the restored files: move this step before the application is started"
+        )
     return copy.files, drill.site.shell(copy.files.reader)
 
 
@@ -81,7 +83,9 @@ def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "
             ),
         )
     if copy.files and drill.applications[-1].pod != server.pod:
-        raise ValueError("an application changes its rows: compare them before it is started on the copy")
+        raise ValueError(
+            "a running application changes the restored rows: move this step before the application is started"
+        )
     server_class = SERVERS[server.engine]
     restored = server_class(drill.site.shell(Place(server.pod, server.container)), "the copy")
     return originals.read(
@@ -163,7 +167,7 @@ def compare_items(drill: Drill, path: str, name: str, date: str, headers: Mappin
         raise ValueError(f'write the page {path} as "/PATH"')
     if restored_app.workload not in drill.copy.origin.applications:
         raise ValueError(
-            f"{restored_app.workload} does not mount {drill.copy.origin.data.ref}, the last copy"
+            f"{restored_app.workload} does not mount {drill.copy.origin.data.ref}, which was restored most recently"
         )
     return originals.read(
         drill,

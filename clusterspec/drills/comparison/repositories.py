@@ -105,9 +105,10 @@ def compare(original: Original, tree_pair: Trees, application: Shell, gets: tupl
 
 _DESCRIPTIONS = {
     "missing": "the application does not serve",
-    "behind": "the application lacks the last commit of",
-    "refused": "without an administrator's credential that the copy accepts, these are not compared:",
-    "unserved": "the original does not serve these either:",
+    "behind": "the restored application lacks the last commit of",
+    "refused": "the restored application needs valid administrator credentials, so these repositories are not "
+    "compared:",
+    "unserved": "the production application does not serve these repositories either:",
 }
 
 

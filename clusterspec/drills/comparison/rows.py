@@ -84,7 +84,7 @@ def compare_server_rows(
             )
             for key, table in original_server.tables(name, start.seconds, scope.excepted).items()
         }
-        hint = "its dump is older than the run that has stored it" if stale_since else ""
+        hint = "the backup run stored an outdated dump, created before the run started" if stale_since else ""
         database_pair = Databases(
             f"the database {name}", original_tables, restored_tables, start.seconds, stale_since, hint=hint
         )
@@ -96,7 +96,7 @@ def compare_server_rows(
     ]
     if uncompared_names := [name for name in uncompared_names if original_server.columns(name)]:
         result.doubts.append(
-            f"these databases of the original are not compared: {join_with_and(uncompared_names)}"
+            f"these production databases are not compared: {join_with_and(uncompared_names)}"
         )
     return result
 
@@ -129,7 +129,9 @@ def _pair_databases(
             if shared_table_counts[name] == max(shared_table_counts.values()) > 0
         ]
         if best[1:]:
-            raise ValueError(f'the dump may be of {join_with_and(best)}: write `in the database "NAME"`')
+            raise ValueError(
+                f'the dump matches the databases {join_with_and(best)}: choose one with `in the database "NAME"`'
+            )
         return dict.fromkeys(best, loaded_database)
     database_name = requested_name or (dump.database if dump else "")
     return {

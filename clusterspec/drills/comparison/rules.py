@@ -33,7 +33,7 @@ BACKUP_INCONSISTENT = Rule(
     summary="A restored database or Git repository is inconsistent.",
     remediation="",
     failing="A SQLite file was copied during a write.",
-    harmless="The original is damaged too.",
+    harmless="The production data is damaged too.",
 )
 NOT_COMPARED = Rule(
     "NotCompared",

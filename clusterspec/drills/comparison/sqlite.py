@@ -87,7 +87,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
             result.doubts.append(f"{name} is missing because the backup is configured to exclude it")
         elif tree_pair.predates(path):
             result.losses.append(
-                (rules.BACKUP_LACKS_FILES, f"{name} is missing, which the original already had")
+                (rules.BACKUP_LACKS_FILES, f"{name} is missing, although it existed when the backup started")
             )
         else:
             result.doubts.append(f"{name} is missing, and may be newer than the backup")
@@ -96,7 +96,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         restored_file, original_file = _fetch(tree_pair.copy, path), _fetch(tree_pair.original, path)
         original = _read_tables(apply_wal(original_file.file, original_file.log or b""))
         if original is None:
-            raise _NotComparable("the original itself does not pass `pragma quick_check`")  # noqa: TRY301
+            raise _NotComparable("the production database itself does not pass `pragma quick_check`")  # noqa: TRY301
         if restored_file.is_amid_write:
             raise _NotComparable("it was copied during a transaction, which only its application can undo")  # noqa: TRY301
         copy = _read_tables(apply_wal(restored_file.file, restored_file.log or b""))
@@ -104,7 +104,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         result.doubts.append(f"{name} is not compared: {error}")
         return
     if copy is None:
-        message = f"{name} does not pass `pragma quick_check`, which the original does"
+        message = f"{name} does not pass `pragma quick_check` after the restore, but passes in production"
         result.losses.append((rules.BACKUP_INCONSISTENT, message))
         return
     if max(original_file.times) < tree_pair.start and tree_pair.predates(path):

@@ -208,13 +208,13 @@ def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
 
 
 _DESCRIPTIONS = {
-    "lost": "lacks data that predates the backup:",
+    "lost": "is incomplete in the backup; this data existed when the backup started but is missing:",
     "different": "differs from data that predates the backup in",
     "undecided": "has missing or different rows that may be newer than the backup:",
     "excluded": "lacks data that the backup is configured to exclude:",
-    "unread": "is not compared in tables that cannot be read within the query limits, or have another key now:",
+    "unread": "has tables that were not compared because they exceed the query limits or their primary key changed:",
     "sampled": f"is not fully compared in tables with more than {MAX_COMPARED_ROWS:,} rows and no usable primary key:",
-    "excepted": "is not compared in the excepted tables",
+    "excepted": "was compared without the excepted tables",
     "passing": "is not compared in the caches, locks and sessions",
     "cut": f"is compared in only the first {MAX_COMPARED_ROWS:,} rows of",
 }

@@ -111,7 +111,9 @@ def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
         elif named_entries:  # a name with a line break
             named_entries[-1] = (f"{named_entries[-1][0]}\n{line}", named_entries[-1][1])
     if not (named_entries and process.stdout.endswith("\nend\n")):
-        raise CannotObserve("the files", whose, first_line(process.stderr) or "their list is not complete")
+        raise CannotObserve(
+            "the files", whose, first_line(process.stderr) or "the file listing is incomplete"
+        )
     entries = {path: entry for name, entry in named_entries if (path := _to_pvc_path(mounts, name))}
     errors = [line for line in process.stderr.splitlines() if not _FILE_DELETED_ERROR.search(line)]
     return Tree(shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors))
@@ -277,8 +279,6 @@ def list_trees(original: Original, files: Files, reader: Shell, scope: Scope) ->
         reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the restore test's pod"
     )
     if restored_tree.unread:
-        raise CannotObserve(
-            "the files of the copy", "the restore test's pod", "some of them cannot be listed"
-        )
+        raise CannotObserve("the restored files", "the restore test's pod", "some of them cannot be listed")
     original_tree = list_files(original.shell, original.mounts, str(original))
     return Trees(original_tree, restored_tree, original.start.seconds, scope)

@@ -133,7 +133,8 @@ ONE_CACHE_SKIPPED = Fault(
 ONE_CACHE_DISTRUSTED = Fault(
     slug="one_cache_distrusted",
     kind=files.FileChanged(on="second worker", paths=(_QUAY_MIRROR_CONFIG,), changes=_WRONG_CA_REPLACEMENT),
-    says="the second worker does not trust the cache's certificate for one registry, and so needs the upstream",
+    says="the second worker does not trust the cache's certificate for one registry, so it depends on the "
+    "upstream registry",
     cause="ImagePullBackOff",
     object="Pod */second-*",
     must_fail=(_PULLS_WITHOUT_UPSTREAM_SCENARIO,),

@@ -39,7 +39,7 @@ CACHE_NEEDS_ITSELF = Fault(
             remove_mirror_fallback("every node"),
         )
     ),
-    says="the registry cache pulls an image at each start, and the mirror of every node has no fallback",
+    says="the registry cache pulls an image at each start, and no node can fall back to the upstream registry",
     cause="mirror-without-fallback",
     object="Node {name of first control-plane node}",
     must_fail=("mirrors-have-fallback", "pulls-without-cache", _COLD_START_SCENARIO),

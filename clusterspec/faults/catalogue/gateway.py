@@ -249,7 +249,7 @@ RULE_WITHOUT_LOGIN = Fault(
 LOGIN_PROXY_SKIPS_ALL = Fault(
     slug="login_proxy_skips_all",
     kind=_change_arguments("members", "doorman", Also(("--skip-auth-route=/",))),
-    says="oauth2-proxy exempts paths by a pattern that matches all of them",
+    says="oauth2-proxy skips authentication for a pattern that matches every path",
     cause="LoginNotAsked",
     object="Middleware members/login",
     must_fail=("protected-paths-ask-for-login",),

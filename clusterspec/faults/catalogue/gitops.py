@@ -146,7 +146,7 @@ BRANCH_WRONG = Fault(
     kind=ObjectChanged(
         f"{_GIT_REPOSITORIES_PATH}/{{gitops.source}}", {"spec": {"ref": {"branch": "clusterspec-unknown"}}}
     ),
-    says="the platform's source names a branch that does not exist",
+    says="the platform's GitRepository refers to a branch that does not exist",
     cause="git-branch-wrong",
     object="GitRepository {gitops.namespace}/{gitops.source}",
     must_fail=(_SOURCES_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),

@@ -297,7 +297,7 @@ GLUE_MISSING = Fault(
         changes=((r"(?m)^\S+\.{cluster.domain}\. IN A .*\n", ""),),
         restarts="pdns",
     ),
-    says="the parent delegates the zone without glue",
+    says="the parent zone delegates the cluster's zone without glue records",
     cause="glue-missing",
     object="Delegation {cluster.domain}",
     must_fail=(
@@ -315,7 +315,7 @@ DS_LEFT_AT_PARENT = Fault(
         changes=((r"(?s)\A(.*)\Z", f"\\1\n{{cluster.domain}}. IN DS 12345 13 2 {'5e' * 32}\n"),),
         restarts="pdns",
     ),
-    says="the parent has a DS record for the zone, which is not signed",
+    says="the parent zone has a DS record for the cluster's zone, which is not signed",
     cause="ds-left-at-parent",
     object="Delegation {cluster.domain}",
     must_fail=(ZONEMASTER,),
@@ -333,7 +333,7 @@ NAME_SERVER_WITHOUT_ADDRESS = Fault(
 NAME_SERVERS_ELSEWHERE = Fault(
     slug="name_servers_elsewhere",
     kind=zones.ZoneChanged("@ NS", ("ns9.{cluster.domain}.",)),
-    says="the NS records of the zone and of the parent differ",
+    says="the cluster's zone and its parent zone list different NS records",
     cause="ns-points-elsewhere",
     object="Zone {cluster.domain}",
     must_fail=("ns-records-agree",),

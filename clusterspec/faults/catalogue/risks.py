@@ -208,7 +208,7 @@ ROLE_GRANTED_TO_ALL = Fault(
     kind=samples.add_role_binding(
         "RoleBinding", "for-all", "edit", {"kind": "Group", "name": "system:serviceaccounts"}
     ),
-    says="every pod may change the objects of a namespace",
+    says="every pod has permission to modify the objects in a namespace",
     cause="GrantedToEveryAccount",
     object=f"RoleBinding {SAMPLE_NAMESPACE}/for-all",
     must_fail=("nothing-granted-to-all",),

@@ -204,7 +204,7 @@ GENERATOR_ROTATES = Fault(
             ),
         )
     ),
-    says="a generator replaces a password every few seconds, and its pod keeps the first one",
+    says="a generator replaces a password every few seconds, but the pod keeps using the original password",
     cause="eso-generator-rotates",
     object="ExternalSecret {services.gitea.namespace}/regenerated",
     must_fail=(
