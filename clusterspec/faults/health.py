@@ -41,7 +41,10 @@ def _check_api_servers(target: Target) -> list[str]:
 def _check_nodes(target: Target) -> list[str]:
     nodes = {node.name: node for node in kubernetes.nodes(target_access.api(target))}
     expected_names = {node.name for node in target.inventory.nodes}
-    missing = [f"the cluster has no node {name}" for name in sorted(expected_names - nodes.keys())]
+    missing = [
+        f"node {name} is in the inventory but not in the cluster"
+        for name in sorted(expected_names - nodes.keys())
+    ]
     unexpected = [f"the inventory has no node {name}" for name in sorted(nodes.keys() - expected_names)]
     return [*missing, *unexpected, *(str(node) for node in nodes.values() if not node.ready)]
 

@@ -179,7 +179,7 @@ def _find_pool(inventory: Strict, address: IPv4Address | None = None) -> Pool:
     for pool in inventory.pools:
         if any(address in address_range for address_range in pool.addresses) if address else pool.auto_assign:
             return pool
-    raise LookupError(f"the inventory has no pool with {address or 'auto_assign'}")
+    raise LookupError(f"the inventory has no address pool with {address or 'auto_assign'}")
 
 
 def _halve_pool_range(inventory: Strict) -> str:

@@ -258,7 +258,7 @@ def detect_dns_server_down(which: str) -> Gate[Target]:
     `which` selects the server by its field name in `diagnosis.chapters.dns.Snapshot`.
     """
     return _make_gate(
-        f"the {which} does not answer",
+        f"the {which} does not respond to DNS queries",
         lambda target: serials.soa(dns.soa(context.build_context(target), which)) is None,
     )
 

@@ -87,7 +87,9 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
         """Parse a reference that a user typed. Raises ValueError unless it has a kind and a name."""
         ref = cls.read(" ".join(text.split()))
         if not ref.name or (not ref.namespace and "/" in (ref.name[0], ref.name[-1])):
-            raise ValueError(f'{text!r} is not like "Deployment shop/wiki" or "Node worker-1"')
+            raise ValueError(
+                f'{text!r} is not an object reference like "Deployment shop/wiki" or "Node worker-1"'
+            )
         return ref
 
     def is_among(self, patterns: Iterable[str]) -> bool:

@@ -103,7 +103,7 @@ PRIVATE_LIST_ADMITS_INTERNET = Fault(
     kind=_annotate_ingresses(
         "flux-receiver", {f"{_NGINX_PREFIX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}
     ),
-    says="a website allows only private addresses, but all traffic through the VPS appears to come from one",
+    says="a website allows only private addresses, but the VPS gives all traffic a private source address",
     cause="InternalHostPublic",
     object="Ingress {services.flux-receiver.namespace}/*",
     must_fail=("internal-hosts-not-public",),

@@ -60,7 +60,11 @@ class OtherAuthority(OfCluster, Change):
         if acme is None:
             return _NO_ACME_MESSAGE
         find_certificate(target, self.service)
-        return None if acme.environment == "production" else "staging is already in use"
+        return (
+            None
+            if acme.environment == "production"
+            else "the inventory already uses the ACME staging environment"
+        )
 
     def _objects(self, target: Target, _place: str) -> Iterable[str]:
         """Return the API paths of the objects that this fault modifies: the ClusterIssuer and the CA bundle."""

@@ -69,7 +69,7 @@ class AgentConfigured(Change):
         return (
             None
             if self._find_ready_agent(target, hosts.select_one(target, self.on))
-            else f"the {self.on} has no ready agent"
+            else f"the {self.on} has no ready Cilium agent"
         )
 
     def _where(self, target: Target) -> Iterable[str]:
@@ -120,7 +120,7 @@ class AgentConfigured(Change):
         eventually(
             lambda: self._find_ready_agent(target, place),
             bool,
-            expected=f"the agent on {place} is ready",
+            expected=f"the Cilium agent on {place} is ready",
             timeouts=_STARTUP_TIMEOUTS,
         )
 

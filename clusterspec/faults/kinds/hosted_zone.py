@@ -55,7 +55,7 @@ class RecordChanged(Change):
     def _read(self, target: Target, _place: str) -> list[str]:
         answer = dns.query(target.vantages["workstation"], layout.HOSTER_ADDRESS, self.name, self.type)
         if not isinstance(answer, dns.Answer):
-            raise OSError(f"the DNS provider does not answer for {self.name}: {answer}")
+            raise OSError(f"the query to the DNS provider for {self.name} failed: {answer}")
         return list(answer.data(self.type))
 
     def _alter(self, _target: Target, _place: str, _saved: list[str]) -> list[str]:

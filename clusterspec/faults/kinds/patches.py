@@ -65,7 +65,9 @@ def resolve_patch(target: Target, current: Any, patch: Any) -> Any:
         return expand_json(target, patch)
     if EACH in patch:
         if not isinstance(current, list):
-            raise LookupError(f"there is no list in which to change {', '.join(sorted(patch[EACH]))}")
+            raise LookupError(
+                f"the patched field is not a list, so the patch cannot change {', '.join(sorted(patch[EACH]))}"
+            )
         elements = cast("list[Json]", current)
         return [apply_patch(element, resolve_patch(target, element, patch[EACH])) for element in elements]
     fields: Mapping[str, Any] = current if _is_object(current) else {}

@@ -77,7 +77,7 @@ def _list_members(target: Target) -> tuple[Member, ...]:
     with open_survey(target) as survey:
         members = survey.control.members()
     if isinstance(members, NetworkFailure):
-        raise OSError(f"the control server does not respond: {members}")
+        raise OSError(f"the tailnet control server does not respond: {members}")
     return members
 
 
@@ -112,11 +112,11 @@ class _InTailnet(FaultKind):
                 peer = eventually(
                     lambda: survey.vps.status().router(survey.plan.route),
                     bool,
-                    expected="the VPS knows a router",
+                    expected="the VPS sees a Tailscale subnet router",
                     timeouts=_ROUTER_TIMEOUTS,
                 )
         if peer is None:
-            raise LookupError("the VPS knows no router")
+            raise LookupError("the VPS sees no Tailscale subnet router")
         standbys = [name for name in survey.plan.routers if name != peer.name]
         return {SERVING: [peer.name], STANDBY: standbys[-1:], STANDBYS: standbys}[self.on]
 
@@ -196,7 +196,7 @@ class ControlStopped(FaultKind):
 
     def _save(self, target: Target, _place: str) -> None:
         if not self._is_reverted(target, "", None):
-            raise LookupError("the control server is down already")
+            raise LookupError("the tailnet control server is down already")
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         self._control_service(target, "stop")

@@ -28,7 +28,7 @@ def add_suspected_quota(snapshot: Snapshot, absent: Finding) -> Finding:
         return replace(
             absent,
             message=f"{absent.message}; suspect: {quota} may refuse it ({usage})",
-            remediation=f"Before you create it, see whether the quota has room for it: `{quota.kubectl('describe')}`",
+            remediation=f"Check that the ResourceQuota has room for the missing object: `{quota.kubectl('describe')}`",
         )
     return absent
 

@@ -34,14 +34,14 @@ FAILED_CREATE = Rule(
     "FailedCreate",
     summary="The API server rejects a workload's pods.",
     remediation="Read its status and Events: `kubectl describe`",
-    failing="The ServiceAccount of its pods does not exist.",
+    failing="A workload's pods use a ServiceAccount that does not exist.",
     harmless="A pod was rejected once, and the workload has all its pods now.",
     check="workloads",
 )
 QUOTA_NEEDS_RESOURCES = Rule(
     "QuotaNeedsResources",
     summary="A ResourceQuota rejects pods that do not set the requests or limits that it tracks.",
-    remediation="Set these requests or limits on every container.",
+    remediation="Set the requests or limits that the ResourceQuota tracks on every container.",
     failing="A quota counts `limits.cpu`, and a container has no such limit.",
     harmless="A pod was rejected once, and the workload has all its pods now.",
     check="workloads",
@@ -50,7 +50,7 @@ QUOTA_NEEDS_RESOURCES = Rule(
 POD_SECURITY_VIOLATION = Rule(
     "PodSecurityViolation",
     summary="A namespace's Pod Security level rejects a workload's pods.",
-    remediation="Give its pods the securityContext that the message names.",
+    remediation="Set the securityContext fields listed in the error in the pod template.",
     failing="A pod may run as root in a namespace with the level `restricted`.",
     harmless="A pod was rejected once, and the workload has all its pods now.",
     check="workloads",

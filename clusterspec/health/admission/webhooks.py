@@ -22,7 +22,7 @@ from clusterspec.text import join_with_and
 WEBHOOK_STOPS_PODS = Rule(
     "WebhookStopsPods",
     summary="A fail-closed admission webhook has no ready pod, so evicted pods could not be recreated.",
-    remediation="Get its pods ready, or delete the webhook if its application was uninstalled.",
+    remediation="Fix the webhook's unready pods, or delete the webhook if its application was uninstalled.",
     failing="The program behind a webhook for all new pods was uninstalled.",
     harmless="That webhook has `failurePolicy: Ignore`.",
     check="admission",
@@ -63,7 +63,7 @@ def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
                     yield Finding.of(
                         WEBHOOK_BLOCKS_ITSELF,
                         ref,
-                        f"{webhook['name']} must admit its own pods, and refuses every pod while none of them runs",
+                        f"{webhook['name']} intercepts its own pods, so they cannot be recreated if all of them stop",
                         Evidence("its pods", join_with_and([pod.name for pod in webhook_pods])),
                         remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
                         "namespaceSelector.",
@@ -82,9 +82,7 @@ def find_webhooks_blocking_drain(snapshot: Snapshot) -> Iterator[Finding]:
                 service = _get_service_ref(webhook)
                 nodes = _find_nodes_with_ready_pods(snapshot, service)
                 if nodes is not None and not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
-                    message = (
-                        f"{webhook['name']} has no ready pod behind {service}, and must admit the next {pod}"
-                    )
+                    message = f"{webhook['name']} has no ready pod behind {service}, so {pod} could not be recreated"
                     yield Finding.of(WEBHOOK_STOPS_PODS, ref, message, because=(service,))
                 elif (
                     nodes

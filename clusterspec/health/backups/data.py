@@ -199,7 +199,7 @@ def _list_doubts(snapshot: Snapshot, ref: Ref, pvcs: Sequence[Ref]) -> Iterator[
                 backup.tool not in _NAMESPACE_SCOPED_TOOLS or backup.plan.namespace == ref.namespace
             )
         if may_include_data:
-            yield f"it is unknown whether {backup.plan} backs it up"
+            yield f"it is unknown whether {backup.plan} backs up this data"
     yield from snapshot.derived(_explain_missing_plans)
 
 

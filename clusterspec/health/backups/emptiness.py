@@ -65,9 +65,12 @@ def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     )
     if not any(get_creation_time(pod) > last.at for pod in _list_writers(snapshot, claim, "Pod")):
         if previous_bytes is None and not last.total_bytes:
-            return f"{last.by} found it empty at {last.at}"
+            return f"{last.by} found the volume empty at {last.at}"
         if previous_bytes and is_small:
-            return f"{last.by} found {size(last.total_bytes)} on it at {last.at}, down from {size(previous_bytes)}"
+            return (
+                f"{last.by} found {size(last.total_bytes)} on the volume at {last.at}, down from "
+                f"{size(previous_bytes)}"
+            )
     return _explain_never_restored(snapshot, claim, former) if is_small else ""
 
 

@@ -156,7 +156,7 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
             "JSON."
         )
         left_out += (
-            LeftOut(pvc, last_run.object, "none of its Jobs mounts it", remediation)
+            LeftOut(pvc, last_run.object, "none of the backup's Jobs mounts the PVC", remediation)
             for pvc in missing_pvcs
             if _was_annotated_before(snapshot.get(pvc), last_run)
         )

@@ -58,7 +58,7 @@ BACKUP_SOURCE_REPLACED = Rule(
     summary="A backup covers an unused PVC, while the application uses a newer PVC that has no backup.",
     remediation="Back up the PVC that the application mounts.",
     failing="`photos` was moved to the PVC `photos-v2`, and its backup still names `photos`.",
-    harmless="`photos` is scaled to 0 and still refers to the same PVC.",
+    harmless="`photos` is scaled to 0 and still refers to the PVC that is backed up.",
     check="backups",
     needs=("PersistentVolumeClaim", "Pod"),
 )
@@ -76,7 +76,7 @@ CLAIM_LEFT_OUT = Rule(
     summary="The last completed backup run skipped a PVC that it should have included.",
     remediation="Fix the reason why the PVC is skipped, or exclude the PVC from the backup.",
     failing="Velero's file system backup is enabled for an application that is scaled to 0.",
-    harmless="The pod got its annotation after that run.",
+    harmless="The pod's backup annotation was added after the last backup run.",
     check="backups",
     needs=("PersistentVolumeClaim", "Pod"),
 )
@@ -382,7 +382,7 @@ def _check_required_age(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
     if newest:
         state = f"its last backup is from {newest}"
     elif dataset.guess:
-        state = "nothing shows that it has a backup"
+        state = "no evidence of a backup was found"
     else:
         state = f"its backup contains only {parts[0]}" if parts else "it has no backup"
     if dataset.guess and not newest:

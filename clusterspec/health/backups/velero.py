@@ -347,7 +347,7 @@ def _explain_skipped_pvc(
             "Mount the volume in a regular container, not only in an init container.",
         )
     elif all(get_creation_time(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
-        yield LeftOut(pvc, run.object, f"its pod was Pending, and {only_running}", "Start another run.")
+        yield LeftOut(pvc, run.object, f"its pod was Pending, and {only_running}", "Run the backup again.")
     elif pvc in in_earlier_runs:
         yield _report_missing_upload(run, pvc)
 

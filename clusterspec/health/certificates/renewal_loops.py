@@ -23,7 +23,7 @@ from clusterspec.jsonobjects import JsonObject, table
 RENEWAL_LOOP = Rule(
     "RenewalLoop",
     summary="A Certificate is due for renewal as soon as it is issued, or more often than the CA's rate limit allows.",
-    remediation="Remove its renewBefore: it is then renewed after two thirds of its lifetime.",
+    remediation="Remove the Certificate's renewBefore. By default, renewal starts after two thirds of the lifetime.",
     failing="A Certificate requests one year with `renewBefore: 2159h`, and the CA grants 2160 hours.",
     harmless="`renewBefore` is longer than the granted lifetime, so cert-manager ignores it.",
     check="references",
@@ -160,7 +160,7 @@ def _check_reissue_rate(
             REISSUED_OFTEN,
             ref,
             f"it was issued {revision:,} times in {_format_duration(age)}, and again just now, "
-            f"although it is due only after {_format_duration(period.due)}",
+            f"although renewal is due only after {_format_duration(period.due)}",
             latent=True,
             aside=True,
         )

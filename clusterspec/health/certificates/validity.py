@@ -35,16 +35,16 @@ CERTIFICATE_FOR_OTHER_NAMES = Rule(
     summary="The certificate of an Ingress does not cover its host.",
     remediation="Add the host to its Certificate, or name a Secret whose certificate covers it.",
     failing="`shop.example.org` is served with a certificate for `wiki.example.org`.",
-    harmless="It is served with a certificate for `*.example.org`.",
+    harmless="`shop.example.org` is served with a certificate for `*.example.org`.",
     check="references",
     needs=("Secret",),
 )
 NOT_RENEWED = Rule(
     "NotRenewed",
-    summary="A certificate that cert-manager has issued is in use, and its Certificate is gone.",
+    summary="A certificate issued by cert-manager is in use, but its Certificate resource no longer exists.",
     remediation="Create the Certificate again.",
     failing="The Certificate was pruned, and the Ingress still serves its Secret.",
-    harmless="The Secret is a copy of one whose Certificate is in another namespace.",
+    harmless="The Secret was copied from another namespace, where its Certificate exists.",
     check="references",
     needs=("Secret", "Certificate"),
 )
@@ -61,8 +61,8 @@ AUTHORITY_ENDS_FIRST = Rule(
     "AuthorityEndsFirst",
     summary="A private CA expires within a month, before a certificate that it has signed is renewed.",
     remediation="Renew the CA, then reissue its certificates.",
-    failing="The CA expires in 9 days, and its certificate is renewed in 200.",
-    harmless="The CA expires in 9 days, and its certificate is renewed in 5.",
+    failing="The CA expires in 9 days, but a certificate that it signed is not due for renewal for 200 days.",
+    harmless="The CA expires in 9 days, and the certificate that it signed is due for renewal in 5 days.",
     check="references",
     needs=("Secret", "Certificate"),
 )
@@ -142,7 +142,7 @@ def _build_secret_finding(snapshot: Snapshot, rule: Rule, secret: Ref, message: 
         rule,
         secret,
         f"{message}; {users[0]} uses it",
-        remediation=f"Find out why it is not renewed: `{producers[0].kubectl('describe')}`"
+        remediation=f"Find out why the certificate is not renewed: `{producers[0].kubectl('describe')}`"
         if producers and rule is not CERTIFICATE_FOR_OTHER_NAMES
         else None,
         related=users,
@@ -211,7 +211,7 @@ def _check_stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterato
                     yield Finding.of(
                         STALE_CERTIFICATE,
                         workload,
-                        f"container {container['name']} mounts {files[0]} by subPath, so it has an earlier "
+                        f"container {container['name']} mounts {files[0]} by subPath, so it still has an older "
                         f"certificate than {secret}, which was renewed at {issued}",
                         related=(pod, secret),
                         latent=True,

@@ -28,9 +28,10 @@ WRITTEN_TWICE = Rule(
 APPLIED_TWICE = Rule(
     "AppliedTwice",
     summary="Several Kustomizations or Argo CD Applications apply the same object and keep overwriting each other.",
-    remediation="Remove it from all but one, with prune switched off for that change.",
-    failing="An object is in two inventories, and was changed for the 17th time a moment ago.",
-    harmless="Both apply the same manifest, so its generation stays 1.",
+    remediation="Keep the object in only one Kustomization or Application. Disable pruning while you remove it "
+    "from the others.",
+    failing="Two Kustomizations manage the same object, which has just been changed for the 17th time.",
+    harmless="Two Kustomizations apply identical manifests, so the object's generation stays at 1.",
     check="conditions",
 )
 
@@ -49,7 +50,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         certificates = [producer for producer in producers if producer.kind == "Certificate"]
         if len(certificates) > 1:
             names = join_with_and([*map(str, certificates)])
-            message = f"{names} have the same secretName, so it has the certificate of only one"
+            message = f"{names} have the same secretName, but the Secret can hold only one certificate"
             yield Finding.of(WRITTEN_TWICE, secret, message, related=certificates, latent=True)
 
 

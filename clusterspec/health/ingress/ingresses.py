@@ -34,9 +34,9 @@ from clusterspec.text import join_with_and
 
 NO_INGRESS_CLASS = Rule(
     "NoIngressClass",
-    summary="An Ingress names no class, and no controller serves such an Ingress.",
+    summary="An Ingress specifies no IngressClass, and no controller serves Ingresses without a class.",
     remediation="Set its ingressClassName.",
-    failing="ingress-nginx watches only its own class, and an Ingress names none.",
+    failing="ingress-nginx watches only its own class, and an Ingress specifies no class.",
     harmless="The controller has the option `--watch-ingress-without-class`.",
     check="references",
     grace=120,  # ingress-nginx gives new Ingresses their address once a minute
@@ -47,17 +47,17 @@ UNKNOWN_INGRESS_CLASS = Rule(
     summary="An Ingress has no address, and its deprecated class annotation names a class that does not exist.",
     remediation="Replace the annotation with ingressClassName.",
     failing="`kubernetes.io/ingress.class: private` has no address, while the other Ingresses have one.",
-    harmless="A controller without an IngressClass has given it an address.",
+    harmless="A controller without an IngressClass has given the Ingress an address.",
     check="references",
     grace=120,  # ingress-nginx gives new Ingresses their address once a minute
     needs=("Ingress", "IngressClass"),
 )
 CLASS_NOT_SERVED = Rule(
     "ClassNotServed",
-    summary="No Ingress of one class has an address, while those of another class have.",
-    remediation="Check that the controller of this class runs.",
+    summary="The Ingresses of one IngressClass have no address, although Ingresses of another class do.",
+    remediation="Check that the ingress controller for this IngressClass is running.",
     failing="The controller of the class `private` was removed, and its IngressClass stayed.",
-    harmless="No controller of the cluster writes addresses.",
+    harmless="No ingress controller in the cluster publishes addresses in the Ingress status.",
     level="warning",
     grace=120,  # ingress-nginx gives new Ingresses their address once a minute
     needs=("Ingress", "IngressClass"),
@@ -65,7 +65,7 @@ CLASS_NOT_SERVED = Rule(
 HOST_CLAIMED_TWICE = Rule(
     "HostClaimedTwice",
     summary="Two Ingresses of one class send the same host and path to different Services.",
-    remediation="Give one of the two rules another host or path.",
+    remediation="Change the host or path in one of the two Ingresses.",
     failing="A copied Ingress keeps the host of its original.",
     harmless="The second Ingress is a canary.",
     former_reasons=("PathInTwoIngresses",),
@@ -75,7 +75,7 @@ HOST_CLAIMED_TWICE = Rule(
 UNKNOWN_AUTH_HOST = Rule(
     "UnknownAuthHost",
     summary="An Ingress authenticates requests against a host that matches no Ingress or Service.",
-    remediation="Check that this name resolves.",
+    remediation="Check that the hostname in the auth-url annotation resolves.",
     failing="`auth-url` names a login server whose Ingress was renamed.",
     harmless="`auth-url` names the host of another Ingress.",
     level="warning",
@@ -249,14 +249,18 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
         return
     likely = confirmed or (class_was_removed and not has_default)
     explanation = (
-        "the default one is given only to new Ingresses" if has_default else "no IngressClass is the default"
+        "the default IngressClass applies only to new Ingresses"
+        if has_default
+        else "no IngressClass is the default"
     )
     yield Finding.of(
         NO_INGRESS_CLASS,
         ingress,
         f"it names no class, and {explanation}" + (", so no controller serves it" if confirmed else ""),
         *(
-            Evidence(f"arguments of {ref}", "none lets it watch Ingresses without a class")
+            Evidence(
+                f"arguments of {ref}", "no argument makes the controller watch Ingresses without a class"
+            )
             for ref in controllers
         ),
         remediation=f"Set ingressClassName to {join_with_and([ref.name for ref in classes])}.",

@@ -77,7 +77,7 @@ def _check_stripped_prefix(
         yield Finding.of(
             PREFIX_STRIPPED,
             ingress,
-            f"its rewrite-target {target} strips {prefix[0]}, but {workload} answers its probe at {probed}",
+            f"its rewrite-target {target} strips {prefix[0]}, but {workload} serves its probe at {probed}",
             check=None if serves_at_prefix else "other",
             related=(workload,),
             suspect=not serves_at_prefix,

@@ -24,9 +24,9 @@ from clusterspec.kube.routes import (
 HOST_NOT_ROUTED = Rule(
     "NoRoute",
     summary="A failing host has no Ingress or route, although other hosts in its domain do.",
-    remediation="Add a rule for this host.",
-    failing="`wiki.example.org` answers 404, and only `shop.example.org` has an Ingress.",
-    harmless="A host of another domain fails, which the cluster does not serve.",
+    remediation="Add an Ingress rule or a route for this host.",
+    failing="`wiki.example.org` returns HTTP 404, and only `shop.example.org` has an Ingress.",
+    harmless="The failing host is in a domain that the cluster does not serve.",
     level="warning",
     needs=("Ingress",),
     shallow=True,  # Says only where the request fails; another finding may explain why.

@@ -11,7 +11,7 @@ from clusterspec.findings.rule import LOGS, Rule
 NO_SPACE_LEFT = Rule(
     "NoSpaceLeft",
     summary="A ready container logs that a file system is full.",
-    remediation="Free space on that file system, or enlarge it.",
+    remediation="Free up space on the full file system, or expand it.",
     failing="A pod keeps logging `write /tmp/upload: no space left on device`.",
     harmless="The same text appears in an info-level line.",
     check="workloads",
@@ -34,7 +34,7 @@ CERTIFICATE_REJECTED = Rule(
 PERMISSION_DENIED = Rule(
     "PermissionDenied",
     summary="A ready container logs that it is denied access to a file.",
-    remediation="Compare the owner and the mount of that file with the container's securityContext.",
+    remediation="Check the file's owner and volume mount against the container's securityContext.",
     failing="A pod keeps logging `can't create /data/state: Read-only file system`.",
     harmless="A program logs the error once at startup and continues without the file.",
     check="workloads",
@@ -57,8 +57,8 @@ REQUESTS_FAIL = Rule(
     "RequestsFail",
     summary="A ready container's access log shows status 500, 502 or 504 for at least one in five requests.",
     remediation="Repeat the request and inspect the response.",
-    failing="For two minutes every second upload has been answered with 500.",
-    harmless="A standby answers its probe with 503.",
+    failing="For two minutes, every second upload has failed with HTTP 500.",
+    harmless="A standby replica returns HTTP 503 to its probe.",
     check="workloads",
     level="warning",
     grace=60,
@@ -66,9 +66,9 @@ REQUESTS_FAIL = Rule(
 )
 JOB_HANGS = Rule(
     "JobHangs",
-    summary="A Job has been silent since an error, and keeps its CronJob from starting the next one.",
+    summary="A running Job has logged nothing since an error and blocks its CronJob's next run.",
     remediation="Set activeDeadlineSeconds in the CronJob's jobTemplate, so that a stuck Job is terminated.",
-    failing="With `concurrencyPolicy: Forbid`, a Job still runs minutes after its last line, an error.",
+    failing="With `concurrencyPolicy: Forbid`, a Job still runs minutes after its log ended with an error.",
     harmless="The Job overruns its schedule, and its last line says that it is copying.",
     check="jobs",
     grace=60,
@@ -105,7 +105,7 @@ CANNOT_CONNECT = Rule(
     remediation="Check that the server is running and that the container is configured with the correct hostname "
     "and port.",
     failing="A pod keeps logging `dial tcp 192.0.2.1:25: connection refused`.",
-    harmless="A program exports traces to localhost by default, and no setting asks for that.",
+    harmless="A program fails to export traces to its default localhost endpoint, and tracing was never configured.",
     check="workloads",
     level="warning",
     grace=60,
@@ -114,7 +114,7 @@ CANNOT_CONNECT = Rule(
 RESOURCE_EXHAUSTED = Rule(
     "ResourceExhausted",
     summary="A ready container logs that it has reached a limit of memory, files, connections or requests.",
-    remediation="Find what uses up that limit, or raise it.",
+    remediation="Raise the limit named in the log, or reduce the container's usage.",
     failing="A pod keeps logging `accept: too many open files`.",
     harmless="The error lasted a few seconds, and the container has worked since.",
     check="workloads",

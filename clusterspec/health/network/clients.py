@@ -51,9 +51,12 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 yield Finding.of(
                     NOT_FOUND,
                     service,
-                    f"it does not exist, and {client} keeps calling it by {setting.where}: {quote.text}",
+                    (
+                        f"it does not exist, but {client} keeps connecting to it (configured in "
+                        f"{setting.where}): {quote.text}"
+                    ),
                     quote,
-                    remediation=f"Create it, or correct the name in {client}.",
+                    remediation=f"Create the Service, or correct the name in {client}.",
                     related=(client,),
                     needed_by=(client,),
                 )
@@ -61,7 +64,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 yield Finding.of(
                     SERVICE_PORT_NOT_FOUND,
                     client,
-                    f"{setting.where} is port {setting.port} of {service}, which has no such port: {quote.text}",
+                    f"{setting.where} points to port {setting.port} of {service}, which has no such port: {quote.text}",
                     quote,
                     remediation=f"Use a port that {service} exposes, or add this port to the Service.",
                     related=(service,),

@@ -48,7 +48,7 @@ NOT_A_LOAD_BALANCER = Rule(
 NOT_ADVERTISED = Rule(
     "NotAdvertised",
     summary="MetalLB has given a Service an address that no node announces.",
-    remediation="Add the pool to an advertisement.",
+    remediation="Add the IPAddressPool to an L2Advertisement or a BGPAdvertisement.",
     failing="The only L2Advertisement names another pool.",
     harmless="The L2Advertisement lists no pools, so it applies to all of them.",
     check="services",
@@ -157,7 +157,7 @@ def _check_service_type(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     # Charts give all their Services the same annotations.
     types = (part(service, "spec").get("type") for service in snapshot.of("Service", ref.namespace).values())
     if address_annotations and "LoadBalancer" not in types:
-        message = f"its annotation {address_annotations[0]} asks for an address, but its type is ClusterIP"
+        message = f"its annotation {address_annotations[0]} requests a load balancer address, but its type is ClusterIP"
         yield Finding.of(NOT_A_LOAD_BALANCER, ref, message, aside=True)
 
 
@@ -181,14 +181,14 @@ def check_advertisement(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObj
         explanation = (
             _explain_no_announcing_node(snapshot, item, pods, advertisements)
             if advertisements
-            else f"no advertisement names its {pool}"
+            else f"no MetalLB advertisement includes {pool}"
         )
         if explanation:
             yield Finding.of(
                 NOT_ADVERTISED,
                 ref,
                 f"{explanation}, so no node announces {list_status_addresses(item)[0]}",
-                remediation="Change the advertisement's nodeSelectors to include a node that can serve it."
+                remediation="Change the advertisement's nodeSelectors to include a node that can serve the Service."
                 if advertisements
                 else None,
                 related=(pool, *advertisements),

@@ -24,10 +24,10 @@ from clusterspec.text import join_with_and
 
 MEMBER_ABSENT = Rule(
     "MemberAbsent",
-    summary="A StatefulSet fails its probes, and a variable lists more members than it has replicas.",
+    summary="A StatefulSet fails its probes, and an environment variable lists more members than there are replicas.",
     remediation="Scale up the StatefulSet, or remove the extra members from the variable.",
-    failing="NODES names web-0 and web-1, there is one replica, and it is not ready.",
-    harmless="The list names an absent member, and the pods are ready.",
+    failing="The variable NODES lists web-0 and web-1, but the StatefulSet has one replica, which is not ready.",
+    harmless="The variable lists a member that does not exist, but all pods are ready.",
     check="workloads",
     level="warning",
     needs=("StatefulSet", "Pod"),

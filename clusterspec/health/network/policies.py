@@ -19,8 +19,8 @@ from clusterspec.text import join_with_and
 
 BLOCKS_TRAFFIC = Rule(
     "BlocksTraffic",
-    summary="A NetworkPolicy forbids a connection that has failed. The CNI plugin may not enforce it.",
-    remediation="Check whether this traffic should be allowed.",
+    summary="A connection failed, and a NetworkPolicy denies it (if the CNI plugin enforces NetworkPolicies).",
+    remediation="If this traffic is intended, allow it in a NetworkPolicy.",
     failing="A website fails, and a NetworkPolicy denies all ingress to its pods.",
     harmless="The policy admits every namespace on that port.",
     level="warning",

@@ -22,7 +22,7 @@ NAME_REFUSED = Rule(
     "NameRefused",
     summary="A CoreDNS `template` returns an error for a Service's DNS name. This is a warning unless a log "
     "confirms it.",
-    remediation="Remove that template, or narrow its zone and match.",
+    remediation="Remove the `template` block from the Corefile, or narrow its zone and `match` pattern.",
     failing="The Corefile has `template IN A shop.svc.cluster.local` with `rcode NXDOMAIN`.",
     harmless="The template rejects only AAAA queries, or search-domain expansions of external names.",
     check="services",
@@ -48,7 +48,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             NAME_REFUSED,
             config_map,
             f"a template in its Corefile answers {response_codes} for {names}",
-            remediation=f"Remove that template, or narrow its zone and match: `{config_map.kubectl('edit')}`",
+            remediation="Remove the CoreDNS template, or narrow its zone and match pattern: "
+            f"`{config_map.kubectl('edit')}`",
         )
         for service in filter(failures.__contains__, refused):
             yield Finding.of(

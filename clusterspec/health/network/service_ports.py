@@ -36,7 +36,7 @@ TARGET_PORT_NOT_FOUND = Rule(
 PROTOCOL_MISMATCH = Rule(
     "ProtocolMismatch",
     summary="A Service port uses UDP while the container port uses TCP, or the reverse.",
-    remediation="Give both ports the protocol that the program speaks.",
+    remediation="Set the Service port and the container port to the protocol that the application uses.",
     failing="The only port of a website's Service has `protocol: UDP`.",
     harmless="A DNS server's Service exposes port 53 for TCP and UDP, and its container declares only TCP.",
     check="services",
@@ -242,7 +242,8 @@ class Ports:
                 self._ref,
                 f"its port {port['port']} has the protocol {protocol}, "
                 f"but the pods of {workload} have port {number} only for {other}",
-                remediation=f"Give both ports the protocol that the program speaks: `{self._ref.kubectl('edit')}`",
+                remediation="Set the Service and container ports to the application's protocol: "
+                f"`{self._ref.kubectl('edit')}`",
                 related=(workload,),
                 needed_by=self._needed_by(port),
             )
@@ -301,7 +302,7 @@ class Ports:
             return
         if all(self._has_port(pod, (port["port"], "TCP")) is False for _, pod in self._pods):
             message = (
-                f"its annotation prometheus.io/port is its own port {scraped}, "
+                f"its annotation prometheus.io/port is set to the Service port {scraped}, "
                 f"but Prometheus scrapes its pods, which listen on {target}"
             )
             yield Finding.of(SCRAPE_PORT_NOT_FOUND, self._ref, message, latent=True)

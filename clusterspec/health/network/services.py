@@ -48,15 +48,15 @@ NO_READY_ENDPOINTS = Rule(
 NO_ENDPOINTS = Rule(
     "NoEndpoints",
     summary="A Service that is in use has neither a selector nor a ready endpoint.",
-    remediation="Give it a selector, or an EndpointSlice.",
-    failing="An Ingress leads to a Service without a selector, whose EndpointSlice is empty.",
+    remediation="Add a selector to the Service, or create an EndpointSlice for it.",
+    failing="An Ingress routes to a Service without a selector, whose EndpointSlice is empty.",
     harmless="Its EndpointSlice has the address of a machine outside the cluster.",
     check="services",
     needs=("Service", "EndpointSlice"),
 )
 ENDPOINTS_STALE = Rule(
     "EndpointsStale",
-    summary="The pods of a Service are ready, and its EndpointSlices have none of them.",
+    summary="A Service's pods are ready but are missing from its EndpointSlices.",
     remediation="Check kube-controller-manager.",
     failing="A pod has been ready for an hour, and the EndpointSlice is empty.",
     harmless="The pod has been ready for five seconds.",
@@ -68,7 +68,7 @@ SELECTOR_MATCHES_NO_POD = Rule(
     "SelectorMatchesNoPod",
     summary="A Service's selector matches no pod. This is only a warning if the Service is unused and has been "
     "empty for a week.",
-    remediation="Correct its selector, or the labels of its pods.",
+    remediation="Correct the Service's selector or the pod labels so that they match.",
     failing="A Service selects `version=v2`, and the pods have `version=v1`.",
     harmless="The selector uses a label that is not in the pod template but that an operator has added to a pod.",
     check="services",
@@ -195,7 +195,7 @@ class Service:
         yield Finding.of(
             ENDPOINTS_STALE,
             self.ref,
-            "its pods are ready, and its EndpointSlices have none of them",
+            "its pods are ready but are missing from its EndpointSlices",
             because=self.snapshot.derived(Pods).labelled(
                 "kube-system", {"component": "kube-controller-manager"}
             ),
@@ -379,7 +379,9 @@ class Service:
             SELECTOR_MATCHES_NO_POD,
             self.ref,
             message,
-            remediation="Delete it if it is left over; no object refers to it." if is_leftover else None,
+            remediation="Delete the Service if it is no longer needed; no object refers to it."
+            if is_leftover
+            else None,
             check="other" if optional and not self._is_used() else None,
             level="warning" if is_leftover else None,
             since=since,

@@ -55,8 +55,10 @@ def find_blocking_budgets(snapshot: Snapshot) -> Iterator[Finding]:
                 BLOCKS_EVICTION,
                 ref,
                 f"it requires {pdb.needed} of {pdb.pods} pods healthy and has {status.get('currentHealthy', 0)}, "
-                f"so a drain would stop at {protected_pods[0]}",
-                remediation=None if pdb.blocks else "Get all its pods ready.",
+                f"so a drain could not evict {protected_pods[0]}",
+                remediation=None
+                if pdb.blocks
+                else "Fix the unready pods that the PodDisruptionBudget covers.",
                 related=workloads,
                 because=() if pdb.blocks else workloads,
             )

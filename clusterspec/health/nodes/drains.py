@@ -23,7 +23,7 @@ from clusterspec.jsonobjects import part
 BUDGETS_OVERLAP = Rule(
     "BudgetsOverlap",
     summary="Two PodDisruptionBudgets cover the same pod, so the API server refuses to evict it.",
-    remediation="Narrow the selector of one of them.",
+    remediation="Change the selectors so that only one PodDisruptionBudget covers the pod.",
     failing="Two PodDisruptionBudgets select the same label.",
     harmless="The second PodDisruptionBudget selects no pod.",
     check="conditions",
@@ -61,7 +61,7 @@ def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
     ]
     message = "it is cordoned, and takes no new pods"
     if local_volumes:
-        message += f"; the pod of {local_volumes[0]} can start nowhere else"
+        message += f"; the pod that uses {local_volumes[0]} cannot start on any other node"
     return Finding.of(
         CORDONED,
         node,
@@ -110,7 +110,7 @@ def _check_pdb(snapshot: Snapshot, pdb: Ref, pods: list[Ref], cordoned: list[Ref
         pdb,
         message,
         Evidence(f"status of {pdb}", "disruptionsAllowed: 0"),
-        remediation="Get all its pods ready." if lacks_pods else None,
+        remediation="Fix the unready pods that the PodDisruptionBudget covers." if lacks_pods else None,
         check="conditions" if blocked_pods else None,
         related=workloads,
         because=workloads if lacks_pods else (),

@@ -229,10 +229,10 @@ def _assess_lost_data(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) ->
 
 def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
     if store.services:
-        return f"it is in this cluster, behind {store.services[0]}, whose data may be there too"
+        return f"the backup is stored in this cluster, behind {store.services[0]}, possibly in the same failure domain"
     if store.is_in_cluster or store.is_elsewhere:
         return ""
-    return f"its location is unknown; set the annotation {stores.DECLARATION} on {plan} to its URL"
+    return f"the backup location is unknown; set the annotation {stores.DECLARATION} on {plan} to the destination URL"
 
 
 def _explain_possible_backup(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) -> str:
@@ -259,7 +259,7 @@ def check_failure_domains(snapshot: Snapshot) -> Iterator[Finding]:
         by_value = group_nodes_by_label(snapshot, label)
         if len(by_value) <= 1 and snapshot.of("Node"):
             message = (
-                f"the nodes have only the value {join_with_and([*by_value])}"
+                f"all nodes with this label have the same value, {join_with_and([*by_value])}"
                 if by_value
                 else "no node has this label"
             )
@@ -276,11 +276,16 @@ def _report_loss(domain_loss: Loss) -> Iterator[Finding]:
         yield Finding.of(
             STOPS_WITH_DOMAIN,
             Ref("Node", "", domain_loss.nodes[0]),
-            f"without {domain_loss.domain} etcd has no majority, and no pod moves: {domain_loss.control_plane}",
+            (
+                f"if {domain_loss.domain} fails, etcd loses quorum and no pod can be rescheduled: "
+                f"{domain_loss.control_plane}"
+            ),
             remediation="Spread the control-plane nodes over three failure domains.",
         )
     for workload, reason in domain_loss.stopped.items():
-        yield Finding.of(STOPS_WITH_DOMAIN, workload, f"it stops without {domain_loss.domain}: {reason}")
+        yield Finding.of(
+            STOPS_WITH_DOMAIN, workload, f"it becomes unavailable if {domain_loss.domain} fails: {reason}"
+        )
     for dataset in domain_loss.data:
         if not (dataset.backup or dataset.has_peers or dataset.doubt):
             message = f"it is stored only in {domain_loss.domain}, and has no backup elsewhere"

@@ -49,7 +49,9 @@ def _is_schedulable(snapshot: Snapshot, node: Ref) -> bool:
 def _check_operator_ready(pods: dict[Ref, JsonObject], program: str) -> Iterator[Obstacle]:
     if pods and not any(map(is_ready, pods.values())):
         yield Obstacle(
-            f"{program}, which must release it, is not ready", f"Get {program} ready.", next(iter(pods))
+            f"{program}, which must allow the eviction, is not ready",
+            f"Get {program} ready.",
+            next(iter(pods)),
         )
 
 
@@ -67,9 +69,11 @@ def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacl
     yield from _check_operator_ready(operator, "the operator")
     for ref, item in snapshot.of("Deployment").items() if not operator else ():
         if _is_operator(template(item)) and snapshot.knows("Pod", ref.namespace):
-            yield Obstacle("the operator, which must release it, has no pod", "Start the operator.", ref)
+            yield Obstacle(
+                "the operator, which must allow the eviction, has no pod", "Start the operator.", ref
+            )
     if table(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILIATION) == "disabled":
-        reason = f"reconciliation of {cluster} is disabled, so it does not switch over"
+        reason = f"reconciliation of {cluster} is disabled, so its primary cannot switch over"
         yield Obstacle(reason, f"Remove its annotation {_RECONCILIATION}.", cluster)
     roles = {
         ref: labels(pod).get("cnpg.io/instanceRole")
@@ -87,13 +91,16 @@ def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacl
         and ready < desired_instances
         and (ready <= 1 or not has_failed)
     ):
-        reason = f"only {ready} of the {desired_instances} instances of {cluster} are ready, so it does not switch over"
-        yield Obstacle(reason, "Get all its instances ready.", cluster)
+        reason = (
+            f"only {ready} of the {desired_instances} instances of {cluster} are ready, so its primary "
+            "cannot switch over"
+        )
+        yield Obstacle(reason, "Fix the unready database instances.", cluster)
     elif (replicas or not snapshot.get(cluster)) and not any(
         is_ready(pods[ref]) and _can_run_elsewhere(snapshot, ref, primary_nodes) for ref in replicas
     ):
         reason = f"{cluster} has no ready replica that is on another node, or could move there"
-        yield Obstacle(reason, "Give it a replica on another node.", cluster)
+        yield Obstacle(reason, "Add a database replica on another node.", cluster)
 
 
 def _can_run_elsewhere(snapshot: Snapshot, pod: Ref, primary_nodes: set[Ref]) -> bool:
@@ -170,10 +177,10 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
             continue
         if policy in (_EVICTS_ALL, _EVICTS_THE_LAST):
             if not can_move and (has_last_replica or (policy == _EVICTS_ALL and node in replica_nodes)):
-                reason = (
-                    f"Longhorn must move a replica of {ref} from the node {node}, and no other can take it"
+                reason = f"Longhorn must move a replica of {ref} from the node {node}, and no other node can take it"
+                yield Obstacle(
+                    reason, "Add a node for the replica, or change Longhorn's node-drain-policy.", ref
                 )
-                yield Obstacle(reason, "Add a node for it, or change Longhorn's node-drain-policy.", ref)
         elif has_last_replica:
             reason = f"the node {node} has the last healthy replica of {ref}"
             yield Obstacle(reason, "Give the volume a replica on another node.", ref)

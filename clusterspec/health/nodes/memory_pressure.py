@@ -29,7 +29,7 @@ from clusterspec.text import pluralize
 NODE_STARVED = Rule(
     "NodeStarved",
     summary="A node ran out of memory, and containers of three or more workloads terminated within ten minutes.",
-    remediation="See which of its pods use more memory than they request: `kubectl describe`",
+    remediation="Check which pods on the node use more memory than they request: `kubectl describe`",
     failing="A container without a limit was OOMKilled, and two others were killed after failing their probes.",
     harmless="Three containers terminated together a day ago and have run since.",
     check="workloads",

@@ -55,7 +55,7 @@ LAST_REPLICA = Rule(
     "LastReplica",
     summary="Before a drain: a workload is degraded, and draining one node would cost it its last ready pods "
     "or its quorum.",
-    remediation="Get all its pods ready first.",
+    remediation="Fix the workload's unready pods before you drain a node.",
     failing="Two of the three pods of a StatefulSet are ready.",
     harmless="None of its pods is ready, so a drain changes nothing.",
     check="evictions",
@@ -71,7 +71,8 @@ BACKUP_RUNNING = Rule(
 )
 VERSION_SKEW = Rule(
     "VersionSkew",
-    summary="A kubelet is newer than an API server or over three minor versions older, or API servers are two apart.",
+    summary="A kubelet is newer than an API server or over three minor versions older, or API servers differ "
+    "by more than one.",
     remediation="Upgrade the control plane first, by one minor version at a time.",
     failing="A worker was upgraded before the control plane.",
     harmless="One of three control-plane nodes is one minor version ahead.",
@@ -216,7 +217,10 @@ def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
     oldest, newest = min(servers.values(), default=0), max(servers.values(), default=0)
     if newest - oldest > 1:
         for server in (server for server, minor in servers.items() if minor == oldest):
-            message = f"its API server has version 1.{oldest} and another 1.{newest}; they may differ by one"
+            message = (
+                f"its API server has version 1.{oldest} and another has 1.{newest}; the maximum skew is one "
+                "minor version"
+            )
             yield Finding.of(VERSION_SKEW, server, message, remediation="Upgrade this API server first.")
         return
     for node, minor in kubelets.items():

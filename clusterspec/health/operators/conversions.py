@@ -13,7 +13,7 @@ from clusterspec.health.snapshot import Snapshot
 
 CONVERSION_FAILS = Rule(
     "ConversionFails",
-    summary="The objects of a custom kind cannot be listed, because its conversion webhook fails.",
+    summary="Custom resources cannot be listed because their CRD's conversion webhook fails.",
     remediation="Fix the CRD's conversion webhook.",
     failing="The Service of the webhook has no endpoints.",
     harmless="The user may not list the kind.",

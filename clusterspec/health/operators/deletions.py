@@ -22,7 +22,7 @@ STUCK_TERMINATING = Rule(
     summary="An object is stuck in Terminating.",
     remediation="Fix the finalizer or dependent object that blocks the deletion.",
     failing="An object has waited for a finalizer for ten minutes.",
-    harmless="It was deleted ten seconds ago.",
+    harmless="The object was deleted ten seconds ago.",
     check="terminating",
     grace=60,
 )

@@ -28,10 +28,10 @@ EVENT_REPEATS = Rule(
 )
 FAILED_UPDATE = Rule(
     "FailedUpdate",
-    summary="The controller of a StatefulSet cannot replace its pods, so they keep an earlier template.",
+    summary="The StatefulSet controller cannot replace pods, so they still use an outdated pod template.",
     remediation="Read its status and Events: `kubectl describe`",
     failing="A StatefulSet has outdated pods, and repeated Events `FailedUpdate`.",
-    harmless="It has such Events, and all its pods are up to date.",
+    harmless="A StatefulSet has `FailedUpdate` Events, but all its pods are up to date.",
     check="workloads",
     needs=("StatefulSet", "Event"),
     own_reasons=("FailedDelete",),
@@ -105,7 +105,7 @@ def _check_failed_update(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
                 quote_event(ref, event),
                 reason=event["reason"],
                 # A webhook or a quota that refuses the change would refuse the new pod too.
-                remediation="Delete these pods, one at a time."
+                remediation="Delete the outdated pods one at a time."
                 if event["reason"] == "FailedUpdate" and _IMMUTABLE in str(event.get("message"))
                 else None,
                 latent=True,

@@ -20,7 +20,7 @@ OVERDUE = Rule(
     summary="A scheduled object has missed two runs since it last ran or succeeded.",
     remediation="Find out what is blocking the scheduled run.",
     failing="An hourly VolSync ReplicationSource last synced five days ago.",
-    harmless="It last synced ninety minutes ago, and the next sync is under way.",
+    harmless="An hourly ReplicationSource last synced ninety minutes ago, and the next sync is under way.",
     check="conditions",
     grace=3600,
 )

@@ -20,10 +20,10 @@ from clusterspec.text import join_with_and
 
 NOT_RECONCILED = Rule(
     "NotReconciled",
-    summary="No controller has acted on an object, or on its last change.",
+    summary="No controller has reconciled an object or its latest change.",
     remediation="Check that its controller runs, and read its log.",
     failing="A Kustomization of generation 2 has had `observedGeneration: 1` for an hour.",
-    harmless="It was changed five seconds ago.",
+    harmless="The object was changed five seconds ago.",
     check="conditions",
     grace=90,
     former_reasons=("NeverReconciled",),
@@ -39,8 +39,8 @@ RENEWAL_OVERDUE = Rule(
 )
 ROUTE_NOT_ACCEPTED = Rule(
     "RouteNotAccepted",
-    summary="No controller has written a status for a Gateway that a route names.",
-    remediation="Check that a controller serves the class of that Gateway.",
+    summary="A route has no status for one of its parent Gateways.",
+    remediation="Check that a controller is running for the Gateway's GatewayClass.",
     failing="An HTTPRoute created an hour ago has no status.",
     harmless="The file has only manifests, so nothing in it has a status.",
     check="conditions",
@@ -188,8 +188,8 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         yield Finding.of(
             ROUTE_NOT_ACCEPTED,
             ref,
-            f"no controller has accepted or refused it for {join_with_and([*map(str, missing_gateways)])}",
-            remediation="Check that a controller serves the class of that Gateway: "
+            f"no controller has accepted or rejected this route for {join_with_and([*map(str, missing_gateways)])}",
+            remediation="Check that a controller is running for the Gateway's GatewayClass: "
             f"`{missing_gateways[0].kubectl('describe')}`",
             because=missing_gateways,
             young=snapshot.age(since) < ROUTE_NOT_ACCEPTED.grace,

@@ -37,7 +37,7 @@ KNOWN_STATE = Rule(
     summary="An object is in a state that an `[[operator]]` entry classifies as a problem or a warning.",
     remediation="Fix the error reported in the object's status.",
     failing="An Argo CD Application that syncs automatically has been `Missing` for days.",
-    harmless="It is synced by hand, and nobody has done so yet.",
+    harmless="The Application uses manual sync and has not been synced yet.",
     check="conditions",
 )
 

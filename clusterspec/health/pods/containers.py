@@ -41,7 +41,7 @@ from clusterspec.text import pluralize
 CRASH_LOOP_BACK_OFF = Rule(
     "CrashLoopBackOff",
     summary="A container keeps exiting.",
-    remediation="Fix the error in its log, or roll back the last change.",
+    remediation="Fix the error in the container's log, or roll back the last change.",
     failing="A container has exited five times after a second each, and has just been started again.",
     harmless="Several containers of a node exited together when the node was restarted.",
     check="workloads",
@@ -52,7 +52,7 @@ CREATE_CONTAINER_ERROR = Rule(
     "CreateContainerError",
     summary="The kubelet cannot create or start a container.",
     remediation="Read its status and Events: `kubectl describe`",
-    failing="A container must not run as root, and its image does.",
+    failing="A container sets `runAsNonRoot`, but its image runs as root.",
     harmless="A container is being created.",
     check="workloads",
     needs=("Pod",),
@@ -64,8 +64,14 @@ STARTING = frozenset({"", "ContainerCreating", "PodInitializing"})
 _PULL_ERROR_REASONS = frozenset({"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"})
 _REMEDIATIONS = (
     (re.compile(r"exec format error"), "Use an image for the architecture of the node."),
-    (re.compile(r"executable file not found"), "Correct its command, or use an image that has it."),
-    (re.compile(r"(?i)address (?:already )?in use"), "Give it a port that nothing else in its network uses."),
+    (
+        re.compile(r"executable file not found"),
+        "Correct the container's command, or use an image that contains the executable.",
+    ),
+    (
+        re.compile(r"(?i)address (?:already )?in use"),
+        "Configure the container to listen on a port that is not already in use.",
+    ),
 )
 _COMMAND_NOT_RUN = (126, 127)
 """The exit codes of a shell for a command that it cannot execute or find."""
@@ -249,13 +255,13 @@ class Container(ContainerStatus):
         ):
             return known_remediation
         if code in _COMMAND_NOT_RUN:
-            return "Correct its command, or use an image that has it."
+            return "Correct the container's command, or use an image that contains the executable."
         if crash_rule and crash_rule.remediation:
             return crash_rule.remediation
         ran_long_enough_for_probe = any(probe.could_kill(self.ended) for probe in self._killing_probes())
         may_be_killed = ran_long_enough_for_probe and not self.snapshot.events(self.ref)
         if code == 0 and not may_be_killed and not crashes.error_lines(error_text):
-            return "Keep its command running in the foreground, or make it a Job."
+            return "Run the container's command in the foreground, or use a Job for a one-off task."
         return self._advise_reading_log(previous=self._is_running)
 
     def _report_oom_kill(self, detail: str, *evidence: Evidence) -> Finding:
@@ -263,11 +269,13 @@ class Container(ContainerStatus):
             # `kubectl edit` cannot change the limits of a pod, or of a Job's template.
             can_be_edited = self.workload.kind not in {"Pod", "Job"}
             how_to = f": `{self.workload.kubectl('edit')}`" if can_be_edited else "."
-            remediation = f"Raise that limit, or find out why memory usage grew{how_to}"
+            remediation = f"Raise the memory limit, or find out why memory usage grew{how_to}"
             return self._build_finding(
                 OOM_KILLED, f"ran out of memory at {limit} {detail}", *evidence, remediation=remediation
             )
-        remediation = "Request the memory that it needs, and limit what else runs on its node."
+        remediation = (
+            "Set a sufficient memory request on the container, and memory limits on the node's other pods."
+        )
         message = f"has no memory limit, and was killed when its node ran out of memory {detail}"
         return self._build_finding(OOM_KILLED, message, *evidence, remediation=remediation)
 
@@ -308,7 +316,7 @@ class Container(ContainerStatus):
             rule = STARTUP_PROBE_FAILED if probe is startup else READINESS_PROBE_FAILED
             message = f"fails its {probe.kind} probe {probe.explain(log.complaint())}"
         else:
-            rule, message = NOT_READY, "runs and is not ready"
+            rule, message = NOT_READY, "is running but not ready"
         finding = self._build_finding(
             rule, message, *events, remediation=None if probe.is_hopeless else self._advise_reading_log()
         )

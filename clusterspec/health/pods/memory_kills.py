@@ -15,7 +15,7 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 
 OOM_KILLED_WITHIN_A_DAY = Rule(
     "OOMKilledWithinADay",
-    summary="A container was OOM-killed within the last day, and runs again; it is reported as OOMKilled.",
+    summary="A container was OOM-killed within the last day, and is running again. The finding's reason is OOMKilled.",
     remediation="Raise its memory limit.",
     failing="A container was last OOM-killed ten hours ago.",
     harmless="A container was last OOM-killed three days ago.",
@@ -29,7 +29,7 @@ OOM_KILLED = Rule(
     summary="A container was OOM-killed within the last hour, or has not run since.",
     remediation="Raise its memory limit.",
     failing="A container with a limit of 32Mi is killed at each start.",
-    harmless="It was killed once a day ago, and has been ready since.",
+    harmless="A container was OOM-killed once a day ago, and has been ready since.",
     check="workloads",
     needs=("Pod",),
     repeats=True,

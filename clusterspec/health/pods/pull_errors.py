@@ -56,8 +56,8 @@ DENIED = Failure(
         "(?:invalid|incorrect) username",
         "token has expired",
     ),
-    'the registry answers "{}", as it does for a private image and often for a misspelt one',
-    "If the name is right, give the pod an imagePullSecret that this registry accepts.",
+    'the registry answers "{}"; the image may be private or its name misspelled',
+    "If the image name is correct, give the pod an imagePullSecret that this registry accepts.",
 )
 _CONNECTIVITY_ADVICE = "Check that the registry is running, and that the node can resolve and reach it."
 # dial tcp: lookup registry.example.org: no such host
@@ -76,13 +76,13 @@ _FAILURES = (
     Failure(
         r"no match for platform|no matching manifest|no image found in (?:manifest list|image index)",
         "it is not built for the architecture of the node ({})",
-        "Use an image for this architecture, or select a node that fits it.",
+        "Use an image built for the node's architecture, or schedule the pod on a compatible node.",
         permanent=True,
     ),
     Failure(
         _build_response_pattern("429", "TOO ?MANY ?REQUESTS", "rate limit", "QPS exceeded"),
         "pulls are rate-limited ({})",
-        "Wait, or pull with a login or through a mirror.",
+        "Wait for the rate limit to reset, authenticate to the registry, or use a mirror.",
         transient=True,
     ),
     # tls: failed to verify certificate: x509: certificate signed by unknown authority
@@ -129,7 +129,7 @@ def classify(message: str) -> tuple[Failure, str]:
             # A mirror may lack an image that the registry has, so only a denial changes the classification.
             return (
                 mirror_failure if mirror_failure is DENIED else failure,
-                f"{text}; as for its mirror, {mirror_text}",
+                f"{text}; the registry mirror also failed: {mirror_text}",
             )
     return failure, text
 

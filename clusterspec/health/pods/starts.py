@@ -43,7 +43,7 @@ CONTAINER_CREATING = Rule(
 FAILED_MOUNT = Rule(
     "FailedMount",
     summary="The kubelet cannot mount a volume of a pod.",
-    remediation="Provide the volume that the message names.",
+    remediation="Make the volume named in the mount error available to the pod.",
     failing="An NFS server has refused the mount for two minutes.",
     harmless="The first attempt failed, and the pod runs now.",
     check="workloads",
@@ -76,7 +76,7 @@ EVICTED = Rule(
     summary="A node evicted or rejected a workload's pods, and the workload is short of pods or lost several "
     "within an hour.",
     remediation="Raise the limit that the pod exceeds, or free resources on the node.",
-    failing="Two pods were evicted for their ephemeral storage.",
+    failing="Two pods were evicted for using too much ephemeral storage.",
     harmless="One pod was evicted, and its replacement is ready.",
     check="workloads",
     needs=("Pod",),
@@ -256,7 +256,7 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
             f"{headline}: {status_message}",
             Evidence(f"status of {ref}", status_message),
             reason=status["reason"],
-            remediation="Remove this setting from the pod, unless the node is meant to allow it."
+            remediation="Remove the rejected setting from the pod, unless the node is meant to allow it."
             if forbidden
             else None,
             related=(ref, node),

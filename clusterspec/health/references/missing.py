@@ -84,7 +84,7 @@ def _report_missing_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Findi
     if similar:
         message += f"; there is {join_with_and(similar)}"
     if other_namespaces:
-        message += f"; there is one of this name in {join_with_and(other_namespaces)}"
+        message += f"; an object with this name exists in {join_with_and(other_namespaces)}"
     return _build_finding(snapshot, NOT_FOUND, target, message, uses)
 
 
@@ -122,7 +122,7 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
         *filter(None, [owner(snapshot, target)]),
     )
     if producers:
-        remediation = f"Find out why it is not written: `{producers[0].kubectl('describe')}`"
+        remediation = f"Find out why its controller has not written it: `{producers[0].kubectl('describe')}`"
     else:
         remediation = f"{rule.remediation.removesuffix('.')} in {referrers[0]}."
     # The message already names the first referring object; the evidence lists the others.

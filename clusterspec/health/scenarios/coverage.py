@@ -110,7 +110,7 @@ def _explain_undecided(
     snapshot: Snapshot, check: Check, objects: Sequence[Ref], starting: dict[Ref, None]
 ) -> str:
     if check == "services" and _lacks_all_pods(snapshot, objects):
-        return "the file has Services without their pods and workloads, and nothing that runs"
+        return "the file contains Services but not their pods or workloads"
     if not starting:
         return ""
     if snapshot.clock_inferred:
@@ -122,7 +122,7 @@ def _explain_undecided(
     if check == "workloads":
         return f"{_summarize_refs(starting)} is still starting, and nothing else runs"
     state = "is still being deleted" if check == "terminating" else "is not ready yet"
-    return f"{_summarize_refs(starting)} {state}, and there is nothing else without a finding"
+    return f"{_summarize_refs(starting)} {state}, and no other object passed the check"
 
 
 def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
@@ -188,7 +188,7 @@ def _explain_unknown_kind(snapshot: Snapshot, kind: str) -> str:
     if kind in snapshot.unread:
         return f"the kind {kind} could not be listed"
     if not snapshot.clock_inferred:
-        return f"the kind {kind} was not read there"
+        return f"the kind {kind} was not read in that namespace"
     if snapshot.of(kind) or kind in snapshot.complete:
         return f"the file has the kind {kind}, but no complete list of it for that namespace"
     return f"the file lacks the kind {kind}"

@@ -19,10 +19,10 @@ from clusterspec.text import join_with_and
 
 VOLUME_NODE_CONFLICT = Rule(
     "VolumeNodeConflict",
-    summary="A pod may not run on any node that has its volume.",
+    summary="A pod cannot be scheduled on any node where its volume is available.",
     remediation="Let the pod run on the node of its volume, or move the data.",
     failing="A pod selects the node `west`, and its local volume is on `east`.",
-    harmless="It runs on the node of its volume.",
+    harmless="The pod runs on the node that holds its volume.",
     check="workloads",
     needs=("Pod",),
     permanent=True,
@@ -59,7 +59,7 @@ _SPREAD = Obstacle(
 _PORT = Obstacle(r"free ports", "Free its host port, or use the Recreate strategy.")
 # 1 node(s) didn't match pod affinity rules
 _POD_AFFINITY = Obstacle(
-    r"pod affinity", "Start the pod that its podAffinity asks for, or correct that rule."
+    r"pod affinity", "Start the pod that its podAffinity requires, or correct that rule."
 )
 # 2 node(s) had volume node affinity conflict
 VOLUME = Obstacle(r"volume node affinity|volume's node affinity", VOLUME_NODE_CONFLICT.remediation)
@@ -70,7 +70,7 @@ _TAINT = Obstacle(r"taint", "If the pod is meant for these nodes, let it tolerat
 # 1 node(s) were unschedulable
 _UNSCHEDULABLE = Obstacle(r"unschedulable", "")
 _UNKNOWN = Obstacle("", "")
-_NO_WORKER = Obstacle("", "Add a worker node, or find out why none takes pods: `kubectl get nodes`")
+_NO_WORKER = Obstacle("", "Add a worker node, or find out why no worker accepts pods: `kubectl get nodes`")
 _UNSEEN_LABELS = Obstacle(
     "",
     "Compare its nodeSelector and affinity with the labels of the nodes: `kubectl get nodes --show-labels`",
@@ -329,7 +329,11 @@ class _Nodes:
         present = {pair for node in self._snapshot.of("Node").values() for pair in labels(node).items()}
         selector_labels = part(self._spec, "nodeSelector").items()
         absent = [f"{key}={value}" for key, value in selector_labels if (key, value) not in present]
-        return f"no node has the label {join_with_and(absent)}" if absent else "no node matches that"
+        return (
+            f"no node has the label {join_with_and(absent)}"
+            if absent
+            else "no node matches these constraints"
+        )
 
     def _describe_untolerated_taints(self, nodes: Sequence[Ref]) -> Iterator[str]:
         nodes_by_taint = defaultdict[str, list[Ref]](list)

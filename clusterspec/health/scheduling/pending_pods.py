@@ -34,7 +34,7 @@ UNSCHEDULABLE = Rule(
 NOT_SCHEDULED = Rule(
     "NotScheduled",
     summary="A pod is not scheduled, and its scheduler has not reported a reason.",
-    remediation="Start this scheduler, or correct schedulerName.",
+    remediation="Start the scheduler named in the pod's schedulerName, or correct that field.",
     failing="A pod names a scheduler that does not run.",
     harmless="The pod is five seconds old.",
     check="workloads",
@@ -58,7 +58,7 @@ SCHEDULER_DOWN = Rule(
     remediation="Check that kube-scheduler is running and has a leader: `kubectl get lease kube-scheduler -n "
     "kube-system -o yaml`",
     failing="The pods of two Deployments have had no condition PodScheduled for ten minutes.",
-    harmless="The only such pod is five seconds old.",
+    harmless="The only unscheduled pod is five seconds old.",
     check="workloads",
     grace=45,
     needs=("Pod",),

@@ -29,7 +29,7 @@ from clusterspec.text import join_with_and, pluralize
 
 NEXT_ROLLOUT_BLOCKED = Rule(
     "NextRolloutBlocked",
-    summary="A Deployment starts a new pod before it stops an old one, and no node would accept one more.",
+    summary="A Deployment's rolling update needs an extra pod, but no node could run it.",
     remediation="Set maxUnavailable to 1, or the strategy to Recreate.",
     failing="The only pod of a Deployment has a host port on the only node.",
     harmless="The same Deployment has the strategy Recreate.",
@@ -50,7 +50,7 @@ RESIZE_INFEASIBLE = Rule(
 ALL_ON_ONE_NODE = Rule(
     "AllOnOneNode",
     summary="All pods of a replicated workload, or of the cluster's DNS, are on one of several nodes.",
-    remediation="Spread its pods with topologySpreadConstraints, and restart it.",
+    remediation="Add topologySpreadConstraints to the workload, then restart it.",
     failing="Both pods of a Deployment are on the same node in a two-node cluster.",
     harmless="Both pods of a Deployment are on the only node.",
     check="spreading",
@@ -60,7 +60,7 @@ ALL_ON_ONE_NODE = Rule(
 QUORUM_ON_ONE_NODE = Rule(
     "QuorumOnOneNode",
     summary="Losing one node would leave a StatefulSet without a majority of its pods.",
-    remediation="Spread its pods with topologySpreadConstraints, and restart it.",
+    remediation="Add topologySpreadConstraints to the workload, then restart it.",
     failing="Two of three pods are on one node.",
     harmless="Three pods are on three nodes.",
     check="spreading",
@@ -129,7 +129,7 @@ def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
             message = "no node would accept its next pod"
             yield _report_no_node(snapshot, NEXT_POD_UNSCHEDULABLE, workload, message, reasons)
         elif _surges_first(template) and (reasons := cluster.place(pods[0])):
-            message = "its next update starts a pod before it stops one, and no node accepts it"
+            message = "its next rolling update needs an extra pod, which no node would accept"
             yield _report_no_node(snapshot, NEXT_ROLLOUT_BLOCKED, workload, message, reasons)
     for (node, taint), workloads in stranded.items():
         yield _report_stranded_workloads(snapshot, Ref("Node", "", node), taint, workloads)
@@ -262,7 +262,7 @@ def check_node_loss(snapshot: Snapshot) -> Iterator[Finding]:
             if any(reason.startswith(scheduler.INSUFFICIENT) for reason in reasons.values()):
                 unplaced.append(Evidence(str(workload), _format_reasons(reasons)))
         if unplaced:
-            message = f"without it the other nodes have no room for {len(unplaced)} of its pods"
+            message = f"if this node fails, the other nodes have no room for {len(unplaced)} of its pods"
             yield Finding.of(NO_SPARE_CAPACITY, node, message, *unplaced)
 
 
@@ -281,5 +281,8 @@ def _check_spread(workload: Ref, template: Template, running_pods: Sequence[Json
         and replicas >= _SMALLEST_QUORUM
         and replicas - pod_count <= replicas // 2
     ):
-        message = f"{pod_count} of its {replicas} pods are on the node {node}: the others are not a majority"
+        message = (
+            f"{pod_count} of its {replicas} pods are on the node {node}, so losing that node would leave no "
+            "majority"
+        )
         yield Finding.of(QUORUM_ON_ONE_NODE, workload, message)

@@ -17,9 +17,10 @@ from clusterspec.kube.conditions import condition
 STORE_NOT_VALIDATED = Rule(
     "StoreNotValidated",
     summary="A SecretStore or ClusterSecretStore has no Ready condition, so no controller has validated it.",
-    remediation="Check that External Secrets runs, and that it serves the class in spec.controller.",
-    failing="A store created an hour ago has no status.",
-    harmless="A store created ten seconds ago has no status.",
+    remediation="Check that External Secrets Operator is running and that its controller class matches "
+    "spec.controller.",
+    failing="A SecretStore created an hour ago has no status.",
+    harmless="A SecretStore created ten seconds ago has no status.",
     check="stores",
     grace=90,
     needs=("SecretStore", "ClusterSecretStore"),

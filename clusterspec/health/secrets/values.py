@@ -22,7 +22,7 @@ from clusterspec.jsonobjects import table, tables
 NOT_DECRYPTED = Rule(
     "NotDecrypted",
     summary="A value of a Secret that is in use is still encrypted by SOPS.",
-    remediation="Set spec.decryption in the Kustomization that applies it.",
+    remediation="Set spec.decryption in the Kustomization that applies the Secret.",
     failing="A pod reads a value that begins with `ENC[AES256_GCM,`.",
     harmless="Nothing reads that Secret.",
     check="references",
@@ -31,7 +31,7 @@ NOT_DECRYPTED = Rule(
 NOT_RENDERED = Rule(
     "NotRendered",
     summary="A Secret in use contains an unsubstituted placeholder. The application may substitute it itself.",
-    remediation="Define this variable for the template or the substitution.",
+    remediation="Define the placeholder's variable in the template or substitution that generates the Secret.",
     failing="A pod reads the value `${DB_PASSWORD}`.",
     harmless="The value is a script that contains a variable.",
     check="references",
@@ -40,8 +40,8 @@ NOT_RENDERED = Rule(
 )
 NOT_DECODED = Rule(
     "NotDecoded",
-    summary="A key of a Secret is named like a file of a known format, and its value is still base64.",
-    remediation="Encode it only once; an ExternalSecret has `decodingStrategy: Base64` for this.",
+    summary="A file in a Secret is base64-encoded twice. The key's name indicates the expected file format.",
+    remediation="Encode the value only once. In an ExternalSecret, set `decodingStrategy: Base64`.",
     failing="The mounted `store.p12` is base64 text.",
     harmless="`session.key` is a random key in base64.",
     check="references",
@@ -51,7 +51,7 @@ NOT_DECODED = Rule(
 EMPTY_VALUE = Rule(
     "EmptyValue",
     summary="A variable from a Secret is empty, and the container logs an error about it or an authentication failure.",
-    remediation="Set a value for this key.",
+    remediation="Set a value for the empty key in the Secret.",
     failing="API_KEY is empty, and the pod logs `API_KEY is not set`.",
     harmless="A chart leaves the credential of an unused feature empty.",
     check="references",
@@ -62,7 +62,7 @@ TRAILING_NEWLINE = Rule(
     "TrailingNewline",
     summary="A variable from a Secret ends with a newline, and the container logs an error about it or an "
     "authentication failure.",
-    remediation="Write it without the newline: `printf %s`.",
+    remediation="Store the value without the trailing newline, for example with `printf %s`.",
     failing="The password was made by `echo | base64`, and the server refuses it.",
     harmless="The program trims the value, and logs no error.",
     check="references",
@@ -73,7 +73,7 @@ ENCODED_TWICE = Rule(
     "EncodedTwice",
     summary="A variable from a Secret is base64-encoded twice, and the container logs an error about it or an "
     "authentication failure.",
-    remediation="Encode it only once: `stringData` takes the plain value.",
+    remediation="Encode the value only once: `stringData` takes the plain value.",
     failing="An encoded password is in `stringData`, and the server refuses it.",
     harmless="The value is a random key in base64.",
     check="references",

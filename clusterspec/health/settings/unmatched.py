@@ -86,9 +86,7 @@ def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
         # If all PVCs are known, the mismatch is reported as a problem instead.
         is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
         if _is_in_scope(snapshot, pattern) and not is_problem and not _has_match(qualified_names, pattern):
-            explanation = (
-                f"no PVC or database that was read has such a name{_suggest_name(pattern, qualified_names)}"
-            )
+            explanation = f"the pattern matches no PVC or database{_suggest_name(pattern, qualified_names)}"
             yield _Unmatched("backup requirement", pattern, explanation)
         for pvc_or_database in data.list_data(snapshot):
             if pvc_or_database.doubt and fnmatchcase(data.format_name(pvc_or_database.ref), pattern):
@@ -163,7 +161,7 @@ def _describe_missing_kinds(entry: Entry, present: Sequence[tuple[str, str]]) ->
         return
     for pattern in entry.kinds:
         if not _has_match(kinds, pattern):
-            yield f"no object of its group has the kind {pattern}{_suggest_name(pattern, kinds)}"
+            yield f"no object in the entry's API group has the kind {pattern}{_suggest_name(pattern, kinds)}"
 
 
 def _describe_missing_paths(snapshot: Snapshot, entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
@@ -173,7 +171,7 @@ def _describe_missing_paths(snapshot: Snapshot, entry: Entry, items: Sequence[Js
     for path in filter(None, paths):
         values = [value for item in items for value in values_at(item, path)]
         if not values:
-            yield f"no object of its kinds has {path}{_suggest_name(path, _list_similar_paths(path, items))}"
+            yield f"no object of the selected kinds has {path}{_suggest_name(path, _list_similar_paths(path, items))}"
         else:
             yield from _explain_impossible_match(path, values, entry.when.get(path, ()))
 
@@ -199,7 +197,7 @@ def _describe_missing_keys(entry: Entry, items: Sequence[JsonObject]) -> Iterato
                 yield from _explain_impossible_match(f"the {noun} {key}", values, patterns)
             else:
                 present = {name for mapping in tables for name in mapping}
-                yield f"no object of its kinds has the {noun} {key}{_suggest_name(key, present)}"
+                yield f"no object of the selected kinds has the {noun} {key}{_suggest_name(key, present)}"
 
 
 def _explain_impossible_match(where: str, values: Sequence[object], patterns: Sequence[str]) -> Iterator[str]:
@@ -207,7 +205,7 @@ def _explain_impossible_match(where: str, values: Sequence[object], patterns: Se
     texts = {descriptions.as_text(value) for value in values if not isinstance(value, dict)}
     failing = [pattern for pattern in patterns if pattern.strip("*?") and not _has_match(texts, pattern)]
     if failing and not texts:
-        yield f"{where} is a table, which cannot be {join_with_and(failing)}"
+        yield f"{where} is a table, so it can never equal {join_with_and(failing)}"
     elif failing and any(text.startswith(REDACTED) for text in texts):
         yield f'a snapshot drops the text of {where}, so only "" and "?*" can be compared with it'
     else:
