@@ -33,9 +33,9 @@ def main(arguments: list[str] | None = None) -> int:
         dest="file",
         type=parsing.path,
         metavar="FILE",
-        help="a new file; default: print the draft",
+        help="write the draft inventory to this new file (default: print it)",
     )
-    check = commands.add_parser("check", help="check that a run has what it needs")
+    check = commands.add_parser("check", help="check the prerequisites of a run")
     check.set_defaults(command=preflight.run_preflight)
     rights = commands.add_parser(
         "rights", help="print a ServiceAccount with the minimal RBAC roles for a profile"
@@ -52,7 +52,7 @@ def main(arguments: list[str] | None = None) -> int:
 def _discover(args: argparse.Namespace) -> CommandResult:
     if args.file and args.file.exists():
         raise Failure(
-            f"{args.file} exists, and may have your changes\n  to do: name a new file by --output=FILE"
+            f"{args.file} exists, and may have your changes\n  to do: choose a new file with --output=FILE"
         )
     draft = init.draft_inventory(args, args.file or Path("inventory.toml"))
     if args.file:

@@ -40,7 +40,9 @@ def _check_rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistak
 
 def _check_layers(rebuild: Rebuild) -> Iterator[Mistake]:
     for key in (key for key in ("states", "outside") if getattr(rebuild, key) is not None):
-        yield Mistake(f"rebuild.{key}", "a value", "nothing: it belongs to `destroy`")
+        yield Mistake(
+            f"rebuild.{key}", "a value", "nothing: this key applies only together with rebuild.destroy"
+        )
     for lifecycle, layers in (("persistent", rebuild.persistent), ("ephemeral", rebuild.ephemeral)):
         if not layers:
             yield Mistake("rebuild.layers", f"no {lifecycle} layer", "at least one")
@@ -63,7 +65,9 @@ def _check_commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
     for key in (key for key, command in commands.items() if not command):
         yield Mistake(f"rebuild.{key}", "an empty list", "a command and its arguments")
     if rebuild.destroy and rebuild.destroy == rebuild.procedure:
-        yield Mistake("rebuild.procedure", "the command of `destroy`", "a command that only builds")
+        yield Mistake(
+            "rebuild.procedure", "the command of `destroy`", "a command that only builds the cluster"
+        )
     for name, sentinel in rebuild.sentinels.items():
         if not any("{value}" in word for word in sentinel.plant):
             allowed = "a command with {value} in one of its arguments"

@@ -27,7 +27,8 @@ _ALLOWED = "an inventory: a TOML file in UTF-8"
 _CHECK_KEYS = {"accepted": "accepted", **{key: f"cluster.{key}" for key in expectations.KEYS}}
 """The keys that `clusterspec check` reads, with their full paths."""
 _EXPECTED_IS_IGNORED = (
-    "[expected] is ignored, since pins name each scenario: delete it, and run `clusterspec report pin`"
+    "[expected] is ignored, because the pins file lists the expected results: delete the table, and run "
+    "`clusterspec report pin`"
 )
 
 

@@ -36,6 +36,8 @@ def refusing_unreadable() -> Generator[None]:
     try:
         yield
     except Newer as error:
-        raise UserError(str(error), "use the release that wrote it, or a later one") from None
+        raise UserError(
+            str(error), "use the clusterspec release that wrote the file, or a later one"
+        ) from None
     except Unreadable as error:
         raise UserError(str(error), "correct or restore it") from None

@@ -92,7 +92,7 @@ def _build_parser(root: Path) -> argparse.ArgumentParser:
         action="append",
         required=True,
         metavar="FILE",
-        help="the cluster; with --shard there may be several, each with N + 1 indexes",
+        help="the cluster's inventory; with --shard, you can pass several, and each uses N + 1 shard indexes",
     )
     parser.add_argument(
         "--profile",

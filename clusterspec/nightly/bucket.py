@@ -73,7 +73,7 @@ def test(config: NightlyConfig, bucket: Bucket) -> None:
 def _upload_objects(config: NightlyConfig, bucket: Bucket, objects: Mapping[str, bytes]) -> None:
     address = urlsplit(bucket.url)
     if address.path.strip("/") not in {"", bucket.name}:
-        raise NotDelivered("nightly.bucket.url has a path, which the address of an S3 server cannot have")
+        raise NotDelivered("nightly.bucket.url has a path; use only the S3 server's scheme, host and port")
     keys = [config.read_credential(name).reveal().strip() for name in (bucket.access_key, bucket.secret_key)]
     with _create_pool(bucket.url) as pool:
         client = Minio(

@@ -201,7 +201,7 @@ def test(config: NightlyConfig) -> Mapping[str, str]:
     results = _test_channels(config)
     if monitor := config.inventory.nightly.heartbeat:
         results["heartbeat"] = (
-            "not tried: Gatus counts every message as a result"
+            "not tried: Gatus would record a test message as a real result"
             if monitor.kind == "gatus"
             else _get_channel_result(
                 "heartbeat", lambda: heartbeat.test(monitor, config.read_credential(monitor.credential))

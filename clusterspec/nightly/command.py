@@ -180,7 +180,7 @@ def _report_channels(results: Mapping[str, str]) -> Result:
     for channel, result in results.items():
         print(f"{channel}: {result}")
     if not results:
-        print("the inventory has no channel: see [nightly] in inventories/README.md")
+        print("the inventory has no notification channel: see [nightly] in inventories/README.md")
     all_work = results and all(
         status == channels.WORKS or status.startswith("not tried") for status in results.values()
     )

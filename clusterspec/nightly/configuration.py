@@ -131,7 +131,7 @@ class NightlyConfig:
         """Hold the lock of this inventory. Raises ``Refused`` if another run holds it."""
         file = self.out / "nights" / f"{self.file.stem}.lock"
         return locks.exclusive(
-            file, busy=Refused(f"Another run of {self.file} is in progress: it holds {file}.")
+            file, busy=Refused(f"Another run of {self.file} is in progress: it holds the lock {file}.")
         )
 
     def preflight(self) -> tuple[str, ...]:
@@ -190,4 +190,7 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
 
 
 def _reject_cluster_secret(_namespace: str, name: str) -> NoReturn:
-    raise UserError(f"the Secret {name} is in the cluster, which may be down", "use a file or a variable")
+    raise UserError(
+        f"the Secret {name} is in the cluster, which may be down",
+        "read the credential from a file or an environment variable",
+    )

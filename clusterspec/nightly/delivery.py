@@ -184,7 +184,7 @@ def _check_status(response: requests.Response) -> None:
     message = f"the response is {status} {response.reason}".strip()
     if response.is_redirect:
         host = urlsplit(urljoin(response.url, response.headers["Location"])).hostname
-        raise NotDelivered(f"{message}, a redirect to {host}: write the final address into the inventory")
+        raise NotDelivered(f"{message}, a redirect to {host}: set the redirect's target URL in the inventory")
     if status in RETRYABLE_STATUSES:
         raise Busy(message, _parse_retry_after(response))
     if status // 100 != 2:  # noqa: PLR2004 - any 2xx status

@@ -87,7 +87,9 @@ def test(issues: Issues, token: Secret) -> None:
             return
         hint = ": the token needs the scope write:issue" if rejected.status == HTTPStatus.FORBIDDEN else ""
         raise NotDelivered(f"no issue can be opened, as {rejected}{hint}") from None
-    raise NotDelivered("the response is not from Gitea, which refuses an issue without a title")
+    raise NotDelivered(
+        "the response is not from Gitea: the server accepted an issue without a title, which Gitea rejects"
+    )
 
 
 def _format_title(cluster: str, profile: str) -> str:
@@ -98,7 +100,7 @@ def _open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:
     if next(_iter_issue_numbers(issues, token, [title]), None) is None:
         issue = _require_created(_call_api(issues, token, "POST", "", {"title": title, "body": body}))
         if issue.get("title") != title:
-            raise NotDelivered("the response is not the new issue")
+            raise NotDelivered("the server's response does not contain the newly created issue")
 
 
 def _close_issue(issues: Issues, token: Secret, number: int, comment: str) -> None:
@@ -132,7 +134,9 @@ def _require_created(response: requests.Response) -> dict[str, Any]:
     """Return the object that a request wrote. Gitea also responds with 201 to an update."""
     payload = _parse_json(response)
     if response.status_code != HTTPStatus.CREATED or not isinstance(payload, dict):
-        raise NotDelivered(f"the response is {response.status_code}, and does not contain the written object")
+        raise NotDelivered(
+            f"the response is {response.status_code}, and does not contain the created or updated object"
+        )
     return cast("dict[str, Any]", payload)
 
 

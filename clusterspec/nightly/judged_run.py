@@ -24,7 +24,8 @@ from clusterspec.reports.run_evaluation import RunEvaluation as RunVerdicts
 from clusterspec.reports.run_evaluation import evaluate_run
 
 _NO_PINS_MESSAGE = (
-    "No scenario is pinned, so that a missing one would not be noticed: run `clusterspec report pin`."
+    "No scenario is pinned (recorded as expected), so a missing scenario would go unnoticed: run "
+    "`clusterspec report pin`."
 )
 
 

@@ -157,7 +157,9 @@ def _run_fault_injection(
     if evaluation.judged is None or not (
         plan := fault_injection.plan_injection(faults, date.today(), evaluation.judged, target)  # noqa: DTZ011 - the local date
     ):
-        return "", ("No fault could be injected that a scenario of this run would detect.",)
+        return "", (
+            "No fault could be injected: no available fault is detectable by the scenarios in this run.",
+        )
     tracker = NewRunTracker.now(config.out / PLANTED)
     # Use no workers: a worker that attaches after the injection might not reach the cluster.
     arguments = [*config.arguments(tracker.out), f"--fault={plan.fault.slug}", *plan.tests]

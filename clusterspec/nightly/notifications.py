@@ -48,7 +48,7 @@ def parse_addresses(addresses: Secret) -> list[Secret]:
     lines = [line.strip() for line in addresses.reveal().lstrip("\ufeff").splitlines()]
     urls = [url for line in lines if not line.startswith("#") for url in line.split()]
     if not urls:
-        raise NotDelivered(f"there is no address in {addresses.name}")
+        raise NotDelivered(f"there is no notification URL in {addresses.name}")
     return [Secret(f"address {number} in {addresses.name}", url) for number, url in enumerate(urls, 1)]
 
 

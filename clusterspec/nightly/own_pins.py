@@ -41,7 +41,9 @@ def write_first_pins(config: NightlyConfig, evaluation: RunEvaluation, within: f
         [*config.arguments(config.out), "-qq", "--pin-from-run"], config.folder, within
     )
     if process_result.code or not config.own_pins.is_file():
-        return (f"The first pins could not be written to {config.own_pins}; the log has the reason.",)
+        return (
+            f"The initial expected results (pins) could not be written to {config.own_pins}; the log has the reason.",
+        )
     return ()
 
 
@@ -56,6 +58,6 @@ def describe_pins(config: NightlyConfig, evaluation: RunEvaluation) -> tuple[str
         return ("Not pinned yet: the first green run records the expected results.",)
     if pins.summarize_outdated(run) or pins.compare(run, evaluation.judged.results)[0]:
         return (
-            f"If the scenarios differ from their pins on purpose, remove {file}: the next green run recreates it.",
+            f"If the difference from the expected results is intended, remove {file}: the next green run recreates it.",
         )
     return ()

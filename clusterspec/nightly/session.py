@@ -48,7 +48,7 @@ class ProcessResult:
             return f"The run had not ended after {text.duration(self.within)}, its deadline."
         if self.code in _VERDICT_EXIT_CODES:
             return ""
-        signal_reason = f"it was ended by {signal.Signals(-self.code).name}" if self.code < 0 else ""
+        signal_reason = f"pytest was killed by {signal.Signals(-self.code).name}" if self.code < 0 else ""
         return (
             "The run has no verdict: "
             f"{signal_reason or _REASON_BY_EXIT_CODE.get(self.code, f'exit status {self.code}')}."

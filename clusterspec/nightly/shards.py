@@ -151,7 +151,7 @@ def _merge_runs(
         selection_by_run |= {folder: selection for folder in runs if folder.name == last_run_id}
         interrupted_runs += [folder for folder in runs if folder.name != last_run_id]
     if not selection_by_run:
-        return without_record([*errors, "No shard left a record."])
+        return without_record([*errors, "No shard saved any results."])
     profile_selection = " ".join(PROFILES[config.tier])
     try:
         merged = merging.merge(config.out, selection_by_run, profile_selection, broken_off=interrupted_runs)
@@ -195,9 +195,9 @@ def _read_result(folder: Path) -> ShardResult:
     try:
         return FORMAT.read(folder / _RESULT_FILE, lambda document: codec.from_json(ShardResult, document))
     except Newer:
-        return ShardResult(blind=("It has a newer version of clusterspec.",))
+        return ShardResult(blind=("The shard ran a newer version of clusterspec.",))
     except Unreadable as problem:
-        return ShardResult(blind=(text.sentence(f"Its result cannot be read: {problem.why}"),))
+        return ShardResult(blind=(text.sentence(f"The shard's result cannot be read: {problem.why}"),))
 
 
 def _remove_old_shards(config: NightlyConfig, coordinator: Shard) -> None:

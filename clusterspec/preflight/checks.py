@@ -128,7 +128,10 @@ def _build_checks(inventory: Inventory) -> Iterator[Check]:
         yield Check(
             "the root CAs of the staging environment",
             _require_staging_ca,
-            f"save them from letsencrypt.org/docs/staging-environment, as acme.{inventory.acme.environment}.roots",
+            (
+                "download the root CAs from letsencrypt.org/docs/staging-environment, and set their path "
+                f"in acme.{inventory.acme.environment}.roots"
+            ),
             uses=frozenset({"acme"}),
         )
     for program in PROGRAMS:
@@ -169,7 +172,9 @@ def _require_staging_ca() -> None:
     if not any(
         "(STAGING)" in str(certificate["subject"]) for certificate in tls.trusting(None).get_ca_certs()
     ):
-        raise FileNotFoundError("this machine does not trust them, so no website can be verified")
+        raise FileNotFoundError(
+            "this machine does not trust the staging root CAs, so no website can be verified"
+        )
 
 
 def _build_vantage_checks(inventory: Inventory, vantage_points: dict[str, Vantage]) -> Iterator[Check]:
@@ -253,4 +258,4 @@ def _require_permissions(api: Api, permissions: frozenset[str]) -> None:
 def _require_probe_pods(inventory: Inventory, api: Api) -> None:
     pods = vantages.probe_pods(api, inventory.probe) if inventory.probe else {}
     if missing := [node.name for node in inventory.nodes if node.name not in pods]:
-        raise FileNotFoundError(f"none is ready on {', '.join(missing)}")
+        raise FileNotFoundError(f"no probe pod is ready on {', '.join(missing)}")

@@ -195,7 +195,9 @@ class _Reader:
             yield from members
         except RuntimeError:
             if not name:
-                raise Unreadable("the archive has a password or an unknown compression: unpack it") from None
+                raise Unreadable(
+                    "the archive is password-protected or uses an unsupported compression format: unpack it first"
+                ) from None
             self._omissions.add(Omitted.UNOPENED, name)
             self._omissions.record_damage(name, "has a password or an unknown compression")
 

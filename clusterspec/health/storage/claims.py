@@ -42,7 +42,7 @@ NO_STORAGE_CLASS = Rule(
 )
 NO_NODE_SELECTED = Rule(
     "NoNodeSelected",
-    summary="A PVC waits for the scheduler to choose a node, and its pod skips the scheduler.",
+    summary="A PVC waits for the scheduler to choose a node, but its pod sets nodeName and bypasses the scheduler.",
     remediation="Replace nodeName with a nodeSelector.",
     failing="A pod with a nodeName uses a new PVC of a class with WaitForFirstConsumer.",
     harmless="The PVC was bound before.",
@@ -52,7 +52,7 @@ NO_NODE_SELECTED = Rule(
 CLAIM_LOST = Rule(
     "ClaimLost",
     summary="A PVC has lost the volume to which it was bound.",
-    remediation="Create the PersistentVolume again, under its name and with the same storage behind it.",
+    remediation="Recreate the PersistentVolume with the same name and the same backing storage.",
     failing="A PVC has the phase Lost.",
     harmless="The PVC is Bound.",
     check="conditions",
@@ -71,7 +71,8 @@ VOLUME_FAILED = Rule(
 NO_NODE_AFFINITY = Rule(
     "NoNodeAffinity",
     summary="A hostPath volume has no nodeAffinity, so its pod may start on a node without the data.",
-    remediation="Unless all nodes share this directory, make it a local volume of the node that has the data.",
+    remediation="Unless all nodes share this directory, use a `local` volume with nodeAffinity for the node that "
+    "has the data.",
     failing="A hostPath volume has no nodeAffinity, and its pod may run on two nodes.",
     harmless="The pod selects one node.",
     check="references",
@@ -142,9 +143,9 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
     # An empty class is deliberate: it requests a statically provisioned volume.
     if spec.get("storageClassName") is None and not spec.get("volumeName"):
         rule, remediation = NO_STORAGE_CLASS, NO_STORAGE_CLASS.remediation
-        notes.append("it names no StorageClass, and got no default one")
+        notes.append("it has no storageClassName, and no default StorageClass was assigned")
     elif spec.get("storageClassName") == "" and not spec.get("volumeName"):
-        remediation = "Create a PersistentVolume without a class that fits it."
+        remediation = "Create a matching PersistentVolume without a storageClassName."
         notes.append("its storageClassName is empty, and no volume without a class is available")
     if explanation:
         notes.append(explanation.text)
@@ -189,14 +190,14 @@ def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[
     if len(bound_volumes) == 1:
         ((name, bound_pvc),) = bound_volumes.items()
         text = f"{name} would fit, but is already bound to {bound_pvc}"
-        yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
+        yield _Explanation(name, text, "Create a separate PersistentVolume for this PVC.")
     for name, mismatch in binding.find_mismatched_volumes(snapshot, ref).items():
         yield _Explanation(
             name, f"{name} is free, but {mismatch}", "Change the PVC or this volume so that they match."
         )
     for name, bound_pvc in bound_volumes.items():
         text = f"the {len(bound_volumes)} volumes that would fit are already bound, such as {name} to {bound_pvc}"
-        yield _Explanation(name, text, "Give it a PersistentVolume of its own.")
+        yield _Explanation(name, text, "Create a separate PersistentVolume for this PVC.")
 
 
 def find_unpinned_host_paths(snapshot: Snapshot) -> Iterator[Finding]:

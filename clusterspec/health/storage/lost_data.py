@@ -110,7 +110,7 @@ def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterat
     was_populated = emptiness.has_a_source(manifest) and not emptiness.restores_nothing(snapshot, pvc)
     if emptiness.is_same_place(new_volume, old_volume) or (was_populated and not evidence):
         return
-    state = evidence or "the objects do not show whether its data was restored"
+    state = evidence or "it is unknown whether its data was restored"
     yield Finding.of(
         CLAIM_MADE_ANEW,
         pvc,

@@ -21,7 +21,7 @@ from clusterspec.health.snapshot import Snapshot
 STORAGE_DEGRADED = Rule(
     "StorageDegraded",
     summary="Replicated storage is degraded, so the next node to be drained may hold the last replica.",
-    remediation=f"Wait until it has recovered: {DESCRIBE}",
+    remediation=f"Wait until the storage has recovered: {DESCRIBE}",
     failing="Ceph reports `PG_DEGRADED`.",
     harmless="Ceph only warns of a daemon that crashed last week.",
     check="redundancy",

@@ -40,7 +40,7 @@ from clusterspec.kube.conditions import condition
 JOB_FAILED = Rule(
     "JobFailed",
     summary="A CronJob's last Job failed, or a standalone Job failed that is less than a day old or managed by GitOps.",
-    remediation="Run it again, and read its log.",
+    remediation="Run the Job again and read its log.",
     failing="The last backup ended with `access denied`.",
     harmless="A Job that an operator made failed half a year ago.",
     check="jobs",
@@ -49,7 +49,7 @@ JOB_FAILED = Rule(
 SCHEDULE_MISSED = Rule(
     "ScheduleMissed",
     summary="A CronJob no longer starts its Jobs.",
-    remediation="Check its startingDeadlineSeconds, and the controller manager.",
+    remediation="Check the CronJob's startingDeadlineSeconds and the health of kube-controller-manager.",
     failing="A daily CronJob last started five days ago.",
     harmless="An office-hours CronJob is idle because it is evening in its controller's time zone.",
     check="jobs",
@@ -59,9 +59,9 @@ SCHEDULE_MISSED = Rule(
 JOBS_DO_NOT_END = Rule(
     "JobsDoNotEnd",
     summary="Several Jobs of a CronJob run ten times as long as the earlier ones.",
-    remediation="Read the log of the oldest, and set activeDeadlineSeconds.",
+    remediation="Read the log of the oldest running Job, and set activeDeadlineSeconds.",
     failing="Two Jobs have run for hours, and the one before them took twenty seconds.",
-    harmless="The one before them took hours too.",
+    harmless="The previous Job also took hours.",
     check="jobs",
     level="warning",
     grace=3600,
@@ -71,7 +71,7 @@ BACKUP_INCOMPLETE = Rule(
     "BackupIncomplete",
     summary="A backup succeeded, and its log says that it left out data.",
     remediation="Check the backup's configured sources, and list the contents of the last backup.",
-    failing="The log of a backup says that its source does not exist, and that it skips it.",
+    failing="A backup logs that it skipped a source that does not exist.",
     harmless="A cleanup Job logs the same message.",
     check="jobs",
     level="warning",
@@ -291,7 +291,7 @@ def _check_hung_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Itera
 
 
 def _advise_reading_log(job: Ref) -> str:
-    return f"Find out what it waits for: `{job.kubectl('logs')}`"
+    return f"Find out what the Job is waiting for: `{job.kubectl('logs')}`"
 
 
 def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:

@@ -78,7 +78,10 @@ def find_missing_services(snapshot: Snapshot) -> Iterator[Finding]:
                     yield Finding.of(
                         NOT_FOUND,
                         missing_ref,
-                        f"it does not exist, but container {container.get('name')} of {workload} has its address",
+                        (
+                            f"it does not exist, but container {container.get('name')} of {workload} refers "
+                            "to its hostname"
+                        ),
                         level="warning",
                         related=(workload,),
                         needed_by=(workload,),
@@ -95,5 +98,7 @@ def find_unmanaged_pods(snapshot: Snapshot) -> Iterator[Finding]:
             and not parts(pod, "metadata", "ownerReferences")
             and not is_transient(snapshot, pod)
         ):
-            message = f"nothing creates it again if the node {pod['spec']['nodeName']} is drained or lost"
+            message = (
+                f"no controller will recreate the pod if node {pod['spec']['nodeName']} is drained or lost"
+            )
             yield Finding.of(NO_CONTROLLER, ref_of(pod), message)

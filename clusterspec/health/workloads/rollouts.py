@@ -23,7 +23,7 @@ from clusterspec.text import join_with_and, pluralize
 ROLLOUT_BLOCKED = Rule(
     "RolloutBlocked",
     summary="A rollout is blocked because it waits for pods on nodes that are not Ready.",
-    remediation="Bring these nodes back, or let the rollout go on without them.",
+    remediation="Bring the nodes back online, or let the rollout continue without them.",
     failing="A laptop is offline, and uses up the maxUnavailable of a DaemonSet that has been changed.",
     harmless="The laptop is offline, and all other nodes have the current template.",
     check="workloads",
@@ -43,7 +43,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         return
     pods = {pod: snapshot.get(pod) for pod in snapshot.derived(Pods).of.get(ref, ())}
     serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in unready_nodes]
-    remediation = "Bring that node back, or let these pods run on another."
+    remediation = "Bring the node back online, or allow the pods to run on another node."
     if ref.kind == "DaemonSet":
         field, limit, nodes = _daemon_set_limit(snapshot, ref, [*pods.values()])
         outdated = _count_outdated_daemon_pods(rollout, serving) if len(nodes) >= limit else 0
@@ -51,7 +51,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         remediation = f"Raise {field} above the number of nodes that may be offline: `{ref.kubectl('edit')}`"
     elif ref.kind == "StatefulSet" and not rollout.partition:
         nodes, outdated = _awaited_nodes(snapshot, pods), sum(map(rollout.is_outdated, serving))
-        explanation = "must be ready before it replaces another"
+        explanation = "must be ready before the next pod is replaced"
     elif rollout.is_overdue:
         # Consider only "excused" pods, which may be down with an optional node. Other failing pods have their own
         # findings.

@@ -43,8 +43,8 @@ _MIN_CLIENTS = 3
 # Too many connections; sorry, too many clients already; max number of clients reached
 _CONNECTION_LIMIT = re.compile(r"(?i)connection|clients")
 _REMEDIATIONS = {
-    CREDENTIALS_REFUSED: "Compare the accounts of {} with the credentials that its clients have.",
-    RESOURCE_EXHAUSTED: "Find what uses up the connections of {}, or raise its limit.",
+    CREDENTIALS_REFUSED: "Check that the clients' credentials match the user accounts on {}.",
+    RESOURCE_EXHAUSTED: "Find out which clients exhaust the connections of {}, or raise its connection limit.",
 }
 """Covers only errors that the server itself sends. A connection can fail anywhere along the path."""
 # connection to server at "db" (10.43.0.7), port 5432 failed    mysql://db.example.org:3306: …

@@ -51,7 +51,8 @@ class CronJob:
             )
         if not re.fullmatch(r"[a-z0-9][\w.:/@-]*", self.image, re.ASCII):
             raise UserError(
-                "the pods need an image", "push one as docs/nightly.md explains, and pass it with --image"
+                "the pods need an image",
+                "push a clusterspec image as docs/nightly.md explains, and pass it with --image",
             )
         if not 0 <= self.shards <= MAX_SHARDS:
             raise UserError(

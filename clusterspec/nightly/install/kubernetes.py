@@ -80,7 +80,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
         _send(api, "PATCH", _get_object_path(secret), secret, "application/merge-patch+json")
     yield f"applied {len(objects) + 1} objects: the namespace {NAMESPACE}, roles, the inventory and its credentials"
     yield from (f"${variable} is not set: scenarios that need it are unknown" for variable in unset_variables)
-    yield "waiting for the first heartbeat of a pod"
+    yield "waiting for a pod to send the first heartbeat"
     _wait_for_first_heartbeat(cronjob, api)
     yield cronjob.plan.proof
     _apply(api, cronjob.schedule())
@@ -116,9 +116,7 @@ def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
 
 def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
     label_selector = f"batch.kubernetes.io/job-name={job}"
-    pods = api.list(
-        "the pod of the heartbeat", f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=label_selector
-    )
+    pods = api.list("the heartbeat pod", f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=label_selector)
     if not pods:
         field_selector = f"involvedObject.name={job},type=Warning"
         events = api.list(

@@ -119,15 +119,17 @@ class Plan:
                 f"{self.name!r} is not a valid unit name", "use only letters, digits and hyphens in --name"
             )
         if self.zone and self.zone not in zoneinfo.available_timezones():
-            raise UserError(f"there is no time zone {self.zone!r}", "name one such as Europe/Berlin")
+            raise UserError(
+                f"there is no time zone {self.zone!r}", "use an IANA time zone such as Europe/Berlin"
+            )
         if self.every and self.profile not in FREQUENT:
             raise UserError(
-                f"the profile {self.profile} changes too much to run several times a day",
+                f"the profile {self.profile} makes too many changes to the cluster to run several times a day",
                 "add --profile=readonly, or leave out --every",
             )
         if self.every and self.inventory.nightly.plant_faults:
             raise UserError(
-                "each of these frequent runs would inject a fault", "remove nightly.plant_faults, or --every"
+                "with --every, each run would inject a fault", "remove nightly.plant_faults, or --every"
             )
         disrupts = self.profile == "all" or self.inventory.nightly.plant_faults
         if cluster.provider != "lab" and (disrupts or self.confirmed) and self.confirmed != cluster.name:

@@ -134,7 +134,7 @@ def _find_paths(value: object, dotted_key: str) -> Iterator[tuple[str, Path]]:
         if value.is_dir():
             raise UserError(
                 f"a pod cannot read the folder of {dotted_key}",
-                "install a copy of the inventory without it, with its own pins",
+                "install from a copy of the inventory that omits this key and has its own pins file",
             )
         yield dotted_key, value
     elif dataclasses.is_dataclass(value):
@@ -169,7 +169,9 @@ def _read_known_host(name: str, vantage: VantageSpec) -> str:
     if vantage.kind == "local":
         return ""
     if vantage.kind != "ssh":
-        raise UserError(f"a pod cannot enter the namespace of vantages.{name}", 'give it kind = "ssh"')
+        raise UserError(
+            f"a pod cannot enter the network namespace of vantages.{name}", 'give it kind = "ssh"'
+        )
     if vantage.identity_file is None:
         raise UserError(f"a pod has no ssh key for vantages.{name}", "set its identity_file")
     known_hosts = Path("~/.ssh/known_hosts").expanduser()
@@ -177,7 +179,8 @@ def _read_known_host(name: str, vantage: VantageSpec) -> str:
     entries = subprocess.run(argv, capture_output=True, text=True, check=False).stdout
     if not entries:
         raise UserError(
-            f"{known_hosts} does not have {vantage.host}, the host of vantages.{name}", "log in there once"
+            f"{known_hosts} does not have {vantage.host}, the host of vantages.{name}",
+            "connect to the host once with ssh to record its host key",
         )
     return entries
 

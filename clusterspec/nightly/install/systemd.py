@@ -81,7 +81,9 @@ class Service:
         try:
             return pwd.getpwuid(owner).pw_name
         except KeyError:
-            raise UserError(f"{self.plan.file} belongs to no user", "change its owner with chown") from None
+            raise UserError(
+                f"{self.plan.file} is owned by a UID that has no user account", "change its owner with chown"
+            ) from None
 
     def files(self) -> dict[str, str]:
         """Render the unit files, keyed by file name."""
@@ -322,6 +324,6 @@ def _add_header(unit: str) -> str:
 def _quote_word(word: str) -> str:
     """Quote one word for a unit file (see systemd.syntax), escaping % specifiers."""
     if not word.isprintable():
-        raise UserError(f"{word!r} has a character that a unit cannot have", "rename it")
+        raise UserError(f"{word!r} has a character that is not allowed in a systemd unit", "rename it")
     word = word.replace("%", "%%")
     return word if re.fullmatch(r"[\w@%+=:,./-]+", word) else '"' + re.sub(r'(["\\])', r"\\\1", word) + '"'

@@ -332,11 +332,11 @@ class _Login:
         if extra_input := forms.describe_extra_input(screen, after_password=self.sent_password):
             return NeedsPerson(url, extra_input, self.sent_password)
         if self._sent_username:
-            return Refused(THE_PROVIDER, new_text or "it asks for the name again")
+            return Refused(THE_PROVIDER, new_text or "it asks for the username again")
         return Stuck(
             url,
             screen.title,
-            f"the provider shows no form for a password (HTTP {self._window.status}): {new_text}",
+            f"the provider shows no password form (HTTP {self._window.status}): {new_text}",
         )
 
 

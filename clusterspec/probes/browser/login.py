@@ -95,7 +95,7 @@ def sign_out(
             return (
                 was_signed_in
                 if isinstance(was_signed_in, Stuck)
-                else report_stuck(visitor.page, "there is no session to end")
+                else report_stuck(visitor.page, "there is no session to sign out of")
             )
         application.sign_out(visitor.page, site)
         provider.sign_out(visitor.page, issuer, client_id, f"{site.url}/")

@@ -17,7 +17,7 @@ class SignedIn:
     asked: bool
 
     def __str__(self) -> str:
-        return "signed in with the password" if self.asked else "signed in without being asked"
+        return "signed in with the password" if self.asked else "signed in without a password prompt"
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +81,7 @@ class Landed:
 
     def __str__(self) -> str:
         role = "an administrator" if self.administrator else "not an administrator"
-        how = "with the password" if self.asked else "without a request for the password"
+        how = "with the password" if self.asked else "without a password prompt"
         return f"signed in as {self.username!r}, {role}, {how}, after {self.seconds:.1f} s"
 
 
@@ -112,5 +112,5 @@ class NeedsPerson:
     after_password: bool = False
 
     def __str__(self) -> str:
-        when = "after the password" if self.after_password else "before it takes any password"
+        when = "after the password" if self.after_password else "before the password prompt"
         return f"{self.url} asks for {self.wants} {when}"

@@ -31,7 +31,8 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 ETCD_NEARLY_FULL = Rule(
     "EtcdNearlyFull",
     summary="An etcd member's database uses 80% of its quota, or will reach the quota soon.",
-    remediation="Find the kind of object that grows, then compact and defragment; or raise --quota-backend-bytes.",
+    remediation="Find the resource type that is growing, then compact and defragment etcd; or raise "
+    "--quota-backend-bytes.",
     failing="The database uses 1.8 GiB of a 2 GiB quota.",
     harmless="The database uses 1.8 GiB, and the quota was raised to 8 GiB.",
 )
@@ -84,7 +85,7 @@ def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Le
         if cidrs := ", ".join(ranges.get(name, ())):
             size, advice = (
                 sum(ip_network(cidr).num_addresses - _RESERVED_ADDRESS_COUNT for cidr in ranges[name]),
-                "Give nodes larger ranges, or add a node.",
+                "Give nodes larger pod CIDRs, or add a node.",
             )
             yield Level(
                 ref_of(node),

@@ -25,7 +25,7 @@ from clusterspec.probes.secret_stores.vault_reader import Reader
 TOKEN_INVALID = Rule(
     "TokenInvalid",
     summary="A Secret holds a token that Vault does not know.",
-    remediation="Store a new token, or use an auth method.",
+    remediation="Store a new Vault token in the Secret, or use a Vault auth method instead of a static token.",
     failing="The token of a SecretStore has expired.",
     harmless="The token is periodic, and is being renewed.",
 )

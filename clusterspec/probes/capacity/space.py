@@ -38,7 +38,7 @@ TOO_MANY_PROCESSES = Rule(
 )
 INODES_NEARLY_USED_UP = Rule(
     "InodesNearlyUsedUp",
-    summary="A file system has used 90 % of its inodes, or will have used all soon.",
+    summary="A file system has used 90 % of its inodes, or will run out soon.",
     remediation="Delete files, or enlarge the file system.",
     failing="A cache has millions of small files on a half-empty volume.",
     harmless="The file system does not report an inode count.",
@@ -53,7 +53,7 @@ VOLUME_NEARLY_FULL = Rule(
 MEMORY_NEAR_LIMIT = Rule(
     "MemoryNearLimit",
     summary="A container uses 95 % of its memory limit, or will reach it soon.",
-    remediation="Raise the limit, or find what grows.",
+    remediation="Raise the memory limit, or find out why the container's memory usage grows.",
     failing="A program leaks 50 MiB a day.",
     harmless="The page cache fills the rest of the limit.",
 )

@@ -113,7 +113,9 @@ def api_health(
     )
     if reply.status == _OK and text != _READY_BODY:
         return ApiHealth(
-            answering=False, outcome=Malformed(f"not an API server's: {text[:100]!r}"), seconds=seconds
+            answering=False,
+            outcome=Malformed(f"not a Kubernetes API response: {text[:100]!r}"),
+            seconds=seconds,
         )
     return ApiHealth(reply.status == _OK, HttpStatus(reply.status, text), seconds)
 

@@ -106,7 +106,7 @@ def _check_yaml_limits(text: str) -> None:
             raise userfiles.Unreadable(f"nested too deeply (more than {userfiles.MAX_NESTING_DEPTH} levels)")
         if value_count > _MAX_VALUES:
             raise userfiles.Unreadable(
-                f"above the limit of {_MAX_VALUES:,} values, counting what its aliases repeat"
+                f"above the limit of {_MAX_VALUES:,} values, after expanding YAML aliases"
             )
 
 

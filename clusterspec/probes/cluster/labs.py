@@ -66,7 +66,8 @@ class Guard:
         if lab and not (_is_inside(vantage, lab) or _is_in_cluster_url(self.access.server)):
             because = (
                 f'the context "{self.access.context}" of {self.access} leads to the lab {lab}, but this command is '
-                "outside its network. Its addresses may be those of a real cluster here, so nothing was sent to them"
+                "outside its network. From here, the lab's addresses could belong to a real cluster, "
+                "so nothing was sent to them"
             )
             raise OutsideTheLab("the Kubernetes API", vantage.name, because, _describe_lab_access(lab))
 
@@ -167,5 +168,6 @@ def _describe_lab_access(lab: str) -> str:
     script = _HOME / lab / "workstation"
     shell = f"CLUSTERSPEC_LAB_NAME={lab} clusterspec lab shell workstation"
     return (
-        f"run it inside, as root: `{script if os.access(script, os.F_OK) else shell} COMMAND`; {alternative}"
+        f"run the command inside the lab, as root: `{script if os.access(script, os.F_OK) else shell} "
+        f"COMMAND`; {alternative}"
     )

@@ -253,7 +253,7 @@ def download(api: Api, source: Source) -> Download:
     """Request the first byte of a source's artifact, through the API server's proxy. Raises CannotObserve."""
     match = _ARTIFACT_URL.fullmatch(source.artifact)
     if match is None:
-        return Download(source.key, "it has no artifact inside the cluster")
+        return Download(source.key, "the source has no in-cluster artifact URL")
     service, namespace, port, path = match.groups()
     proxy = f"/api/v1/namespaces/{namespace}/services/{service}{port or ':80'}/proxy{path}"
     reply = api.request("GET", proxy, what=f"the artifact of {source.key}", extra={"Range": "bytes=0-0"})

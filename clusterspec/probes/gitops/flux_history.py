@@ -70,7 +70,7 @@ def look_up_commits(
         if revision.reference
     )
     if not pairs or len(pairs) != len(applied):
-        reason = f"Flux names no commit of a followed branch: {sorted(applied)}"
+        reason = f"Flux reports no applied revision, or a revision without a Git branch: {sorted(applied)}"
         raise CannotObserve("the applied commits", vantage.name, reason)
     commits_by_branch = {branch: git.commits(vantage, remote, branch) for branch in dict(pairs)}
     return tuple(

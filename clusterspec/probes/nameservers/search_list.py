@@ -192,7 +192,7 @@ def find_search_wildcards(
             f"Remove {domain} from the nodes' DNS search list, or delete the wildcard record. "
             "Existing pods keep their search list until they are recreated."
         )
-        evidence = f"With ndots:{lookup.ndots}, a pod asks for {lookup.name}.{domain} before {lookup.name}."
+        evidence = f"With ndots:{lookup.ndots}, a pod queries {lookup.name}.{domain} before {lookup.name}."
         yield Finding.of(
             WILDCARD_IN_SEARCH_LIST, Ref("Name", "", f"*.{domain}"), message, evidence, remediation=advice
         )
@@ -203,7 +203,7 @@ def find_zone_wildcard(domain: str, answers: Iterable[Answer | NetworkFailure]) 
     if records := _collect_records(answers):
         data = ", ".join(dict.fromkeys(record.split(" ", 2)[2] for record in records))
         message = (
-            f"a wildcard answers every unknown name with {data}; "
+            f"a wildcard DNS record resolves every unknown hostname to {data}; "
             f"a pod with the search domain {domain} would resolve external hostnames to it too"
         )
         yield Finding.of(WILDCARD_IN_ZONE, Ref("Name", "", f"*.{domain}"), message)

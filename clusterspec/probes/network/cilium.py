@@ -83,7 +83,7 @@ ENDPOINT_NOT_READY = Rule(
 KUBE_PROXY_RUNS = Rule(
     "KubeProxyRuns",
     summary="kube-proxy runs although Cilium is meant to replace it.",
-    remediation="Remove kube-proxy and its rules once the agent of every node replaces it.",
+    remediation="Remove kube-proxy and its rules once Cilium's kube-proxy replacement is enabled on every node.",
     failing="The kube-proxy DaemonSet was left behind after the migration.",
     harmless="A terminated kube-proxy pod is still listed.",
 )
@@ -185,7 +185,7 @@ def find_unhealthy_agents(agents: Agents) -> Iterator[Finding]:
 
 def _find_status_problems(status: JsonObject) -> Iterator[tuple[Rule, str]]:
     if "cilium" not in status:
-        yield COMPONENT_FAILING, "the agent reports no state of its own"
+        yield COMPONENT_FAILING, "the agent reports no overall status"
     for name in (name for name, value in status.items() if isinstance(value, dict)):
         # Hubble is only for observability, so its problems are not network failures.
         if not name.startswith("hubble") and (state := part(status, name).get("state")) in _FAILING_STATES:
@@ -201,7 +201,10 @@ def check_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
     """Yield a finding if no operator pod is ready. One pod is enough, because the others only wait for its Lease."""
     deployment = kubernetes.deployment(api, namespace, name)
     if deployment is None or not deployment.ready:
-        message = f"{deployment or 'it does not exist'}; no new node gets addresses, and identities are not collected"
+        message = (
+            f"{deployment or 'it does not exist'}; new nodes get no pod addresses, and unused Cilium "
+            "identities are not deleted"
+        )
         yield Finding.of(NO_OPERATOR, Ref("Deployment", namespace, name), message)
 
 
@@ -240,7 +243,8 @@ def find_unmanaged_pods(api: Api) -> Iterator[Finding]:
             else "Save the pod's manifest and recreate the pod, which has no controller"
         )
         advice = (
-            f"{first_step}. If it started before the agent, register nodes with the agent-not-ready taint."
+            f"{first_step}. If the pod started before the Cilium agent, register nodes with the "
+            "agent-not-ready taint."
         )
         pod_ref, address = (
             Ref("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]),
@@ -329,7 +333,7 @@ def find_untranslated_services(agents: Agents, wanted: Mapping[tuple[str, int], 
             message = f"its agent does not translate {descriptions[0]}" + (
                 f" and {len(descriptions) - 1} more" if descriptions[1:] else ""
             )
-            advice = f"Check the logs of {pod.name}. If the map is full, increase bpf.lbMapMax."
+            advice = f"Check the logs of {pod.name}. If the load balancer map is full, increase bpf.lbMapMax."
             yield Finding.of(
                 SERVICE_NOT_TRANSLATED,
                 Ref("Node", "", pod.node),

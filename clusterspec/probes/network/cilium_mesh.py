@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 NO_HEALTH_ENDPOINT = Rule(
     "NoHealthEndpoint",
-    summary="Cilium has no health address in the pod network for a node.",
+    summary="A node has no Cilium health endpoint address in the pod network.",
     remediation="Run the node's Cilium agent with endpointHealthChecking enabled.",
     failing="The agent runs without `endpointHealthChecking`.",
     harmless="The address exists but does not respond.",
@@ -141,5 +141,5 @@ def attribute_failures(failures: Mapping[str, Mapping[Responder, str]]) -> Itera
         else:
             for node, reason in errors_by_node.items():
                 yield Finding.of(
-                    PEER_UNREACHABLE, Ref("Node", "", node), f"it does not reach {responder}: {reason}"
+                    PEER_UNREACHABLE, Ref("Node", "", node), f"it cannot reach {responder}: {reason}"
                 )

@@ -294,7 +294,7 @@ def _get_peer_address(sock: socket.socket) -> str | None:
     try:
         name = sock.getpeername()
     except OSError as error:
-        raise ConnectionResetError(errno.ECONNRESET, "reset before it was used") from error
+        raise ConnectionResetError(errno.ECONNRESET, "the connection was reset before it was used") from error
     match name:
         case (str(address), int(port), *_):
             return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"

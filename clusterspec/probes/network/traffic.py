@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 POD_UNREACHABLE = Rule(
     "PodUnreachable",
-    summary="A test pod gets no response from the test pod on the next node.",
+    summary="A test pod gets no response from the test pod on another node.",
     remediation="Check the pod network on both nodes.",
     failing="A firewall between the nodes drops the tunnel's packets.",
     harmless="Small responses arrive, but large ones do not.",
@@ -100,14 +100,16 @@ def find_stalled_downloads(
     findings: dict[str, Finding] = {}
     for node, received in map_concurrently(sizes, nodes).items():
         if len(received) != 2:  # noqa: PLR2004 - the small file and the large one
-            raise CannotObserve("a download", pods[node].name, "its shell printed no sizes")
+            raise CannotObserve(
+                "a download", pods[node].name, "the test pod did not report the downloaded sizes"
+            )
         small, large = map(int, received)
         if not small:
-            message = f"its pod gets no response from the pod on {next_node[node]}"
+            message = f"its test pod gets no response from the pod on {next_node[node]}"
             findings[node] = Finding.of(POD_UNREACHABLE, Ref("Node", "", node), message)
         elif large != size:
             message = (
-                f"its pod gets a small response from {next_node[node]}, but only {large} of {size} bytes"
+                f"its test pod gets a small response from {next_node[node]}, but only {large} of {size} bytes"
             )
             findings[node] = Finding.of(LARGE_PACKETS_LOST, Ref("Node", "", node), message)
     yield from _merge_common_failure(findings, pods)
@@ -124,7 +126,7 @@ def find_egress_failures(
         lambda node: pods[node].run(connect_command, timeout=_COMMAND_SECONDS), pods
     ).items():
         if process.returncode:
-            message = f"its pod cannot connect to {host}:{port}: {process.stderr.strip() or 'no answer'}"
+            message = f"its test pod cannot connect to {host}:{port}: {process.stderr.strip() or 'no answer'}"
             # The lookups go by TCP, and may fail where the pod's own program gets its address by UDP.
             dns_failure = dns_failures.get(node) if _RESOLVE_ERROR in process.stderr else None
             findings[node] = dns_failure or Finding.of(NO_EGRESS, Ref("Node", "", node), message)
@@ -141,7 +143,7 @@ def find_dns_failures(lookups: Lookups, host: str) -> Iterator[Finding]:
 def _collect_dns_failures(lookups: Lookups, host: str) -> dict[str, Finding]:
     return {
         node: Finding.of(
-            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its pod cannot resolve {host} ({lookup})"
+            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its test pod cannot resolve {host} ({lookup})"
         )
         for node, lookup in lookups.items()
         if not isinstance(lookup, Lookup) or not lookup.addresses

@@ -63,7 +63,7 @@ def parse(text: str) -> tuple[Mirror, ...]:
     registry_mirrors: list[Mirror] = []
     preamble, *files = text.split(f"{_FILE_SEPARATOR} ")
     if preamble.strip():
-        raise ValueError(f"not a file of mirrors: {preamble[:100]!r}")
+        raise ValueError(f"not a registry mirror configuration: {preamble[:100]!r}")
     for section in files:
         file, _, content = section.partition("\n")
         registry = PurePosixPath(file).parent.name

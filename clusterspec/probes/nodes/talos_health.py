@@ -102,21 +102,21 @@ STATIC_POD_MISSING = Rule(
 CONTROL_PLANE_NOT_READY = Rule(
     "ControlPlaneNotReady",
     summary="An API server, a scheduler or a controller manager is not ready.",
-    remediation="Read the events and logs of these pods in kube-system.",
+    remediation="Read the events and logs of the control-plane pods in kube-system.",
     failing="The scheduler crashes with an unknown flag.",
     harmless="A scheduler is ready, and waits for the Lease.",
 )
 KUBE_PROXY_NOT_READY = Rule(
     "KubeProxyNotReady",
     summary="A kube-proxy pod is not ready.",
-    remediation="Read the events and logs of these pods in kube-system.",
+    remediation="Read the events and logs of the kube-proxy pods in kube-system.",
     failing="The kube-proxy image cannot be pulled.",
     harmless="The cluster has no kube-proxy.",
 )
 CORE_DNS_NOT_READY = Rule(
     "CoreDnsNotReady",
     summary="A CoreDNS pod is not ready.",
-    remediation="Read the events and logs of these pods in kube-system.",
+    remediation="Read the events and logs of the CoreDNS pods in kube-system.",
     failing="CoreDNS detects a forwarding loop and exits.",
     harmless="The cluster does not use the CoreDNS that Talos deploys.",
 )
@@ -124,7 +124,7 @@ TALOS_CHECK_FAILED = Rule(
     "TalosCheckFailed",
     summary="A `talosctl health` check that has no dedicated rule failed.",
     remediation="Run `talosctl health`.",
-    failing="A check that a later version has added keeps waiting.",
+    failing="A check added in a newer Talos version never passes.",
     harmless="That check is skipped.",
     former_reasons=("HealthCheckFailed",),
 )
@@ -199,7 +199,7 @@ class Health:
         objects = mentioned_nodes or [
             _FALLBACK_OBJECTS.get(self.failed.split()[0], Ref("Talos", "", "cluster"))
         ]
-        evidence = f"talosctl health passed {len(self.passed)} checks, and ran none after this one"
+        evidence = f"talosctl health passed {len(self.passed)} checks, and stopped at this one"
         message = f"waiting for {self.failed}: {self.because}"
         return [Finding.of(rule, ref, message, evidence, remediation=ADVICE.get(rule)) for ref in objects]
 

@@ -26,7 +26,7 @@ NOT_FIRING = Rule(
 )
 NOT_SENT = Rule(
     "NotSent",
-    summary="An alert fires in Prometheus, and does not reach Alertmanager.",
+    summary="An alert fires in Prometheus but does not reach Alertmanager.",
     remediation="Correct `alerting` in the Prometheus configuration.",
     failing="Prometheus sends its alerts to a Service that has been renamed.",
     harmless="Alertmanager has the alert, and routes it to nobody.",
@@ -40,14 +40,14 @@ SILENCED = Rule(
 )
 INHIBITED = Rule(
     "Inhibited",
-    summary="An alert that fires mutes others by an inhibit rule.",
-    remediation="Narrow the inhibit rule, or resolve the alert that inhibits it.",
+    summary="A firing alert suppresses other alerts through an inhibit rule.",
+    remediation="Narrow the inhibit rule, or resolve the alert that triggers the rule.",
     failing="Watchdog, which always fires, inhibits every critical alert.",
     harmless="A critical alert inhibits the warning about the same object.",
 )
 ALERT_NOT_ROUTED = Rule(
     "AlertNotRouted",
-    summary="An alert would not reach the receiver that is meant for it, or would reach another.",
+    summary="An alert would not be routed to its intended receiver, or would be routed to another receiver.",
     remediation="Route the alerts to a receiver that reaches a person.",
     failing="Critical alerts are routed to the `null` receiver.",
     harmless="Only Watchdog is routed to the `null` receiver.",
@@ -58,7 +58,7 @@ RESOLVED_NOT_SENT = Rule(
     summary="A receiver would not be notified when an alert resolves.",
     remediation="Set send_resolved: true.",
     failing="The receiver of the scenario's alert has `send_resolved: false`.",
-    harmless="Another receiver has that setting.",
+    harmless="Only an unrelated receiver has `send_resolved: false`.",
 )
 CLUSTER_SPLIT = Rule(
     "ClusterSplit",
@@ -164,7 +164,7 @@ def check_route(
             reaches = (
                 f"may reach {names}, depending on its label {unknown}" if unknown else f"would reach {names}"
             )
-            message = f"{rule.name} of the scenario's pod {reaches}, so no pod was started"
+            message = f"the test pod's alert {rule.name} {reaches}, so no pod was started"
             yield Finding.of(ALERT_NOT_ROUTED, Ref("Receiver", "", receiver), message, remediation=advice)
             return
         if rule.name == name and not receivers[0].resolves:
@@ -253,7 +253,7 @@ def _is_specific(matcher: Matcher) -> bool:
 
 
 def _report_missing_rule(name: str) -> Finding:
-    advice = "Load the rule, or correct its name in [alerts] of the inventory."
+    advice = "Load the alerting rule into Prometheus, or correct its name in [alerts] of the inventory."
     return Finding.of(NO_RULE, Ref("Alert", "", name), "Prometheus has no such rule", remediation=advice)
 
 

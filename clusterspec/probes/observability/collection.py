@@ -24,7 +24,7 @@ _LAST_LINES = 5
 """How many of a container's last lines are considered. One stored line suffices, as collectors may filter lines."""
 _EXCLUSION_MARKERS = {"fluentbit.io/exclude": "true", "vector.dev/exclude": "true"}
 _LINE_TIMESTAMP = re.compile(r"^(\d{4}-\S+) +\S", re.MULTILINE)
-_COLLECTOR_ADVICE = "Read the collector's log on that node."
+_COLLECTOR_ADVICE = "Check the logs of the log collector on the affected node."
 _MAX_LISTED, _CONCURRENCY = 5, 4
 
 
@@ -50,11 +50,14 @@ def find_uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: f
     store = pipeline.store.server.object
     for where, names in sorted(missing.items()):
         advice = _COLLECTOR_ADVICE if where.kind == "Node" else None
-        message = f"{store} has none of the last lines of {', '.join(sorted(names)[:_MAX_LISTED])}"
+        message = f"{store} has none of the latest log lines of {', '.join(sorted(names)[:_MAX_LISTED])}"
         yield Finding.of(NOT_COLLECTED, where, message, remediation=advice)
     if not nodes_with_logs and not missing:
         yield Finding.of(
-            NOT_COLLECTED, store, "the store has no line of a running pod", remediation="Start the collector."
+            NOT_COLLECTED,
+            store,
+            "the log store has no logs from any running pod",
+            remediation="Start the collector.",
         )
 
 

@@ -22,7 +22,7 @@ NOT_RESOLVED = Rule(
     "NotResolved",
     summary="An alert keeps firing after its cause is gone.",
     remediation="Check the lookback range of the rule's expression.",
-    failing="The alert about a deleted pod looks back for a day.",
+    failing="An alert keeps firing for a deleted pod because its query covers the last day.",
     harmless="The alert resolves at the next evaluation.",
 )
 
@@ -121,7 +121,7 @@ class Followed:
         advice = (
             "Read the error in Alertmanager's log."
             if failed
-            else "Check the route's intervals, and the receiver's URL."
+            else "Check the Alertmanager route's group_wait and group_interval, and the receiver's URL."
         )
         message = f"the receiver was not notified that the alert is {state}; {cause}"
         return (

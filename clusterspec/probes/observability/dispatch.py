@@ -34,14 +34,14 @@ ALERT_DROPPED = Rule(
 )
 MUTED = Rule(
     "Muted",
-    summary="A time interval holds back critical alerts for a part of the week, or warnings for all of it.",
+    summary="An Alertmanager time interval mutes critical alerts for part of the week, or warnings for the whole week.",
     remediation="Give the alerts a route without a time interval.",
     failing="The only route of critical alerts is muted at night.",
     harmless="Warnings are muted at night.",
 )
 DELAYED = Rule(
     "Delayed",
-    summary="Every route of a critical alert waits more than an hour before it sends.",
+    summary="Every route of a critical alert delays the notification by more than an hour.",
     remediation="Shorten the route's group_wait.",
     failing="The route has `group_wait: 12h`.",
     harmless="The route has `repeat_interval: 12h`.",

@@ -22,20 +22,22 @@ from clusterspec.probes.observability.servers import SCENARIOS, Server, is_ready
 FLOW_STOPPED = Rule(
     "FlowStopped",
     summary=(
-        "Series, log lines or notifications that used to flow have stopped. "
-        "Series must fall to a tenth; the others must be absent for an hour, after a week without a pause."
+        "Metrics, logs or alert notifications have stopped arriving. "
+        "This is reported when a series count falls to a tenth, or when logs or notifications stop for "
+        "an hour after a week without gaps."
     ),
-    remediation="Compare what the source sends with what the store has.",
+    remediation="Check that the source still sends data, and that Prometheus, the log store or Alertmanager "
+    "receives it.",
     failing="A namespace logged continuously for a week and has no lines today.",
     harmless="A namespace whose pods were removed has no more lines.",
 )
 FLOW_RUNS_AWAY = Rule(
     "FlowRunsAway",
     summary=(
-        "Series, log lines or notifications have multiplied. "
-        "The volume must be high and ten times the previous peak (five times for notifications)."
+        "The volume of metric series, logs or alert notifications has risen sharply. "
+        "This is reported when the volume is high and ten times the previous peak (five times for notifications)."
     ),
-    remediation="Find the source that has grown.",
+    remediation="Find the scrape target, pod or alert that causes the increase.",
     failing="A target had 2,000 series, and has 90,000.",
     harmless="A target had 20 series, and has 400.",
 )
@@ -82,7 +84,7 @@ def check_series(server: Server, past: Past, running: Iterable[JsonObject], now:
                 FLOW_STOPPED,
                 ready[subject],
                 message,
-                remediation="Compare the pod's labels and ports with its monitor.",
+                remediation="Compare the pod's labels and ports with its ServiceMonitor or PodMonitor.",
             )
         elif kind == "metric":
             metric, _, job = subject.partition(" ")
@@ -131,7 +133,7 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
             FLOW_STOPPED,
             monitor,
             message,
-            remediation="Check its metric_relabel_configs, and what its targets return.",
+            remediation="Check the scrape job's metric_relabel_configs and the metrics that its targets expose.",
         )
     if change := flow.detect_surge(_CHANGE_FACTOR, _MANY_SERIES):
         message = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
@@ -139,7 +141,7 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
             FLOW_RUNS_AWAY,
             monitor,
             message,
-            remediation="Find the high-cardinality label under Status, TSDB Status.",
+            remediation="Find the high-cardinality label in the Prometheus UI, under Status > TSDB Status.",
         )
 
 
@@ -161,14 +163,17 @@ def check_log_lines(
         yield Finding.of(
             FLOW_STOPPED,
             store.server.object,
-            f"the store has no line of the last hours with the label {label}",
+            f"the log store has no recent log lines with the label {label}",
             remediation="Start the collector.",
         )
     for namespace in history.names:
         flow = history.count(namespace)
         if namespace in active_namespaces and (change := flow.detect_stop()):
-            message = f"the namespace had lines at every reading of a week, and has had none {change.since}"
-            advice = "Compare `kubectl logs` of its pods with the store: either they hang, or their lines are dropped."
+            message = f"the namespace logged continuously for a week, but has had no log lines {change.since}"
+            advice = (
+                "Compare `kubectl logs` of its pods with the log store: either the pods hang, or their "
+                "logs are dropped."
+            )
             yield Finding.of(FLOW_STOPPED, Ref("Namespace", "", namespace), message, remediation=advice)
         change = flow.detect_surge(_CHANGE_FACTOR, _MANY_LINES_PER_SECOND)
         if change and rates(now, _RECOVERY_SECONDS).get(namespace, 0) >= _MANY_LINES_PER_SECOND:
@@ -180,7 +185,7 @@ def check_log_lines(
                 FLOW_RUNS_AWAY,
                 Ref("Namespace", "", namespace),
                 message,
-                remediation="Read what its pods print, and check their log level.",
+                remediation="Read the logs of the namespace's pods, and check their log level.",
             )
 
 
@@ -198,9 +203,15 @@ def check_notifications(metrics: Server, alerts: Ref, past: Past, now: float) ->
     for integration in history.present:
         flow = history.level(integration)
         if change := flow.detect_stop():
-            message = f"Alertmanager notified by {integration} at every reading of a week, and has not {change.since}"
+            message = (
+                f"Alertmanager sent {integration} notifications continuously for a week, but has sent none "
+                f"{change.since}"
+            )
             yield Finding.of(
-                FLOW_STOPPED, alerts, message, remediation="Check the route of the alert that always fires."
+                FLOW_STOPPED,
+                alerts,
+                message,
+                remediation="Check the route of the always-firing alert (usually Watchdog).",
             )
         change = flow.detect_surge(_NOTIFICATIONS_FACTOR, _MANY_NOTIFICATIONS_PER_SECOND)
         if change and rates(now, 2 * _RECOVERY_SECONDS).get(integration, 0) >= _MANY_NOTIFICATIONS_PER_SECOND:
