@@ -196,7 +196,7 @@ def try_default_password(server: str, account: str, published: str, works: Calla
         ledger.lasting.mkdir(parents=True, exist_ok=True)
         file.write_text("", encoding="utf-8")
     except OSError as error:
-        reason = f"none is tried, since the attempt cannot be recorded in {ledger.lasting}: {error.strerror}"
+        reason = f"no password was tried, because the attempt cannot be recorded in {ledger.lasting}: {error.strerror}"
         raise CannotObserve(f"the default passwords at {server}", "this machine", reason) from None
     if works():
         return True

@@ -244,7 +244,7 @@ def holds(
     """
 
     def broken(_value: T) -> str | None:
-        return "it must be true from the first observation on"
+        return "the condition must be true from the first observation on"
 
     return _Wait(expected, timeouts, clock, progress).run(observe, until, broken)
 

@@ -49,7 +49,7 @@ _SUCCESS_OR_NOT_FOUND = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUN
 _FORBIDDEN = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.METHOD_NOT_ALLOWED)
 _ADVICE_BY_STATUS: Mapping[int, str] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE: 'set `nginx.ingress.kubernetes.io/proxy-body-size: "0"` on its Ingress',
-    HTTPStatus.METHOD_NOT_ALLOWED: "push to a registry that accepts writes; this one is read-only or only a cache",
+    HTTPStatus.METHOD_NOT_ALLOWED: "push to a registry that accepts writes; this registry is read-only or only a cache",
 }
 
 

@@ -124,7 +124,7 @@ class People(NamedResourceFactory[Person]):
     def _begin(self, names: list[str]) -> None:
         """Remove the users' application accounts. Failures are logged and do not fail the scenario."""
         for failure in self._accounts.remove(names):
-            self._log(f"left for the next run: {failure}")
+            self._log(f"cleanup is left for the next run: {failure}")
 
     def _timeouts(self) -> Timeouts:
         """Return the cleanup timeouts. Cleanup is not retried if the identity provider failed the last request."""
@@ -168,7 +168,7 @@ def create_user_factory(
     """
     identity, roots = inventory.identity, inventory.public_roots
     if identity is None:
-        raise ValueError("this inventory has no [identity]")
+        raise ValueError("this inventory has no [identity] section")
     secret = Secret(CREDENTIAL, credential(CREDENTIAL).read_text(encoding="utf-8").strip())
     provider = administration(inventory, vantage, secret, roots)
     accounts = Accounts(inventory, vantage, roots, credential)

@@ -22,7 +22,7 @@ class RestoringPower(NamedResourceFactory[None]):
     Without that wait, the next scenario would see dead pods that are still reported as Ready.
     """
 
-    gone = "the API has no status from before the power cut"
+    gone = "the API server no longer reports stale statuses from before the power cut"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, power: Power, api: Api, timeouts: Timeouts, run: Run) -> None:

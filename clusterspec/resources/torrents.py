@@ -198,9 +198,11 @@ class Torrents(NamedResourceFactory[Swarm]):
 
         def require_announcement() -> None:
             if not seed.torrents().get(name, {}).get("tracker"):
-                raise CannotObserve("the seed", guest.machine.name, "it has not reached the tracker")
+                raise CannotObserve(
+                    "the seed", guest.machine.name, "the seed has not announced itself to the tracker"
+                )
 
-        guest.wait("the tracker knows the seed", require_announcement)
+        guest.wait("the seed has announced itself to the tracker", require_announcement)
         return seed
 
     def _found(self) -> Iterable[str]:

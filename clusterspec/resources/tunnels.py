@@ -16,7 +16,7 @@ from clusterspec.resources.run import Run
 class TunnelOutages(NamedResourceFactory[str]):
     """Takes down tunnel interfaces in pods. If the run is killed, the VPN client's health check restores the tunnel."""
 
-    gone = "the pod with the cut tunnel is deleted"
+    gone = "the pod whose tunnel was interrupted is deleted"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, target: Target, api: Api, run: Run) -> None:

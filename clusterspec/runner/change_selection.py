@@ -65,7 +65,7 @@ def _is_slow(item: pytest.Item, limit_seconds: float) -> bool:
 def _select_affected(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
     if len(files) != len(("before", "after")):
         raise pytest.UsageError(
-            "give --touched twice: the fingerprint before a change, then the one after it"
+            "give --touched twice: first the fingerprint from before the change, then the fingerprint from after it"
         )
     try:
         before, after = map(changes.load, files)

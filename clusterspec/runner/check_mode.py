@@ -33,7 +33,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         nargs="?",
         const="",
         metavar="NAMESPACE",
-        help="run as `clusterspec check` does, in all namespaces or, by --as-check=NAMESPACE, in one",
+        help="behave like `clusterspec check`; use --as-check=NAMESPACE to check only one namespace",
     )
     parser.getgroup("clusterspec").addoption(
         "--read-secrets",

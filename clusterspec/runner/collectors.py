@@ -103,7 +103,7 @@ def _read_log_tail(api: Api, pod: Pod) -> Iterable[str]:
 def _collect_zone_diff(target: Target) -> str:
     """Compare the records that the VPS serves with the primary DNS server's zone. Raises CannotObserve."""
     if target.inventory.dns is None or not {"vps", "internet"} <= target.vantages.keys():
-        return "not collected: the inventory has no [dns], or no vantage points vps and internet"
+        return "not collected: the inventory has no [dns] section, or lacks the vantage points `vps` and `internet`"
     domain, primary = target.inventory.cluster.domain, str(target.inventory.vips.dns)
     workstation, time_limit = target.vantages["workstation"], _ZONE_COMPARISON_SECONDS
     primary_zone = transfer.fetch(

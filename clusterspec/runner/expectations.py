@@ -19,13 +19,13 @@ from clusterspec.runner import options
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Declare the options. The name ``--strict`` is not available, because pytest already uses it."""
     group = parser.getgroup("clusterspec")
-    group.addoption("--strict-findings", action="store_true", help="a warning fails its scenario")
+    group.addoption("--strict-findings", action="store_true", help="fail a scenario if it reports a warning")
     group.addoption(
         "--disable-rule",
         action="append",
         default=[],
         metavar="REASON",
-        help="report no finding with this reason (repeatable)",
+        help="suppress findings with this reason (repeatable)",
     )
 
 

@@ -65,7 +65,9 @@ _PROCESS = _Process()
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Declare the options. ``--no-forks`` suits step modules that connect or generate names on import."""
     parser.getgroup("clusterspec").addoption(
-        "--no-forks", action="store_true", help="with -n: let each worker import and collect by itself"
+        "--no-forks",
+        action="store_true",
+        help="with -n: do not fork workers; each worker imports and collects tests separately",
     )
     parser.getgroup("clusterspec").addoption(
         "--forks", action="store_true", help="with -n: fork the workers also for tests that are not scenarios"

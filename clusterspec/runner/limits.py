@@ -47,7 +47,7 @@ def describe_vantage_limits(target: Target) -> tuple[str, ...]:
     client = target.vantages.get(_EXTERNAL_CLIENT_NAME)
     if client is None or _EXTERNAL_CLIENT_NAME in target.inventory.vantages:
         return ()
-    return (f"Nothing was observed from outside: public services were requested from {client.name}.",)
+    return (f"Access from the internet was not tested: public services were requested from {client.name}.",)
 
 
 def _list_lab_products() -> Iterable[tuple[str, str]]:

@@ -11,7 +11,7 @@ import pytest
 MARKERS = (
     "bootstrap: builds or destroys the platform; runs first",
     "browser: drives a browser",
-    "conformance: observes, or changes only objects of its own; runs in parallel",
+    "conformance: only observes, or changes only objects that it created; runs in parallel",
     "decision: checks the owner's repository against an architecture decision; needs no cluster",
     "destroys: a bootstrap scenario that destroys the platform, and builds it a second time",
     (
@@ -26,7 +26,7 @@ MARKERS = (
     "requires(capability): a capability that the target must have",
     "smoke: the health checks, plus DNS records, certificates, websites and logins",
     "thorough: takes minutes of CPU time; runs in `make bootstrap` but not in `make run`",
-    "touches(name): what a disruptive scenario needs exclusively; without it, everything",
+    "touches(name): a resource that a disruptive scenario locks; without this marker, it locks all resources",
 )
 
 

@@ -165,7 +165,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group.addoption(
         "--lab-name",
         metavar="NAME",
-        help="name of the lab, for several labs of one checkout; or CLUSTERSPEC_LAB_NAME",
+        help="name of the lab, to run several labs from one checkout (or set CLUSTERSPEC_LAB_NAME)",
     )
     group.addoption(
         "--run-dir", type=path, metavar="PATH", help="the folder for saved runs (default: reports/out)"
@@ -271,7 +271,9 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 def _reject_unsafe_options(config: pytest.Config) -> None:
     """Refuse options that remove assertions, or a plugin of this project."""
     if config.getoption("assertmode", "plain") == "plain":
-        raise pytest.UsageError("--assert=plain removes what was observed from the messages: leave it out")
+        raise pytest.UsageError(
+            "--assert=plain removes the observed values from failure messages: omit this option"
+        )
     required_plugins = [alias for name in plugin.MACHINERY for alias in (name, former.stored(name))]
     if blocked := [name for name in required_plugins if config.pluginmanager.is_blocked(name)]:
         raise pytest.UsageError(
@@ -366,7 +368,7 @@ def _apply_kubeconfig_options(config: pytest.Config, loaded: Inventory) -> Inven
         return credentials.apply_kubeconfig_overrides(loaded)
     if loaded.cluster.provider == "lab":
         raise pytest.UsageError(
-            "--kubeconfig and --context need the inventory of your cluster: this is the lab's"
+            "--kubeconfig and --context need the inventory of your cluster: the current inventory describes the lab"
         )
     try:
         overridden = credentials.apply_kubeconfig_overrides(loaded, file, context)

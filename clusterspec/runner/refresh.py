@@ -26,7 +26,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("clusterspec").addoption(
         "--without-refresh",
         action="store_true",
-        help="leave out the scenarios that wait for the refresh interval of the zone",
+        help="skip scenarios that wait for the DNS zone's refresh interval",
     )
 
 

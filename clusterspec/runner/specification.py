@@ -64,7 +64,7 @@ def check_feature_files(
         try:
             source = file.read_text(encoding=feature_files.encoding_of(file))
         except UnicodeError:
-            yield Complaint(place, "it is not UTF-8: save it in this encoding")
+            yield Complaint(place, "the file is not UTF-8: save it as UTF-8")
             continue
         try:
             document = _parse_document(file, source)
@@ -177,7 +177,8 @@ def check_step_definitions(
             elif step.type == "then" and not next(iter(defined)).has_assertion:
                 where = next(iter(defined)).place(root)
                 complaint = Complaint(
-                    location, f"“{step.name}” asserts nothing: {where} has no assert, no eventually"
+                    location,
+                    f"“{step.name}” asserts nothing: {where} has no assert statement or eventually() call",
                 )
             if complaint and complaint not in reported:
                 reported.add(complaint)
@@ -185,7 +186,8 @@ def check_step_definitions(
         for step, name, defined in definitions.missing(item, scenario.steps):
             location = f"{_get_feature_path(item, root)}:{step.line_number}"
             complaint = Complaint(
-                location, f"“{step.name}” needs {name!r}, which nothing provides: {defined.place(root)}"
+                location,
+                f"“{step.name}” needs {name!r}, which no fixture or step provides: {defined.place(root)}",
             )
             if complaint not in reported:
                 reported.add(complaint)
@@ -258,7 +260,10 @@ def _check_ids(
                 location, f"“{scenario.name}” needs one tag @id:words-with-hyphens; it has {actual_tags}"
             )
         elif ids[0] in id_locations:
-            yield Complaint(location, f"“{scenario.name}” has the id {ids[0]} of {id_locations[ids[0]]}")
+            yield Complaint(
+                location,
+                f"“{scenario.name}” has the id {ids[0]}, which is already used at {id_locations[ids[0]]}",
+            )
         else:
             id_locations[ids[0]] = location
 
@@ -271,7 +276,7 @@ def _check_scenario(
         yield Complaint(location, f"“{scenario.name}” has no Then, so it always passes")
     outline = "outline" in scenario.keyword.lower() or "template" in scenario.keyword.lower()
     if outline and not all(map(_has_rows, scenario.examples or [None])):
-        yield Complaint(location, f"“{scenario.name}” has a table without rows: nothing would run for it")
+        yield Complaint(location, f"“{scenario.name}” has a table without rows, so it would never run")
     for table in scenario.examples:
         used = {*_placeholders(scenario), *background_placeholders}
         columns = {cell.value for cell in table.table_header.cells} if table.table_header else set[str]()

@@ -24,7 +24,11 @@ def advice(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     nearest = _correct_step(step, defined) or _nearest_pattern(step, defined)
     suggestion = f"did you mean “{nearest}”? " if nearest else ""
     quotes = "quotes must be straight; " if step.name.translate(_TO_STRAIGHT_QUOTES) != step.name else ""
-    spaces = "it has an unusual or a double space; " if normalize_text(step.name) != step.name else ""
+    spaces = (
+        "the step contains a double space or an unusual space character; "
+        if normalize_text(step.name) != step.name
+        else ""
+    )
     return f"{quotes}{spaces}{suggestion}`clusterspec explain --steps` lists the shared steps"
 
 

@@ -134,6 +134,6 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct_response_e
         f"its pod serves the request, but its controller returns {trace.hops[-1].note}",
         direct_response_evidence,
         Evidence(f"settings of {route}", "; ".join(settings)),
-        remediation="Check its paths and annotations, and read the log of the ingress controller.",
+        remediation="Check the route's paths and annotations, and read the log of the ingress controller.",
         suspect=is_uncertain,
     )

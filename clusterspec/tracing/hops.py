@@ -114,7 +114,7 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
         )
     resolver = Link(_RESOLVER, OK, f"{host} is {', '.join(addresses)}")
     if way.outside and way.public and way.public not in addresses:
-        message = f"it resolves to {', '.join(addresses)}, and the VPS is {way.public}"
+        message = f"it resolves to {', '.join(addresses)}, but the VPS address is {way.public}"
         if not isinstance(_connect(way.client, addresses[0], url), Connected):
             return _build_failed_trace((), Ref("Name", "", host), rules.WRONG_ADDRESS, message)
     if name_only:
@@ -158,7 +158,7 @@ def _check_outside_zone(host: str, way: Way) -> Trace | None:
         Link(_RESOLVER, AFFECTED, f"{host} has no address for {way.client.name}"),
         Link(Ref("Name", "", host), BROKEN, message),
     )
-    remediation = f"Use a host below {way.domain}, or add the record in the zone that it belongs to."
+    remediation = f"Use a hostname under {way.domain}, or add a DNS record to the hostname's own zone."
     outside = Finding.of(rules.HOST_OUTSIDE_ZONE, Ref("Name", "", host), message, remediation=remediation)
     return Trace(hops, replace(outside, path=hops), "dns", inside=False)
 
@@ -185,9 +185,12 @@ def _find_missing_record(host: str, way: Way) -> Trace:
     primary = lookup.resolve_at_server(way.home, host, way.primary)
     if isinstance(primary, tuple) and primary:
         return _build_failed_trace(
-            resolver, _SECONDARY, rules.ZONE_OUTDATED, f"it lacks {host}, which the primary has"
+            resolver,
+            _SECONDARY,
+            rules.ZONE_OUTDATED,
+            f"it has no record for {host}, although the primary DNS server has one",
         )
-    previous_hops = (*resolver, Link(_SECONDARY, AFFECTED, "it does not have the name"))
+    previous_hops = (*resolver, Link(_SECONDARY, AFFECTED, "it has no record for the hostname"))
     if isinstance(primary, NetworkFailure):
         request_trace = _build_failed_trace(
             previous_hops, Ref("VIP", "", way.primary), rules.NAME_SERVER_SILENT, f"the primary: {primary}"
@@ -197,7 +200,7 @@ def _find_missing_record(host: str, way: Way) -> Trace:
             previous_hops,
             Ref("Name", "", host),
             rules.NAME_NOT_PUBLISHED,
-            "the primary does not have it either",
+            "the primary DNS server has no record for the hostname either",
         )
     return replace(request_trace, symptom="dns", inside=True)
 

@@ -25,7 +25,7 @@ def trace_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[health
     for ref in failed_step.objects(failure, snapshot):
         if snapshot.lacks(ref):
             missing = Finding.of(
-                NOT_FOUND, ref, "it does not exist", remediation="Create it, or correct its name."
+                NOT_FOUND, ref, "it does not exist", remediation="Create the object, or correct its name."
             )
             yield health.Cause(ref, "cause", missing, (ref,))
         else:

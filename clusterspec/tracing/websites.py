@@ -211,7 +211,7 @@ def _test_pod_connections(
         confirmed = [replace(policy, suspect=False).with_evidence(*evidence) for policy in policies]
         return confirmed or suspects
     if kinds == {Refused} and (service := _first_service(path)):
-        message = "its ready pods refuse connections at its targetPort"
+        message = "the Service's pods are ready but refuse connections on the targetPort"
         to_service = (*path[: path.index(service)], Link(service.subject, BROKEN, message))
         closed = Finding.of(TARGET_PORT_CLOSED, service.subject, message, *evidence)
         return [replace(closed, path=to_service)]

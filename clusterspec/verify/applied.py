@@ -81,5 +81,5 @@ def _explain_unknown_files(change: Change) -> str:
     if not change.commit or change.files is not None:
         return ""
     if change.history and change.history.resolve_commit(change.commit):
-        return "without the commits before it (`git fetch --unshallow`)"
-    return "without a checkout that has it (--repository)"
+        return "without the earlier Git history (`git fetch --unshallow`)"
+    return "without a checkout that contains the commit (--repository)"

@@ -46,7 +46,9 @@ def determine_stage(
     ``generators`` are the Git generators that read the changed branch.
     """
     if change.history is None or change.files is None:
-        unknown = "without a checkout, it is not known whether the change affects its generator"
+        unknown = (
+            "without a checkout, it is not known whether the change affects the ApplicationSet's generator"
+        )
         return (
             ("applied", "", None)
             if _has_controller_written(applications, change.earlier)
@@ -102,7 +104,11 @@ def determine_stage(
         else set[str]()
     )
     if awaited := sorted({*stale, *(() if has_reconciled else (*not_created, *edited_files, *unverifiable))}):
-        return "behind", f"no Application shows that it has read {join_with_and(awaited)}", files
+        return (
+            "behind",
+            f"no Application shows that the ApplicationSet has read {join_with_and(awaited)}",
+            files,
+        )
     return "applied", "", files
 
 

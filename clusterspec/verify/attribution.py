@@ -22,7 +22,7 @@ from clusterspec.verify.comparison import Comparison
 from clusterspec.websites import promises, served
 
 _CHANGES_SHOWN = 3
-_MAY_BE_OLDER = "no earlier run has looked for this, so it may be older"
+_MAY_BE_OLDER = "no earlier run has looked for this problem, so it may predate the change"
 _LOGIN_MISMATCH_KINDS = frozenset({"Client", "IdentityProvider"})
 """The kinds of cause that say only that an application and its identity provider disagree."""
 
@@ -206,6 +206,9 @@ def _blame_changed_side(cause: Cause, changes: Sequence[Difference]) -> Cause:
     if not changes or origin.as_ref(cause.object).kind not in _LOGIN_MISMATCH_KINDS:
         return cause
     names = text.join_with_and([str(difference.object) for difference in changes], _CHANGES_SHOWN)
-    advice = f"Correct or revert the change to {names}. If it is intended, update the other side of the login to match."
+    advice = (
+        f"Correct or revert the change to {names}. If it is intended, make the login settings of the "
+        "application and the identity provider match."
+    )
     message = f"{cause.object}: {cause.message}"
     return replace(cause, object=str(changes[0].object), message=message, remediation=advice)

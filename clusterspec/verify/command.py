@@ -33,7 +33,10 @@ def require_current_cluster(access: Kubeconfig, inventory: Path) -> None:
         raise UserError(
             f"the command would run in the current context {current.context} ({current.server}), "
             f"but {inventory} describes the context {access.context} ({access.server})",
-            f"switch the context, or name the cluster for both: --inventory={inventory}",
+            (
+                "switch the kubeconfig context, or use the inventory's cluster for the command too: "
+                f"--inventory={inventory}"
+            ),
         )
 
 
@@ -76,9 +79,9 @@ def _check_overrides(command: Command, access: Kubeconfig, identities: Identitie
     for setting, other in overrides:
         if not identities.is_same_cluster(other, access):
             raise UserError(
-                f"{setting} leads {Path(command.words[0]).name} to the context {other.context} "
+                f"{setting} points {Path(command.words[0]).name} to the context {other.context} "
                 f"({other.server}), but the context {access.context} ({access.server}) would be verified, "
                 "and the two do not report the same cluster identity",
-                "name the cluster only before --, with --context or --kubeconfig; the command inherits it",
+                "put --context or --kubeconfig only before `--`; the command after `--` inherits the setting",
             )
     return [context for _, context in overrides]

@@ -25,7 +25,7 @@ _API_PATH_SUFFIXES = ("/api/v1/repos", "/api/v3/repos", "//api.github.com/repos"
 _HINTS = {
     HTTPStatus.UNAUTHORIZED: "the token is not valid",
     HTTPStatus.FORBIDDEN: "the token needs permission to write statuses (write:repository on Gitea and Forgejo)",
-    HTTPStatus.NOT_FOUND: "the repository or the commit does not exist, or the token may not see it; "
+    HTTPStatus.NOT_FOUND: "the repository or the commit does not exist, or the token has no access to it; "
     "on GitHub Enterprise Server, name it as https://HOST/api/v3/repos/OWNER/NAME",
     HTTPStatus.UNPROCESSABLE_ENTITY: "the repository does not have this commit",
 }

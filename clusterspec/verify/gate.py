@@ -60,7 +60,7 @@ def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
         return Outcome.UNKNOWN, "there is no run from before the upgrade: begin with --gate=before"
     current_run, error = _run_profile(config)
     if current_run is None:
-        return Outcome.UNKNOWN, f"nothing is known about the upgrade: {error}"
+        return Outcome.UNKNOWN, f"the upgrade could not be verified: {error}"
     return evaluate_upgrade(baseline_run, current_run)
 
 
@@ -75,7 +75,7 @@ def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
     if verification.colour == "unknown":
         names = {scenario.id: scenario.name for scenario in (*then.scenarios, *now.scenarios)}
         return Outcome.UNKNOWN, _describe_unknowns(verification, names)
-    passed = f"all {len(comparison.must_pass)} scenarios that passed before it pass"
+    passed = f"all {len(comparison.must_pass)} scenarios that passed before the upgrade still pass"
     return (
         Outcome.GREEN,
         f"the upgrade may stay: {'; '.join((passed, *_list_notes(verification, evaluation)))}",
@@ -114,7 +114,7 @@ def _describe_unknowns(verification: Verification, names: Mapping[str, str]) -> 
             "it is not known whether the upgrade introduced "
             f"{_format_causes(entry.cause for entry in verification.unobserved)}"
         )
-    return f"nothing is known about the upgrade: {verification.flaws[0]}"
+    return f"the upgrade could not be verified: {verification.flaws[0]}"
 
 
 def _list_notes(verification: Verification, evaluation: RunEvaluation) -> list[str]:
@@ -128,7 +128,7 @@ def _list_notes(verification: Verification, evaluation: RunEvaluation) -> list[s
         "still there": _format_causes(
             cause for cause in (*verification.still_there, *verification.unrelated) if cause.object
         ),
-        "red before too, without a cause that could be compared": _format_titles(unexplained)
+        "also failed before the upgrade, without a cause that could be compared": _format_titles(unexplained)
         if unexplained
         else "",
     }

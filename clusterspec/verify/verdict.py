@@ -357,6 +357,6 @@ def _describe_baseline(comparison: Comparison) -> str:
         return "there is no run from before the change, so all problems are reported"
     compared = f"compared with the run of {text.format_display_time(comparison.earlier.run.started)}"
     if comparison.before is None:
-        return f"{compared} (which objects differ is not known)"
+        return f"{compared} (the changed objects could not be determined)"
     count = len(comparison.differences)
     return f"{compared} ({text.pluralize(count, 'object') if count else 'no object'} changed)"

@@ -216,21 +216,25 @@ def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> It
             pod_response.status in REDIRECTS if has_bad_redirect else _has_status(answer, pod_response.status)
         )
     ):
-        message = f"its ready pod itself answers {failure.seen}"
+        message = f"the backend pod is ready but returns {failure.seen} to a direct request"
         cause = answers.build_pod_finding(snapshot, pod.ref, message, *evidence, rule=rule)
         # Only the front page is required to accept a plain GET.
         cause = replace(cause, level="problem" if path.sample == "/" else "warning")
         yield attach_request_path(cause, failure, pod.service, pod.ref)
     elif pod and not pod_response and _has_status(answer, HTTPStatus.BAD_GATEWAY):
-        message = f"its ready pods do not respond to HTTP on its targetPort {pod.endpoint.port}"
+        message = f"the Service's pods are ready but do not respond to HTTP on targetPort {pod.endpoint.port}"
         yield attach_request_path(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
     elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=pod_response is not None)):
         yield from (attach_request_path(cause.with_evidence(*evidence), failure) for cause in suspects)
     else:
-        pod_note = f", although its pod answers {describe_response(pod_response)}" if pod_response else ""
+        pod_note = (
+            f", although the backend pod returns {describe_response(pod_response)}" if pod_response else ""
+        )
         cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{pod_note}", *evidence)
         if pod_response or not path.backends:
-            advice = "Check its filters and annotations, and read the log of its controller."
+            advice = (
+                "Check the route's filters and annotations, and the log of the ingress or Gateway controller."
+            )
             if pod_response and _has_status(answer, HTTPStatus.BAD_GATEWAY):
                 advice = (
                     "The pod was tested on its loopback address; make sure that it listens on all "
@@ -281,7 +285,9 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
             is_suspicious and response.status == HTTPStatus.NOT_FOUND
         )
         if is_default and not path.rewrites and path.sample == "/":
-            message = f"{failure.url} returns {failure.seen}, with what looks like the proxy's own page"
+            message = (
+                f"{failure.url} returns {failure.seen}, apparently from the proxy rather than the application"
+            )
             yield attach_request_path(Finding.of(DEFAULT_PAGE, path.route, message, level="warning"), failure)
             yield Undecided(host.name, POD_NOT_COMPARED)
     elif response.status in _REFUSALS:
@@ -292,7 +298,7 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
         or _is_static(pod, pod_response)
     ):
         other = "another page" if pod_response.status == response.status else describe_response(pod_response)
-        message = f"{failure.url} returns {failure.seen}, but its pod answers {other}"
+        message = f"{failure.url} returns {failure.seen}, but the backend pod returns {other}"
         rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
         is_sure = is_suspicious or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
         yield attach_request_path(

@@ -80,7 +80,7 @@ def check_websites_and_logins(
         login_record = _apply_findings(login_record, logins.findings, observations, survey.snapshot, accepted)
     else:
         login_record = _with_verdict(
-            login_record, Verdict.UNSUPPORTED, "there is no host with a login at a provider"
+            login_record, Verdict.UNSUPPORTED, "no host uses an identity provider for login"
         )
     regression_record = _build_check_scenario(
         promises.STILL_SERVED, "what an earlier run was served is still served, or no longer published"

@@ -65,7 +65,9 @@ def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]
             cause = Finding.of(
                 INTERNAL_HOST_PUBLIC, rule.route, message, level="warning" if is_doubtful else "problem"
             )
-            advice = "Take the public Gateway out of its parentRefs, unless it is meant to be public."
+            advice = (
+                "Remove the public Gateway from the route's parentRefs, unless the route should be public."
+            )
             yield attach_request_path(
                 replace(cause, remediation=advice) if has_mixed_listeners else cause, failure
             )

@@ -90,7 +90,7 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
         (
             *(finding for host in comparisons.values() for finding in host.findings),
             *(
-                Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route names it any more")
+                Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route serves this host any more")
                 for name in removed_hosts
             ),
         ),
@@ -273,7 +273,7 @@ class _HostComparison:
             and other.services != previous.services
         ):
             return Finding.of(
-                NO_LONGER_SERVED, route, f"{url} now has the page of {other.host}", affects=down
+                NO_LONGER_SERVED, route, f"{url} now serves the page of {other.host}", affects=down
             )
         return None
 
@@ -289,7 +289,7 @@ class _HostComparison:
             message += f". Its Service is now at {new[0].path}, which returns {new[0].seen}"
             return Finding.of(NO_LONGER_SERVED, route, message)
         return Finding.of(
-            UNPUBLISHED, Ref("Host", "", previous.host), f"no route names {previous.path} any more"
+            UNPUBLISHED, Ref("Host", "", previous.host), f"no route matches {previous.path} any more"
         )
 
     def _describe_remaining_use(self, previous: Served) -> str:

@@ -40,7 +40,9 @@ def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         survey.visitor.at_home or any(map(is_internal_only, resolvable_hosts))
     ):
         yield Undecided(
-            host.name, f"the host is internal, and {client_name} resolves no internal name", blocked=True
+            host.name,
+            f"the host is internal, and {client_name} cannot resolve any internal hostname",
+            blocked=True,
         )
     else:
         yield from _explain_missing_record(

@@ -227,8 +227,10 @@ def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         yield Kept(host.name, "the application itself refuses a large request")
         return
     limit = _find_body_size_limit(survey.snapshot, target.path)
-    message = f"{host.name} answers HTTP 413 to a request of {UPLOAD_BYTES // 10**6} MB"
-    pod_evidence = f"{pod} does not refuse it" if pod else "its pod could not be tested directly"
+    message = f"{host.name} returns HTTP 413 for a request of {UPLOAD_BYTES // 10**6} MB"
+    pod_evidence = (
+        f"{pod} does not reject the same request" if pod else "its pod could not be tested directly"
+    )
     # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
     subject = limit or _find_proxy_object(survey, target, "buffering")
     yield attach_request_path(

@@ -90,7 +90,7 @@ def check_dashboards(
         name = Ref("Dashboard", "", title)
         hits = find_dashboards(server, title)
         if not hits:
-            advice = "Check its provisioning, or correct dashboards.of_nodes in the inventory."
+            advice = "Check the dashboard's provisioning, or correct dashboards.of_nodes in the inventory."
             yield Finding.of(NOT_FOUND, name, f"{server.object} does not have it", remediation=advice)
             continue
         board = _Dashboard(

@@ -111,7 +111,7 @@ class Loki:
             if len(page) < size:
                 break
             if page[-1].at == start and len(lines) < question.most:
-                reason = f"{size} lines have the same time, which is Loki's limit for one response"
+                reason = f"{size} lines have the same timestamp, and Loki returns at most that many in one response"
                 raise CannotObserve("all lines", self.server.vantage.name, reason)
             start = page[-1].at
         return lines[: question.most]

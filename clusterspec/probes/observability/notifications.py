@@ -49,7 +49,7 @@ def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Itera
                 f"its last notification by {integration} failed {span(max(1, round(now - times[-1])))} ago"
             )
         elif _is_recurring(times, now):
-            message = f"notifications by {integration} fail again and again, while others pass"
+            message = f"notifications through {integration} fail repeatedly, although others succeed"
         else:
             continue
         yield Finding.of(NOT_DELIVERED, alerts, message)

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 TARGET_DOWN = Rule(
     "TargetDown",
     summary="Prometheus cannot scrape a target.",
-    remediation="Make the target serve metrics at this address, or correct its monitor.",
+    remediation="Make the target serve metrics at this address, or correct its ServiceMonitor or PodMonitor.",
     failing="An exporter refuses the connection.",
     harmless="The target is in the namespace of a scenario.",
 )
@@ -59,7 +59,7 @@ NOT_LOADED = Rule(
 )
 STALE_SAMPLES = Rule(
     "StaleSamples",
-    summary="The newest sample of a job is older than three of its intervals.",
+    summary="A job's newest sample is more than three scrape intervals old.",
     remediation="Read the Prometheus log: a full or read-only volume stops it from storing samples.",
     failing="Prometheus' volume is full, and it stores nothing.",
     harmless="A job is scraped once an hour.",
@@ -67,8 +67,7 @@ STALE_SAMPLES = Rule(
 CONFIGURATION_REJECTED = Rule(
     "ConfigurationRejected",
     summary=(
-        "Prometheus or Alertmanager says that its last reload has failed, "
-        "and runs with an earlier configuration."
+        "Prometheus or Alertmanager failed to reload its configuration, and still uses the previous one."
     ),
     remediation="Correct the configuration error shown in the server's log.",
     failing="A rule file has a syntax error.",
@@ -196,7 +195,9 @@ def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[
             ]
             yield from (target.down for target in node_targets if target.health != "up")
             if not node_targets:
-                yield Finding.of(NO_TARGET, Ref("Node", "", node), f"the job {job} has no target on it")
+                yield Finding.of(
+                    NO_TARGET, Ref("Node", "", node), f"the job {job} has no target on this node"
+                )
 
 
 def monitors(api: Api) -> tuple[Ref, ...]:
@@ -218,7 +219,7 @@ def find_idle_monitors(server: Server, declared: Collection[Ref]) -> Iterator[Fi
         if pool not in used and not any(map(SCENARIOS.fullmatch, pool.split("/"))):
             yield Finding.of(SELECTS_NOTHING, _parse_monitor(pool), f"the scrape pool {pool} has no target")
     for monitor in sorted(set(declared) - set(map(_parse_monitor, pools)), key=str):
-        yield Finding.of(NOT_LOADED, monitor, f"{server.object} has no scrape pool for it")
+        yield Finding.of(NOT_LOADED, monitor, f"{server.object} has no scrape pool for this monitor")
 
 
 def find_stale_jobs(server: Server) -> Iterator[Finding]:
@@ -262,7 +263,9 @@ def check_reload(server: Server) -> Iterator[Finding]:
 
 
 def _report_no_targets(server: Server) -> Finding:
-    advice = "Check its scrape configuration, and that its service account may list pods and endpoints."
+    advice = (
+        "Check the Prometheus scrape configuration, and that its ServiceAccount can list pods and endpoints."
+    )
     return Finding.of(NO_TARGET, server.object, "Prometheus has no scrape targets", remediation=advice)
 
 

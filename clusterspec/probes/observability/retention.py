@@ -25,15 +25,16 @@ if TYPE_CHECKING:
 
 RETENTION_SHORT = Rule(
     "RetentionShort",
-    summary="A store keeps its data for less time than the inventory requires.",
+    summary="A metrics or log store keeps its data for less time than the inventory requires.",
     remediation="Raise the store's retention, or lower the required retention in the inventory.",
     failing="Prometheus keeps 10 days, but 30 days are required.",
     harmless="The store has a size limit and no time limit.",
 )
 HISTORY_LOST = Rule(
     "HistoryLost",
-    summary="A store is missing data from after its installation and within the required retention.",
-    remediation="Check that its data is on a persistent volume, and that no size limit deletes it early.",
+    summary="A metrics or log store is missing data that is still within the required retention period.",
+    remediation="Check that the store keeps its data on a persistent volume, and that no size limit deletes data "
+    "early.",
     failing="Prometheus is a month old, and writes to an emptyDir.",
     harmless="Prometheus was installed a day ago.",
 )
@@ -46,7 +47,7 @@ STORE_FULL = Rule(
 )
 NO_ROOM = Rule(
     "NoRoom",
-    summary="A store will fill up or delete data before it reaches the required retention.",
+    summary="A metrics or log store has too little space for the required retention period.",
     remediation="Expand the store's volume, or collect less data.",
     failing="The store grows by 1 GiB a day on a 10 GiB volume, and 30 days are required.",
     harmless="The store grows by 1 GiB a day on a 10 GiB volume, and 5 days are required.",
@@ -129,7 +130,7 @@ def _report_lost_data(server: Server, what: str, age: float, now: float) -> Find
         HISTORY_LOST,
         server.object,
         (
-            f"the store has no {what} from the day that ended {span(age)} ago; it was installed "
+            f"this server has no {what}s from about {span(age)} ago, although it was installed "
             f"{span(now - server.created)} ago"
         ),
     )
@@ -205,10 +206,12 @@ def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
         yield Finding.of(STORE_FULL, usage.object, f"the store accepts no more data, at {size(usage.held)}")
     elif usage.limit is not None and required_bytes > usage.limit:
         message = (
-            f"{span(required_seconds)} need {size(required_bytes)}, but the store's size limit is "
+            f"a retention of {span(required_seconds)} needs {size(required_bytes)}, but the store's size limit is "
             f"{size(usage.limit)}"
         )
-        yield Finding.of(NO_ROOM, usage.object, message, remediation="Raise its size limit, or collect less.")
+        yield Finding.of(
+            NO_ROOM, usage.object, message, remediation="Raise the store's size limit, or collect less data."
+        )
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
         left = span((usage.volume - usage.held) / usage.growth)
         message = f"the store deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"

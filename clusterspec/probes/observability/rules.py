@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 ALERT_FIRING = Rule(
     "AlertFiring",
-    summary="An alert fires; the finding has the name of the alert.",
+    summary="An alert is firing. The finding is named after the alert.",
     remediation="Follow the alert's runbook.",
     failing="`KubePersistentVolumeFillingUp` fires for a PVC.",
     harmless="`Watchdog` fires, as it always does.",
@@ -52,7 +52,7 @@ RULE_FAILED = Rule(
 )
 NOT_EVALUATED = Rule(
     "NotEvaluated",
-    summary="A group of rules was last evaluated more than three of its intervals ago.",
+    summary="A Prometheus rule group has not been evaluated for more than three evaluation intervals.",
     remediation="Look for slow queries in the rule group.",
     failing="A group with a 30-second interval was evaluated ten minutes ago.",
     harmless="A group with a one-hour interval was evaluated ten minutes ago.",
@@ -183,7 +183,7 @@ def critical(server: Server) -> Iterator[Finding]:
 
 def report_no_critical_rule(server: Server) -> Finding:
     """Return the finding for a Prometheus in which no critical alert can fire."""
-    advice = "Load the rules, and give those that need a person the label severity=critical."
+    advice = "Load the alerting rules, and add the label severity=critical to alerts that require action."
     return Finding.of(
         NO_RULE, server.object, "no alerting rule has the severity critical", remediation=advice
     )
@@ -214,10 +214,10 @@ def find_failing_rules(server: Server, objects: Iterable[JsonObject]) -> Iterato
             yield Finding.of(
                 NOT_LOADED,
                 Ref("PrometheusRule", metadata["namespace"], metadata["name"]),
-                f"{server.object} has none of its rules",
+                f"{server.object} has not loaded any rule from this PrometheusRule",
                 remediation=(
-                    "Give it the labels of the Prometheus' ruleSelector; "
-                    "the operator's log says if it is invalid."
+                    "Label the PrometheusRule to match the Prometheus ruleSelector; "
+                    "check the operator's log for validation errors."
                 ),
             )
 
@@ -225,7 +225,7 @@ def find_failing_rules(server: Server, objects: Iterable[JsonObject]) -> Iterato
 def _check_group(group: JsonObject, now: float) -> Iterator[Finding]:
     for rule in parts(group, "rules"):
         if rule["health"] == "err":
-            advice = f"Correct its expression in {group['file']}."
+            advice = f"Correct the rule's expression in {group['file']}."
             yield Finding.of(
                 RULE_FAILED,
                 Ref("Rule", "", f"{group['name']}/{rule['name']}"),

@@ -30,14 +30,14 @@ SERIES_DROPPED = Rule(
 SERIES_MISSING = Rule(
     "SeriesMissing",
     summary="A node's exporter is up but does not expose host metrics.",
-    remediation="Check the exporter's collectors, and its mounts of the host.",
+    remediation="Check the exporter's enabled collectors and its hostPath mounts.",
     failing="The exporter's filesystem collector is disabled.",
     harmless="The series have the node's name in the label `instance`.",
 )
 JOB_RENAMED = Rule(
     "JobRenamed",
-    summary="Rules read metrics under a job that has no targets, while another job has them.",
-    remediation="Give the job the name that the rules read.",
+    summary="Prometheus rules select a job that has no targets; the metrics are stored under another job name.",
+    remediation="Rename the scrape job to match the `job` label that the rules select.",
     failing='The rules ask for `job="node-exporter"`, and the job is called `node`.',
     harmless="The rules are for a program that is not installed.",
 )
@@ -127,7 +127,7 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
     )
     empty = {sample.labels.get("job") for sample in sample_counts if not sample.value}
     for job, monitor in {target.job: target.monitor for target in targets if target.job in empty}.items():
-        message = f"the targets of the job {job} are up, and no sample of theirs is stored"
+        message = f"the targets of the job {job} are up, but Prometheus stores no samples from them"
         yield Finding.of(SERIES_DROPPED, monitor, message)
     exporters, present = (
         list_exposing_targets(server, _NODE_EXPORTER_METRIC),
@@ -141,7 +141,9 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
             if absent := tuple(metric for metric in HOST_METRICS if metric not in node_metrics):
                 lacking.setdefault((target.monitor, absent), []).append(node)
     for (monitor, absent), names in lacking.items():
-        message = f"its targets are up, and Prometheus has no {', '.join(absent)} of {', '.join(names)}"
+        message = (
+            f"the scrape targets are up, but Prometheus has no {', '.join(absent)} for {', '.join(names)}"
+        )
         if any(list_exposing_targets(server, metric) >= exporters for metric in absent):
             yield Finding.of(SERIES_DROPPED, monitor, message)
         else:
@@ -218,7 +220,7 @@ def _find_dropped(
                     f"{result} drops {metric} of {', '.join(affected_hosts[:_MAX_LISTED])}; it is read by "
                     f"{readers}"
                 )
-                advice = "Keep the metric in its metric_relabel_configs, or remove the rule that reads it."
+                advice = "Change metric_relabel_configs to keep the metric, or remove the rule that uses the metric."
                 # Histograms are often dropped on purpose, for their size.
                 yield Finding.of(
                     SERIES_DROPPED,
@@ -256,5 +258,5 @@ def _find_renamed_jobs(
             if 2 * len(matching) > len(job_selectors):
                 alerts = sorted({name for selector in matching for name in alerts_by_selector[selector]})
                 readers = ", ".join(alerts[:_MAX_LISTED])
-                message = f'its series have job="{other}", and rules read them with job="{job}": {readers}'
+                message = f'its series have job="{other}", but these rules select job="{job}": {readers}'
                 yield Finding.of(JOB_RENAMED, monitor, message)

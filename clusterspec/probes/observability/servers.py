@@ -41,7 +41,7 @@ NO_READY_POD = Rule(
 )
 NO_SUCH_PORT = Rule(
     "NoSuchPort",
-    summary="The Service of a server lacks the port that the inventory names.",
+    summary="A monitoring Service does not expose the port configured in the inventory.",
     remediation="Correct the port in the Service or in the inventory.",
     failing="The inventory names 9090, and the Service has 80.",
     harmless="The Service has 9090, and leads to a named port.",
@@ -49,7 +49,7 @@ NO_SUCH_PORT = Rule(
 REFUSED = Rule(
     "Refused",
     summary="A metrics, log or trace server rejects a request or returns an unexpected response.",
-    remediation="Compare the inventory with this server: its product, port, path, tenant and credential.",
+    remediation="Check this server's product, port, path, tenant and credential in the inventory.",
     failing="Loki answers 401, since no tenant is named.",
     harmless="The server answers with an empty result.",
 )
@@ -121,7 +121,7 @@ class Server:
         )
         if isinstance(reply, NetworkFailure):
             evidence = tuple(self.vantage.errors[-1:]) if isinstance(self.vantage, Forwarded) else ()
-            advice = "Read the log of its pod, and compare the port in the inventory."
+            advice = "Check the server's pod log, and that the inventory has the correct port."
             raise Failed(
                 Finding.of(UNANSWERED, self.object, f"{path}: {reply}", *evidence, remediation=advice)
             )
@@ -235,7 +235,10 @@ class Backend:
         if service is None:
             raise Failed(
                 Finding.of(
-                    NOT_FOUND, name, "it does not exist", remediation="Install it, or correct the inventory."
+                    NOT_FOUND,
+                    name,
+                    "it does not exist",
+                    remediation="Install the server, or correct the inventory.",
                 )
             )
         return service

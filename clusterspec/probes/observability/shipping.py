@@ -32,28 +32,28 @@ WRONG_LABELS = Rule(
 )
 LINES_DOUBLED = Rule(
     "LinesDoubled",
-    summary="The store has lines more than once.",
-    remediation="Check that one collector, with one scrape job, reads each file.",
+    summary="The log store contains duplicate lines.",
+    remediation="Check that each log file is read by only one collector and one scrape job.",
     failing="Two collectors read the same files.",
     harmless="Two pods print the same text.",
 )
 LINES_MIXED = Rule(
     "LinesMixed",
     summary="The lines of a stack trace are duplicated or out of order in the store.",
-    remediation="Configure the collector to keep the time of each line.",
+    remediation="Configure the log collector to preserve each line's original timestamp.",
     failing="The collector stamps lines with the time of their arrival.",
     harmless="The collector joins the trace into one entry.",
 )
 LINE_CUT = Rule(
     "LineCut",
     summary="A long log line is truncated in the store.",
-    remediation="Configure the collector to join the runtime's partial lines, and raise its limit for a line.",
+    remediation="Configure the collector to join the runtime's partial lines, and raise its line size limit.",
     failing="A line of 100 KB ends after 16 KB.",
     harmless="The runtime splits the line, and the collector joins it.",
 )
 NOT_COLLECTED = Rule(
     "NotCollected",
-    summary="The store has none of the lines that the pods of a node or a namespace have printed.",
+    summary="The log store has no logs from the pods of a node or namespace.",
     remediation="Check the collector's filters.",
     failing="The collector's filter leaves out a namespace.",
     harmless="A pod has printed nothing for an hour.",
@@ -67,22 +67,22 @@ LINES_LOST = Rule(
 )
 COLLECTOR_DOWN = Rule(
     "CollectorDown",
-    summary="Lines are missing from a node where the collector has no ready pod.",
+    summary="Logs are missing from a node where the log collector has no ready pod.",
     remediation="Check the collector's tolerations, its nodeSelector and its pod on that node.",
     failing="The collector does not tolerate the node's taint.",
     harmless="The collector pod was restarted, and has sent the lines since.",
 )
 RATE_LIMITED = Rule(
     "RateLimited",
-    summary="Lines are missing, and the store or the collector has reached a rate limit.",
+    summary="Log lines are missing, and the log store or collector has reached a rate limit.",
     remediation="Raise the rate limit.",
     failing="Loki answers the collector with 429.",
     harmless="The limit was reached, and the collector has sent the lines again.",
 )
 LINES_REFUSED = Rule(
     "LinesRefused",
-    summary="Lines are missing, and the store counts lines that it has refused.",
-    remediation="Compare what the collector sends with the limits of the store.",
+    summary="Log lines are missing, and the log store's metrics show rejected lines.",
+    remediation="Compare the log store's ingestion limits with the lines that the collector sends.",
     failing="Loki refuses lines as too long.",
     harmless="The store's count of rejected lines has not risen since the lines were printed.",
 )
@@ -160,7 +160,8 @@ class Pipeline:
             if nodes.get(line.labels.get(self.labels.pod, ""), "?") != line.labels.get(self.labels.node):
                 wanted = f"{self.labels.pod} and {self.labels.node}"
                 message = (
-                    f"a line lacks its pod and node in {wanted}; it has {', '.join(sorted(line.labels))}"
+                    f"a log line has missing or wrong values for the labels {wanted}; its labels are "
+                    f"{', '.join(sorted(line.labels))}"
                 )
                 yield Finding.of(WRONG_LABELS, self._object, message)
                 return
@@ -172,7 +173,7 @@ class Pipeline:
                     printed, node, now, f"{lost} of {count} lines from {node} are missing"
                 )
             if doubled := sum(times > 1 for times in numbers.values()):
-                message = f"{doubled} of {count} lines from {node} are there more than once"
+                message = f"{doubled} of {count} lines from {node} are stored more than once"
                 yield Finding.of(LINES_DOUBLED, self._object, message)
 
     def check_long_lines(self, printed: Printed, now: float) -> Iterator[Finding]:
@@ -211,13 +212,15 @@ class Pipeline:
             ):
                 missing[namespace] = pod["metadata"]["name"]
         for namespace, name in missing.items():
-            message = f"its pod {name} has printed in the last hour, and {self.store.server.object} has no line of it"
+            message = (
+                f"pod {name} wrote logs in the last hour, but {self.store.server.object} has none of them"
+            )
             yield Finding.of(NOT_COLLECTED, Ref("Namespace", "", namespace), message)
         if not stored and not missing:
             yield Finding.of(
                 NOT_COLLECTED,
                 self._object,
-                "no line of the last hour is stored",
+                "no logs from the last hour are stored",
                 remediation="Start the collector.",
             )
 

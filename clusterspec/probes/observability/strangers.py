@@ -102,7 +102,7 @@ def find_anonymous_access(
 
     for entrance, is_open in map_concurrently(serves_data, candidates, most=8).items():
         if is_open:
-            message = f"{entrance.url}{path} answers without a login, with the data of {server.object}"
+            message = f"{entrance.url}{path} serves data from {server.object} without a login"
             yield Finding.of(OPEN_TO_STRANGERS, entrance.object, message)
 
 

@@ -27,7 +27,7 @@ OTLP_CLOSED = Rule(
     "OtlpClosed",
     summary="A pod cannot connect to the collector's OTLP port.",
     remediation=(
-        "Check that its OTLP receiver listens on the pod's address, and "
+        "Check that the collector's OTLP receiver listens on the pod's address, and "
         "that no NetworkPolicy blocks the port."
     ),
     failing="The receiver listens only on localhost.",
@@ -42,8 +42,8 @@ SPANS_REJECTED = Rule(
 )
 TRACE_NOT_FOUND = Rule(
     "TraceNotFound",
-    summary="The store does not have a trace that the collector has accepted.",
-    remediation="Check the collector's exporter to this store, and its sampling.",
+    summary="The collector accepted a trace, but the trace is missing from the trace store.",
+    remediation="Check the collector's sampling settings and its exporter for this trace store.",
     failing="The collector exports to a store that is gone.",
     harmless="The trace appears after some seconds.",
 )

@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 REDIRECT_URI_OPEN = Rule(
     "RedirectUriOpen",
-    summary="An identity provider sends a browser to a foreign redirect URI.",
+    summary="An identity provider accepts a redirect URI that does not belong to the application.",
     remediation="Register exactly the redirect URI that the application sends.",
     failing="The client has the redirect URI `*`.",
     harmless="The provider shows an error page for the foreign URI.",
@@ -179,7 +179,7 @@ def foreign_redirect(
         extra_params = {"prompt": "none"} if silent else {}
         control = reply(stranger, codes.replace_query_params(request.location, **extra_params), session)
         if not silent and (control.is_outage or control.refuses):
-            raise _build_error(stranger, request, f"its own request gets {control}")
+            raise _build_error(stranger, request, f"the unmodified authorization request returns {control}")
         replies = {
             uri: reply(
                 stranger,

@@ -33,14 +33,14 @@ if TYPE_CHECKING:
 
 DISCOVERY_NOT_SERVED = Rule(
     "DiscoveryNotServed",
-    summary="The issuer that the inventory names serves no discovery document.",
+    summary="The OIDC issuer in the inventory serves no discovery document.",
     remediation="",
     failing="The realm has been renamed.",
     harmless="The issuer is written with a slash at its end.",
 )
 DISCOVERY_INCOMPLETE = Rule(
     "DiscoveryIncomplete",
-    summary="A discovery document lacks a field that clients need.",
+    summary="An OIDC discovery document lacks a field that clients need.",
     remediation="",
     failing="The document has no `jwks_uri`.",
     harmless="The document has no `end_session_endpoint`.",
@@ -48,7 +48,7 @@ DISCOVERY_INCOMPLETE = Rule(
 PROVIDER_ADDRESS_INTERNAL = Rule(
     "ProviderAddressInternal",
     summary="An identity provider sends browsers to an address that is not public HTTPS.",
-    remediation="Set the provider's own address to its public one.",
+    remediation="Set the identity provider's base URL to its public HTTPS address.",
     failing="The provider's authorization endpoint is the name of a Service.",
     harmless="Only its keys are at the name of a Service.",
 )
@@ -61,14 +61,14 @@ ISSUER_DIFFERS = Rule(
 )
 SECRET_KEY_PUBLISHED = Rule(
     "SecretKeyPublished",
-    summary="An identity provider publishes a key with which anybody can sign a token.",
+    summary="An identity provider exposes a secret signing key, so anyone can forge tokens.",
     remediation="Replace the key.",
     failing="The provider's key set has the member `d` of a private key.",
     harmless="The provider's key set has public keys and their certificates.",
 )
 KEYS_NOT_SERVED = Rule(
     "KeysNotServed",
-    summary="An identity provider serves no key by which its tokens can be verified.",
+    summary="An identity provider publishes no key for verifying its tokens.",
     remediation="",
     failing="The provider signs with RS256, and its key set is empty.",
     harmless="The provider signs only with HS256, which needs no published key.",
@@ -202,7 +202,7 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
         message = "the provider publishes a secret key, with which anybody can sign a token"
         yield Finding.of(SECRET_KEY_PUBLISHED, provider.object, message, *evidence)
     elif needs_key and not any(map(_is_verification_key, published)):
-        message = f"the provider serves no key by which a client can verify its tokens: {provider.keys}"
+        message = f"the provider serves no key for verifying its tokens: {provider.keys}"
         yield Finding.of(KEYS_NOT_SERVED, provider.object, message, *evidence)
 
 

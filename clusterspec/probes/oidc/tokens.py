@@ -70,7 +70,7 @@ class Tokens:
             for name, value in (("an ID token", self.id_token), ("an access token", self.access_token))
             if value
         ]
-        return f"exchanged for {' and '.join(token_names) or 'nothing'}, good for {self.expires_in} s"
+        return f"exchanged for {' and '.join(token_names) or 'nothing'}, valid for {self.expires_in} s"
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,7 +28,7 @@ def roots(api: Api, namespace: str, issuer: str) -> bytes:
     cluster_issuer = api.get(what, f"{_ISSUERS}/{issuer}") or {}
     name = part(cluster_issuer, "spec", "ca").get("secretName")
     if not name:
-        raise CannotObserve(what, api.vantage.name, "it is not of kind CA")
+        raise CannotObserve(what, api.vantage.name, "the issuer is not of kind CA")
     secret = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{name}") or {}
     pem = part(secret, "data").get("tls.crt")
     if not pem:

@@ -21,7 +21,7 @@ from clusterspec.probes.workloads.rollouts import NextPod
 
 NEXT_POD_REFUSED = Rule(
     "NextPodRefused",
-    summary="The API refuses the next pod of a workload in a dry run.",
+    summary="The API server rejects a workload's replacement pod in a dry run.",
     remediation="Correct the workload's pod template so that the API server accepts it.",
     failing="A webhook that was installed after the pods had started rejects their template.",
     harmless="The webhook exempts the namespace of the workload.",
@@ -46,10 +46,10 @@ def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
     configurations = cache(partial(snapshots.take, api, *_WEBHOOK_KINDS))
     for pod in (pod for pod in next_pods if pod.refused):
         workload = Ref.read(pod.workload)
-        message = f"the API refuses the next pod of the {workload}: {pod.refused}"
+        message = f"the API server would reject a new pod for the {workload}: {pod.refused}"
         if pod.quota:
             quota = Ref("ResourceQuota", workload.namespace, pod.quota)
-            advice = "Raise the quota, or lower what the workload requests."
+            advice = "Raise the quota, or lower the workload's resource requests."
             yield Finding.of(QUOTA_EXCEEDED, quota, message, remediation=advice)
         elif pod.webhook:
             rejecting_configurations = (

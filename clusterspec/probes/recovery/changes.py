@@ -31,8 +31,8 @@ from clusterspec.probes.vantage import Vantage
 CHANGED_SINCE_START = Rule(
     "ChangedSinceStart",
     summary="A container runs with an earlier value of a Secret or ConfigMap, so the current value is untested.",
-    remediation="Restore the value, or restart the workload while you can watch it.",
-    failing="A key that a container has as a variable was emptied after its start.",
+    remediation="Restore the previous value, or restart the workload and check that it works.",
+    failing="A key that a container uses as an environment variable was emptied after the container started.",
     harmless="The Secret was written again with the same value.",
 )
 _RELOADED_CONTENT = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
@@ -216,5 +216,5 @@ def _report_change(changed: Sequence[Value]) -> Finding:
         f"{first.workload} runs with an earlier value of {keys}: no container has started with the current value"
         + ", which is empty" * (not any(value.content for value in changed)),
         f"written at {first.written}; the container {first.reading.container} reads it as a {first.reading.how}",
-        remediation=f"Restore the value, or restart {first.workload} while you can watch it.",
+        remediation=f"Restore the previous value, or restart {first.workload} and check that it works.",
     )

@@ -27,8 +27,8 @@ from clusterspec.probes.vantage import Vantage
 
 PASSWORD_REJECTED = Rule(
     "PasswordRejected",
-    summary="A database rejects the password in its Secret, so no client could start.",
-    remediation="Restore the password, or set the new one in the database.",
+    summary="A database rejects the password in its Secret, so restarted clients cannot log in.",
+    remediation="Restore the previous password in the Secret, or set the new password in the database.",
     failing="The Secret got a new password after PostgreSQL had initialised its data directory.",
     harmless="The password was changed in the Secret and in the database.",
 )
@@ -116,7 +116,10 @@ def find_rejected_passwords(found: Sequence[Login], inside: Callable[[Login], Va
     findings: list[Finding] = []
     for login in found:
         if rejection := _try_login(login, inside(login)):
-            message = f"the database {login.namespace}/{login.pod} rejects its key {login.key}: no client could start"
+            message = (
+                f"the database {login.namespace}/{login.pod} rejects the password in Secret key "
+                f"{login.key}, so restarted clients cannot log in"
+            )
             findings.append(Finding.of(PASSWORD_REJECTED, login.secret, message, rejection))
     return findings
 

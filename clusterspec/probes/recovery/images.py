@@ -35,8 +35,8 @@ from clusterspec.probes.web import anonymous, http, redirects
 IMAGE_NOT_FOUND = Rule(
     "ImageNotFound",
     summary=(
-        "The registry no longer has the image of a pod template, so only a node that has it can start the pod. "
-        "`cluster.preloaded_images` lists those that are meant to be only on the nodes."
+        "The registry no longer has a workload's image, so only nodes with a cached copy can start the pod. "
+        "List images that intentionally exist only on nodes in `cluster.preloaded_images`."
     ),
     remediation="Push the image again, use an image that exists, or renew the pull secret.",
     failing="The tag of a running Deployment was deleted in its registry.",
@@ -44,7 +44,7 @@ IMAGE_NOT_FOUND = Rule(
 )
 IMAGE_PULL_DENIED = Rule(
     "ImagePullDenied",
-    summary="The registry refuses the pull secrets of a pod template.",
+    summary="The registry rejects a workload's image pull secrets.",
     remediation="Push the image again, use an image that exists, or renew the pull secret.",
     failing="The token in the pull secret of a running Deployment was revoked.",
     harmless="The first of two pull secrets is refused, and the second is accepted.",
@@ -257,7 +257,7 @@ def _check_preloaded(
         not in {Image.of(name) for entry in images for name in entry.get("names") or ()}
     ]
     if nodes_without_image:
-        message = f"{image_name} is in no registry, and not on {', '.join(nodes_without_image)}"
+        message = f"{image_name} is in no registry, and is not preloaded on {', '.join(nodes_without_image)}"
         yield Finding.of(
             IMAGE_NOT_FOUND, template.workload, message, remediation="Load the image on these nodes."
         )

@@ -43,7 +43,7 @@ ISSUER_MISSING = Rule(
 )
 SECRET_MISSING = Rule(
     "SecretMissing",
-    summary="An issuer lacks a Secret, or a key of one, that the next renewal needs.",
+    summary="A Secret or Secret key that an issuer needs for the next certificate renewal is missing.",
     remediation="Restore the Secret or its missing key.",
     failing="The Secret with the key of a Ready issuer's solver was deleted.",
     harmless="The Secret of a ClusterIssuer is in the namespace of cert-manager, not in that of the Certificate.",
@@ -58,28 +58,28 @@ ACME_ACCOUNT_UNUSABLE = Rule(
 NO_SOLVER = Rule(
     "NoSolver",
     summary="None of the issuer's solvers matches one of a Certificate's DNS names.",
-    remediation="Add a solver, or widen a selector.",
+    remediation="Add an ACME solver for this DNS name, or widen an existing solver's selector.",
     failing="A Certificate has a wildcard, and its issuer solves only by HTTP.",
     harmless="One solver's selector excludes the name, but another solver has no selector.",
 )
 SOLVER_REFUSED = Rule(
     "SolverRefused",
-    summary="The DNS server does not let a solver write the record of a challenge.",
-    remediation="Give the solver the address and the current key of the DNS server.",
+    summary="The DNS server does not let an ACME solver create the DNS-01 challenge record.",
+    remediation="Configure the ACME solver with the DNS server's address and current key.",
     failing="The TSIG key was replaced on the server, but not in the solver's Secret.",
     harmless="The server accepts the key, and refuses the trial update only for its prerequisite.",
 )
 CAA_FORBIDS = Rule(
     "CaaForbids",
-    summary="The CAA records of a name do not permit the CA of its issuer.",
+    summary="A domain's CAA records do not allow the issuer's CA to issue certificates.",
     remediation="Add the CA to the CAA records.",
     failing="The zone permits only another CA.",
     harmless="The zone permits only another CA, but the name has records of its own that permit this one.",
 )
 CHALLENGE_DIVERTED = Rule(
     "ChallengeDiverted",
-    summary="A CNAME leads the challenge of a Certificate to a name where no solver writes.",
-    remediation="Remove the record, or set cnameStrategy: Follow.",
+    summary="A CNAME redirects a Certificate's DNS-01 challenge to a DNS name that no solver updates.",
+    remediation="Remove the CNAME record, or set cnameStrategy: Follow on the solver.",
     failing="`_acme-challenge` is an alias that remains from an earlier provider.",
     harmless="The alias comes from a wildcard, which the record of the challenge will hide.",
 )
@@ -188,7 +188,9 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
                 yield from self._check_dns_name(certificate, name, solver, account.identities)
         for solver, name in used_dns_solvers:
             if refusal := self._try_solver(part(solver, "dns01"), name):
-                yield self._finding(SOLVER_REFUSED, f"no challenge for {name} can be written: {refusal}")
+                yield self._finding(
+                    SOLVER_REFUSED, f"the DNS-01 challenge record for {name} cannot be created: {refusal}"
+                )
 
     def _resolve(self, name: str, rdtype: str) -> names.Answer:
         answer = self.surroundings.ask(name, rdtype)
@@ -206,7 +208,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
                 if not acme.is_permitted(
                     records, identities or _list_parent_domains(host), wildcard=name != base_name
                 ):
-                    message = f"the record does not permit {host} to issue for the names below it"
+                    message = f"the CAA record does not permit {host} to issue certificates for this domain"
                     evidence = (*records, f"the issuer: {ref_of(self.issuer)}")
                     yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
                 break
@@ -268,7 +270,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
         if isinstance(answer, Malformed) and "TSIG" in str(answer):  # a server does not sign its refusal
             return f"{solver['nameserver']} does not accept the TSIG key {key_name} ({answer})"
         accepted = isinstance(answer, names.Answer) and answer.rcode == "NXDOMAIN"
-        return "" if accepted else f"{solver['nameserver']} answers an update of {zone}: {answer}"
+        return "" if accepted else f"{solver['nameserver']} did not accept an update of {zone}: {answer}"
 
     def _try_powerdns_api(self, config: JsonObject, zone: str) -> str:
         url = f"{config['host'].rstrip('/')}/api/v1/servers/{config.get('serverID') or 'localhost'}/zones"

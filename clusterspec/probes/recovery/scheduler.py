@@ -143,11 +143,11 @@ class Cluster:
         for term, domains in anti_affinity_terms:
             # With matchLabelKeys, a pod avoids only pods of its own revision.
             if "matchLabelKeys" not in term and self._domain(name, term) in domains - {None}:
-                yield "its anti-affinity excludes a pod that is there"
+                yield "pod anti-affinity conflicts with an existing pod"
         for term, domains in affinity_terms:
             is_first = not domains and selects(term.get("labelSelector"), pod.labels)
             if not is_first and self._domain(name, term) not in domains:
-                yield "no pod of its affinity is there"
+                yield "no existing pod satisfies the pod affinity"
         # A node that has reported no resources is not known to lack any.
         if self.room[name] and not pod.spec.get("priorityClassName"):
             for resource, amount in pod.requests.items():
@@ -234,7 +234,7 @@ def objections(spec: JsonObject, node: JsonObject) -> Iterator[str]:
         yield "its node affinity does not match"
     for spread in parts(spec, "topologySpreadConstraints"):
         if spread["whenUnsatisfiable"] == "DoNotSchedule" and spread["topologyKey"] not in labels_of(node):
-            yield f"no label {spread['topologyKey']} to spread by"
+            yield f"no label {spread['topologyKey']} for the topology spread constraint"
     taints = [*parts(node, "spec", "taints"), *([_CORDON] if part(node, "spec").get("unschedulable") else [])]
     # A pod with `nodeName` bypasses the scheduler, so NoSchedule taints do not apply.
     effects = {"NoExecute"} if spec.get("nodeName") else {"NoExecute", "NoSchedule"}

@@ -28,7 +28,7 @@ from clusterspec.probes.secret_stores.vault_reader import Reader
 
 UNSEAL_KEY_MISSING = Rule(
     "UnsealKeyMissing",
-    summary="The Secret with the unseal keys has fewer of them than Vault needs.",
+    summary="The Secret contains fewer unseal keys than Vault's unseal threshold.",
     remediation="Store Vault's current keys in the Secret before a server restarts, or rekey Vault while it runs.",
     failing="The Secret has two shares, and the threshold is three.",
     harmless="The Secret has three of five shares, and the threshold is three.",
@@ -86,7 +86,7 @@ def sample(active: Reader) -> Sealed:
             raise active.unseen(_SNAPSHOT, str(error)) from None
     plain, blob = files.get("SHA256SUMS", b""), files.get("SHA256SUMS.sealed", b"")
     if not plain or not any(_find_ciphertexts(blob, len(plain))):
-        raise active.unseen(_SNAPSHOT, "it has no sealed checksums in a known form")
+        raise active.unseen(_SNAPSHOT, "the snapshot has no sealed checksums in a supported format")
     return Sealed(kind, int(status["t"]) if kind == "shamir" else 1, plain, blob)
 
 

@@ -23,21 +23,21 @@ from clusterspec.probes.settings.recorded import Settings, flat
 
 DELETED = Rule(
     "Deleted",
-    summary="A previously accepted PVC, CronJob, route, Service or workload no longer exists.",
+    summary="A PVC, CronJob, route, Service or workload in the accepted drift baseline no longer exists.",
     remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="A CronJob was pruned with its folder.",
     harmless="An HTTPRoute publishes all the paths of a deleted Ingress.",
 )
 VOLUME_REPLACED = Rule(
     "VolumeReplaced",
-    summary="A PVC is bound to a different volume than when it was accepted.",
-    remediation="Look for the former volume, and keep both.",
+    summary="A PVC is bound to a different volume than in the accepted drift baseline.",
+    remediation="Find the previous PersistentVolume, which may still hold the data. Do not delete either volume.",
     failing="The PVC was deleted and recreated.",
     harmless="The whole cluster was rebuilt.",
 )
 ROUTE_LOST = Rule(
     "RouteLost",
-    summary="Nothing publishes a host and path any longer.",
+    summary="A host and path are no longer published by any Ingress or route.",
     remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="An Ingress has lost its rule for `/api`.",
     harmless="Another Ingress has taken over the path.",
@@ -65,7 +65,7 @@ TOLERATION_LOST = Rule(
 )
 ADDRESS_CHANGED = Rule(
     "AddressChanged",
-    summary="A load balancer no longer has an address and port that it had.",
+    summary="A LoadBalancer Service no longer has one of its previous addresses or ports.",
     remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="The Service was recreated and got the next address in the pool.",
     harmless="The Service has a further port.",
@@ -195,7 +195,7 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
     findings: list[Finding] = []
     current_routes = {route for values in present.values() for route in _split_values(values, "routes")}
     for name, old in sorted(accepted.items()):
-        accept = f"If this is wanted: clusterspec drift --accept '{name}'"
+        accept = f"If the change is intended, run: clusterspec drift --accept '{name}'"
         advice = f"Restore it. {accept}"
         subject, new = Ref.read(name), present.get(name)
         lost_guards = _find_lost_guards(old, current_routes, current_guards)
@@ -209,7 +209,7 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
                 Finding.of(
                     GUARD_LOST,
                     subject,
-                    f"nothing demands the {lost_guards} any longer",
+                    f"the route no longer requires the {lost_guards}",
                     *evidence,
                     remediation=advice,
                 )
@@ -231,7 +231,7 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
                     change = f"{key}: {old[key]} → {new.get(key, '(none)')}"
                     # The new volume may have data of its own by now.
                     remediation = (
-                        f"Look for the former volume {lost}, and keep both. {accept}"
+                        f"Find the previous volume {lost}, and do not delete either volume. {accept}"
                         if key == "volume"
                         else advice
                     )

@@ -36,21 +36,21 @@ _REVERT_ADVICE = "Revert the change. If it is intended, run: clusterspec drift -
 
 SETTING_ADDED = Rule(
     "SettingAdded",
-    "A role, client, record or the like was added outside Git since the settings were accepted.",
+    "An object such as a role, client or DNS record was added outside Git after the drift baseline was accepted.",
     _REVERT_ADVICE,
     failing="Someone created a Vault policy manually.",
     harmless="A user has signed in for the first time.",
 )
 SETTING_REMOVED = Rule(
     "SettingRemoved",
-    "An object of the accepted settings was removed outside Git.",
+    "An object in the accepted drift baseline was removed outside Git.",
     _REVERT_ADVICE,
     failing="A client of the identity provider was deleted.",
     harmless="The removal has been accepted since.",
 )
 SETTING_CHANGED = Rule(
     "SettingChanged",
-    "A value differs from the accepted one, and Git does not declare it.",
+    "A setting differs from the accepted drift baseline and is not declared in Git.",
     _REVERT_ADVICE,
     failing="A Harbor project was made public.",
     harmless="Only the time of its last update differs.",

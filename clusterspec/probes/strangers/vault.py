@@ -14,7 +14,7 @@ from clusterspec.probes.secret_stores.vault_reader import Reader
 BOUND_TO_EVERY_ACCOUNT = Rule(
     "BoundToEveryAccount",
     summary="A Vault role lets anyone log in.",
-    remediation="Bind the role to the accounts that need it.",
+    remediation="Restrict the Vault role to the ServiceAccounts or users that need it.",
     failing="A Kubernetes auth role is bound to the ServiceAccount name `*`.",
     harmless="An OIDC role admits every user but only grants the `default` policy.",
 )

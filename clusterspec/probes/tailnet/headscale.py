@@ -145,7 +145,7 @@ class Headscale:
         if isinstance(response, NetworkFailure):
             return response
         if response.status in _PROXY_ERROR_STATUSES:
-            return Unreachable(f"its proxy answers HTTP {response.status}")
+            return Unreachable(f"the proxy in front of Headscale returns HTTP {response.status}")
         if response.status != HTTPStatus.OK:
             refused = logins.is_credential_rejected(response.status, response.text)
             reason = "the API key is refused; has it expired?" if refused else f"HTTP {response.status}"

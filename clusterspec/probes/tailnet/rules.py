@@ -37,7 +37,7 @@ CERTIFICATE_EXPIRES_SOON = Rule(
 )
 CONTROL_UNREACHABLE = Rule(
     "ControlUnreachable",
-    summary="The tailnet's control server does not answer.",
+    summary="The tailnet's control server does not respond.",
     remediation=(
         "Check that Headscale is running and reachable. Without it, no "
         "route fails over, and no client can join."
@@ -54,43 +54,44 @@ NOT_JOINED = Rule(
 )
 DUPLICATE_NODE = Rule(
     "DuplicateNode",
-    summary="Several nodes of the tailnet have the name of one machine.",
-    remediation="Remove the node that is left over: `headscale nodes delete`.",
+    summary="Several tailnet nodes are registered with the same machine's hostname.",
+    remediation="Remove the stale node: `headscale nodes delete`.",
     failing="A rebuilt machine has joined again.",
     harmless="Two of the owner's own devices have one name.",
 )
 NO_NODE_CONNECTED = Rule(
     "NoNodeConnected",
-    summary="The control server answers, and no node is connected to it.",
-    remediation="Read the log of a machine's tailscaled. If the server's noise_private.key is new, restart each one.",
+    summary="The tailnet's control server responds, but no node is connected to it.",
+    remediation="Check a machine's tailscaled log. If Headscale's noise_private.key changed, restart tailscaled on "
+    "every machine.",
     failing="The server has a new noise key.",
     harmless="One node is offline.",
 )
 OFFLINE = Rule(
     "Offline",
-    summary="A machine's node is not connected to the control server.",
+    summary="A machine is registered in the tailnet but not connected to the control server.",
     remediation="Read the machine's tailscaled log: the daemon is stopped or cannot reach the control server.",
     failing="The machine's tailscaled is stopped.",
     harmless="One of the owner's own devices is offline.",
 )
 ROUTE_NOT_ADVERTISED = Rule(
     "RouteNotAdvertised",
-    summary="A router does not advertise the route to the cluster.",
+    summary="A tailnet subnet router does not advertise the route to the cluster.",
     remediation="Set --advertise-routes on the router.",
     failing="The client was started without `--advertise-routes`.",
     harmless="A worker advertises nothing.",
 )
 ROUTE_NOT_APPROVED = Rule(
     "RouteNotApproved",
-    summary="A router advertises the route, and the control server has not approved it.",
+    summary="A subnet router advertises the route to the cluster, but the control server has not approved the route.",
     remediation="Run `headscale nodes approve-routes`.",
     failing="The router's key had no tag that the policy approves.",
     harmless="The route is approved, and another router serves it.",
 )
 FOREIGN_ROUTER = Rule(
     "ForeignRouter",
-    summary="A node that is not a router may serve the route, or a part of it.",
-    remediation="Withdraw the approval of this route.",
+    summary="A tailnet node other than the intended subnet routers is approved for all or part of the cluster's route.",
+    remediation="Revoke this node's route approval in Headscale.",
     failing="A laptop has an approved route to one address of the cluster.",
     harmless="An exit node has the route `0.0.0.0/0`.",
 )
@@ -104,30 +105,30 @@ ROUTE_NOT_SERVED = Rule(
 KEY_EXPIRED = Rule(
     "KeyExpired",
     summary="A node key or clusterspec's Headscale API key has expired.",
-    remediation="Log the node in again, or create another key.",
+    remediation="Reauthenticate the node, or create a new Headscale API key.",
     failing="The router's key expired a day ago.",
     harmless="A node that joined with a pre-auth key never expires.",
 )
 KEY_EXPIRES_SOON = Rule(
     "KeyExpiresSoon",
     summary="A node key or clusterspec's Headscale API key expires soon.",
-    remediation="Log the node in again, or create another key.",
+    remediation="Reauthenticate the node, or create a new Headscale API key.",
     failing="The API key expires next week.",
     harmless="The key of one of the owner's own devices expires next week.",
 )
 LOSS_UNNOTICED = Rule(
     "LossUnnoticed",
-    summary="The control server does not fail the route over from a router that is down.",
+    summary="The cluster's tailnet route does not fail over when its subnet router goes down.",
     remediation=(
         "Run Headscale 0.29 or newer, with node.routes.ha.probe_interval above 0: it then probes the "
-        "routers. Without that it waits until TCP gives up, after a quarter of an hour."
+        "routers. Otherwise failover waits for a TCP timeout of about 15 minutes."
     ),
     failing="The router has lost its power, and still counts as online.",
     harmless="Another router serves the route after some seconds.",
 )
 RELAYED = Rule(
     "Relayed",
-    summary="The VPS reaches a router only through a relay.",
+    summary="The VPS reaches a tailnet subnet router only through a relay, not directly.",
     remediation=(
         "Run `tailscale netcheck` on both machines: a direct path needs UDP to the VPS' port "
         "41641. A relay is slow, and may stop with the control server."
@@ -144,21 +145,21 @@ CLIENT_NOT_RUNNING = Rule(
 )
 ROUTES_NOT_ACCEPTED = Rule(
     "RoutesNotAccepted",
-    summary="The VPS ignores the routes of the tailnet.",
+    summary="The VPS does not accept subnet routes from the tailnet.",
     remediation="Run `tailscale set --accept-routes` on the VPS.",
     failing="The client was started without `--accept-routes`.",
     harmless="The VPS accepts routes, and no peer offers one.",
 )
 ROUTE_NOT_RECEIVED = Rule(
     "RouteNotReceived",
-    summary="No peer offers the VPS the route to the cluster.",
+    summary="The VPS does not receive the route to the cluster from any tailnet peer.",
     remediation="Check that a node serves the route, and that the tailnet's policy lets the VPS reach it.",
     failing="The policy has no rule from the VPS to the route.",
     harmless="A different router now offers the route.",
 )
 ROUTE_OUTDATED = Rule(
     "RouteOutdated",
-    summary="The VPS still sends to a router that is lost.",
+    summary="The VPS still sends traffic to a subnet router that is down.",
     remediation="Check the VPS' connection to the control server.",
     failing="The client has no connection to the control server.",
     harmless="The VPS has switched to the next router.",
@@ -172,9 +173,9 @@ ROUTER_SILENT = Rule(
 )
 ROUTER_NOT_FORWARDING = Rule(
     "RouterNotForwarding",
-    summary="A router answers pings, and the VPS does not reach what is behind it.",
+    summary="A subnet router responds to pings, but the VPS cannot reach the cluster through it.",
     remediation=(
-        "Check the router's FORWARD chain (ts-forward must come before any refusal), net.ipv4.ip_forward, "
+        "Check the router's FORWARD chain (ts-forward must come before any DROP or REJECT rule), net.ipv4.ip_forward, "
         "--snat-subnet-routes, and the ports in the tailnet's policy."
     ),
     failing="The router's firewall refuses forwarded packets.",
@@ -184,8 +185,9 @@ ROUTER_NOT_FORWARDING = Rule(
 )
 OWN_NETWORK_THROUGH_TUNNEL = Rule(
     "OwnNetworkThroughTunnel",
-    summary="A node sends to addresses of its own network through the tailnet.",
-    remediation="Remove --accept-routes from the node's client: Tailscale's table comes before the main one.",
+    summary="A node routes traffic for its own LAN through the tailnet.",
+    remediation="Remove --accept-routes from the node's Tailscale client: Tailscale's routes override the main "
+    "routing table.",
     failing="A router has `--accept-routes`.",
     harmless="The node sends only to the tailnet's own addresses through the tunnel.",
 )
@@ -275,16 +277,14 @@ def _advise_on_duplicates(plan: Plan, duplicates: Members) -> str:
         duplicate for duplicate in duplicates if not duplicate.online and plan.vps not in duplicate.addresses
     ]
     if len(offline) == len(duplicates) - 1 and any(duplicate.online for duplicate in duplicates):
-        return f"Remove the old one: `headscale nodes delete --identifier {offline[0].id}`."
-    return (
-        "Compare `tailscale ip` on the machine with `headscale nodes list`: two machines may have one name."
-    )
+        return f"Remove the stale node: `headscale nodes delete --identifier {offline[0].id}`."
+    return "Compare `tailscale ip` on the machine with `headscale nodes list`: two machines may share a hostname."
 
 
 def check_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Finding]:
     """Yield the machines that are not connected to the control server; or that server, if no node is."""
     if members and not any(member.online for member in members) and vps.state == RUNNING:
-        message = "its API answers and the VPS' client runs, but no node is connected"
+        message = "the Headscale API responds and Tailscale is running on the VPS, but no node is connected"
         yield Finding.of(NO_NODE_CONNECTED, CONTROL, message, *vps.health)
         return
     current = plan.current(members)
@@ -315,7 +315,7 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
             )  # the command withdraws every route that it omits
             advice = (
                 f"Run `headscale nodes approve-routes --identifier {member.id} --routes {routes}`. For the next"
-                " rebuild, give its pre-auth key a tag that the policy's autoApprovers name."
+                " rebuild, give the router's pre-auth key a tag listed in the policy's autoApprovers."
             )
             yield Finding.of(ROUTE_NOT_APPROVED, node(name), message, remediation=advice)
     for member in (member for member in members if member.name not in plan.routers):
@@ -364,7 +364,7 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
             remediation="Log the node in again: `tailscale up --force-reauth`.",
         )
     elif not active_router.online:
-        message = f"the node serves {plan.route}, and is offline"
+        message = f"the node serves {plan.route} but is offline"
         yield Finding.of(
             OFFLINE,
             node(active_router.name),
@@ -378,7 +378,8 @@ def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> It
     active_router = plan.holder(members)
     if active_router and active_router.name == lost:
         message = (
-            f"{lost} is lost, and still counts as {'online' if active_router.online else 'offline'} with "
+            f"{lost} is down, but the control server still lists it as "
+            f"{'online' if active_router.online else 'offline'} with "
             "the route"
         )
         yield Finding.of(LOSS_UNNOTICED, CONTROL, message)
@@ -403,13 +404,15 @@ def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
     elif not vps.accepts_routes:
         yield Finding.of(ROUTES_NOT_ACCEPTED, node(VPS), "the VPS ignores advertised routes", *vps.health)
     elif (router := vps.router(plan.route)) is None:
-        message = f"none of its {len(vps.peers)} peers offers it {plan.route}"
+        message = f"none of the VPS' {len(vps.peers)} tailnet peers offers the route {plan.route}"
         advice = (
             f"Check that a node serves {plan.route}, and that the tailnet's policy lets the VPS reach it."
         )
         yield Finding.of(ROUTE_NOT_RECEIVED, node(VPS), message, *vps.health, remediation=advice)
     elif router.name == lost:
-        yield Finding.of(ROUTE_OUTDATED, node(VPS), f"the VPS still sends to {lost}", *vps.health)
+        yield Finding.of(
+            ROUTE_OUTDATED, node(VPS), f"the VPS still sends traffic to {lost}, which is down", *vps.health
+        )
 
 
 def check_forwarding(
@@ -424,7 +427,8 @@ def check_forwarding(
     failures = "; ".join(f"{endpoint}: {failure}" for endpoint, failure in failed.items())
     if pong is None:
         advice = (
-            "Check its power and its key. Only Headscale 0.29 or newer notices a silent loss within seconds."
+            "Check that the router is powered on and its key is valid. Only Headscale 0.29 or newer "
+            "detects an unresponsive router within seconds."
         )
         yield Finding.of(
             ROUTER_SILENT,
@@ -450,7 +454,7 @@ def check_direct_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
         if pong is None:
             yield Finding.of(ROUTER_SILENT, node(name), "the router does not answer pings from the VPS")
         elif name in relayed:
-            yield Finding.of(RELAYED, node(name), f"the VPS reaches it only by {pong.via}")
+            yield Finding.of(RELAYED, node(name), f"the VPS reaches this router only through {pong.via}")
 
 
 def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
@@ -461,7 +465,7 @@ def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator
         if isinstance(hop, Hop) and hop.interface.startswith("tailscale")
     ]:
         message = (
-            f"the node sends to {', '.join(tunnelled_addresses)} through the tailnet, although they are on "
+            f"the node sends traffic to {', '.join(tunnelled_addresses)} through the tailnet, although they are on "
             "its own network"
         )
         yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
@@ -469,10 +473,14 @@ def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator
 
 def check_key_expiry(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterator[Finding]:
     """Yield findings for node keys and clusterspec's API key if they have expired or expire soon."""
-    login_advice = "Log the node in again with a pre-auth key, so that it never expires."
+    login_advice = "Reauthenticate the node with a pre-auth key, so that its node key never expires."
     expiries = [(node(name), member.expires, login_advice) for name, member in plan.current(members).items()]
     expiries.append(
-        (Ref("Tailnet", "", f"API key {key.id}"), key.expires, "Create another: `headscale apikeys create`.")
+        (
+            Ref("Tailnet", "", f"API key {key.id}"),
+            key.expires,
+            "Create a new API key: `headscale apikeys create`.",
+        )
     )
     for subject, expiry, advice in expiries:
         if expiry and expiry < now + timedelta(days=plan.days_left):

@@ -140,7 +140,9 @@ def filter_reachable(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...
     if reachable := tuple(endpoint for endpoint in places if _format_endpoint(endpoint) not in failed):
         return reachable
     failures = "; ".join(f"{endpoint}: {failure}" for endpoint, failure in failed.items())
-    raise CannotObserve("what the tailnet forwards", home.name, f"no VIP answers without it: {failures}")
+    raise CannotObserve(
+        "forwarding through the tailnet", home.name, f"no VIP answers even on the LAN: {failures}"
+    )
 
 
 def _find_unreachable(vantage: Vantage, endpoints: Iterable[Place]) -> Mapping[str, NetworkFailure]:

@@ -35,7 +35,7 @@ VOLUME_FOLDER_DELETED = Rule(
 )
 VOLUME_STALE = Rule(
     "VolumeStale",
-    summary="The file system of a mounted PVC does not answer.",
+    summary="The file system of a mounted PVC does not respond.",
     remediation="Check the volume's server or disk, and restart the pod.",
     failing="The NFS server was replaced, and the handle is stale.",
     harmless="The probe is not permitted to enter the folder.",
@@ -43,7 +43,7 @@ VOLUME_STALE = Rule(
 VOLUME_READ_ONLY = Rule(
     "VolumeReadOnly",
     summary="A PVC that its pod mounts for writing is read-only.",
-    remediation="Read the kernel log of its node: a full pool or a disk error makes a volume read-only.",
+    remediation="Read the kernel log of the pod's node: a full pool or a disk error makes a volume read-only.",
     failing="The kernel has remounted the volume after an I/O error.",
     harmless="The pod asks for `readOnly`.",
 )

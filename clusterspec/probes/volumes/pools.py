@@ -57,7 +57,7 @@ def parse_dmsetup_status(node: str, status: str) -> Iterator[Level]:
     """Yield the levels in the output of ``dmsetup status``. Raises CannotObserve for a pool that has failed."""
     for pool, sectors, metadata_used, metadata, used, blocks in _STATUS.findall(status):
         if not blocks:
-            raise CannotObserve(f"the thin pool {pool}", node, "the kernel says that it has failed")
+            raise CannotObserve(f"the thin pool {pool}", node, "the kernel reports that the pool has failed")
         size, advice = int(sectors) * _SECTOR_BYTES, "Extend the pool with `lvextend`."
         yield Level(
             Ref("Node", "", node),

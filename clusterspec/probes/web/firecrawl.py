@@ -82,7 +82,7 @@ def check_scrape(
     # Markdown escapes punctuation.
     if status == HTTPStatus.OK and _strip_punctuation(text) in _strip_punctuation(str(markdown)):
         return ()
-    message = f"it got HTTP {status} from {url}, and returns {str(markdown)[:120]!r}"
+    message = f"Firecrawl got HTTP {status} from {url} and returned {str(markdown)[:120]!r}"
     return (Finding.of(WRONG_PAGE, _FIRECRAWL, message),)
 
 

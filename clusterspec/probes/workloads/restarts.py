@@ -148,7 +148,9 @@ def list_backoff_events(api: Api, since: datetime) -> tuple[str, ...]:
 
     """
     if datetime.now(UTC) - since > _EVENT_TTL:
-        reason = f"the API server deletes Events after {_EVENT_TTL}, and {since:%H:%M:%S} is longer ago"
+        reason = (
+            f"the API server deletes Events after {_EVENT_TTL}, so Events from {since:%H:%M:%S} have expired"
+        )
         raise CannotObserve("the BackOff events", api.vantage.name, reason)
     backoffs = (event for event in events(api) if event.reason == "BackOff" and event.last >= since)
     return tuple(sorted({f"{event.subject.removeprefix('Pod/')}: {event.message}" for event in backoffs}))
