@@ -83,7 +83,10 @@ def require_consent(
     try:
         actual_identity = identify(target)
     except CannotObserve as error:
-        raise UserError(f"the identity of {name} cannot be read: {error}", "repair its API first") from error
+        raise UserError(
+            f"the identity of {name} cannot be read: {error}",
+            "restore access to the cluster's API server, and try again",
+        ) from error
     if actual_identity != pinned or actual_identity != target.identity:
         raise Refusal(
             (

@@ -178,7 +178,7 @@ def _check_timeouts(units: Iterable[Unit[Any]], table: Mapping[str, Timeouts]) -
             hint = f" (did you mean '{suggestions[0]}'?)" if suggestions else ""
             problems.append(
                 f"unit '{unit.name}' needs the timeouts '{unit.gate.timeouts}', "
-                f"which is missing in [timeouts] of the inventory{hint}"
+                f"but the inventory's [timeouts] has no such entry{hint}"
             )
     if problems:
         raise PlanError(problems)

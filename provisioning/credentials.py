@@ -145,7 +145,7 @@ def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
         return (memory.get_cached_file(name, _run_credential_command(credential.command, name).encode()),)
     if credential.file is None:
         raise UserError(
-            "the kubeconfig is stored in the cluster that it opens",
+            "the kubeconfig is stored in the cluster that it gives access to, so it cannot be read",
             f"use file, environment or command in credentials.{name}",
         )
     return files(credential.file, f"credentials.{name}")

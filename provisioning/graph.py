@@ -74,7 +74,9 @@ class PlanError(UserError):
 
     def __init__(self, problems: Sequence[str]) -> None:
         self.problems = tuple(problems)
-        super().__init__("the units do not form a valid graph", "correct the units named above")
+        super().__init__(
+            "the bootstrap units do not form a valid dependency graph", "correct the units named above"
+        )
 
     def __str__(self) -> str:
         return "\n".join([f"{self.says}:", *(f"  {problem}" for problem in self.problems)])

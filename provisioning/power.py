@@ -45,7 +45,7 @@ class CommandPower:
         if word not in ("on", "off"):
             raise UserError(
                 f"{process}, and printed neither on nor off",
-                "make power.status in the inventory print one of them",
+                "make power.status in the inventory print `on` or `off`",
             )
         return word == "on"
 

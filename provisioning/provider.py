@@ -105,7 +105,7 @@ def provider_for(inventory: Inventory, options: Options) -> Provider:
     if variant := variants.standalone(inventory.cluster.variants):
         raise UserError(
             f"the variant {variant.name} has no inventory for a run: `clusterspec init` drafts one",
-            f"build it by `clusterspec lab up --variant={variant.name}`, which prints the next commands",
+            f"build the variant with `clusterspec lab up --variant={variant.name}`, which prints the next commands",
         )
     provider_name = "terraform" if options.rebuild else inventory.cluster.provider
     module, _, name = _PROVIDERS[provider_name].partition(":")

@@ -107,7 +107,9 @@ class Proxmox:
     def _is_running(self, vm_id: int) -> bool:
         status = self._request("GET", f"qemu/{vm_id}/status/current", {"status": str})["status"]
         if status not in {"running", "stopped"}:
-            raise UserError(f"the machine {vm_id} is neither running nor stopped", "look at it in Proxmox")
+            raise UserError(
+                f"the machine {vm_id} is neither running nor stopped", "check the VM's status in Proxmox"
+            )
         return status == "running"
 
     def _request(self, method: str, path: str, shape: Shape) -> Any:

@@ -68,7 +68,7 @@ class Evidence:
         stored_text, truncation_note = text.truncate_middle(
             _redact_text(full_text, attachment.media_type, self._redactor), TEXT_LIMIT
         )
-        notes = [] if valid else ["It is not valid UTF-8; other bytes are written as \\xff."]
+        notes = [] if valid else ["The attachment is not valid UTF-8; invalid bytes are written as \\xff."]
         notes += [truncation_note] if truncation_note else []
         attachment = replace(attachment, note=" ".join(notes))
         if len(stored_text) <= INLINE:

@@ -160,7 +160,7 @@ class Digest:
         """The one-line result, such as "2 problems, 1 warning"."""
         undecided = sum(len(entry.scenarios) for entry in self.unobserved)
         parts = [text.pluralize(len(self.problems), "problem")] if self.problems else []
-        parts += [f"{text.pluralize(undecided, 'scenario')} could not be decided"] if undecided else []
+        parts += [f"{text.pluralize(undecided, 'scenario')} could not be evaluated"] if undecided else []
         all_clear = f"no problems in {self.scope}" if self.scope else "no problems"
         parts = parts or [all_clear if self.colour == "green" else "no verdict"]
         parts += [text.pluralize(len(self.warnings), "warning")] if self.warnings else []

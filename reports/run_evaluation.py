@@ -220,7 +220,7 @@ def _find_contradiction(scenario: Scenario) -> str:
             return "It was recorded as passed, but without a step."
         for step in scenario.steps:
             if step.verdict is not Verdict.PASS:
-                return f"It was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
+                return f"The scenario was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
         tags = {_strip_at_sign(tag) for tag in scenario.tags}
         if "readonly" in tags and (
             write_permissions := api_permissions.beyond_reading(scenario.rights, tags)
@@ -229,7 +229,7 @@ def _find_contradiction(scenario: Scenario) -> str:
                 f"It has the tag @readonly, but needed permission to {text.join_with_and(write_permissions)}."
             )
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
-        return "It was recorded as planned, but does not have the tag @planned."
+        return "The scenario was recorded as planned, but does not have the tag @planned."
     if scenario.verdict is Verdict.UNSUPPORTED and not scenario.reason and not _capabilities(scenario):
         return "It was recorded as unsupported, but without a missing capability."
     return ""
@@ -277,7 +277,7 @@ def _check_run(
             f"Injected for this run: {text.join_with_and(list(run.faults))}. The run is excluded from the history."
         )
     if run.selection and run.kind != CHECK:
-        notes.append(f"This run was narrowed ({run.selection}); the rest was not checked.")
+        notes.append(f"This run was narrowed ({run.selection}); other scenarios were not checked.")
     return reasons + pin_mismatches, notes
 
 

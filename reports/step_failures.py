@@ -14,7 +14,8 @@ from clusterspec.reports.scenario_result import Result
 
 STEP_FAILED = Rule(
     "StepFailed",
-    summary="A step without a rule of its own failed, and no cause was confirmed. Its object is `Scenario ID`.",
+    summary="A step failed, no specific rule applies, and no root cause was confirmed. The finding's object is "
+    "`Scenario ID`.",
     remediation="Compare the observed value with the value that the step expects.",
     failing="A plain `assert` fails in one of your own steps.",
     harmless="The step fails because of a crashing pod, which is reported under its own rule.",

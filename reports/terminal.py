@@ -134,7 +134,7 @@ def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
     else:
         last = next((run.started for run in relevant_runs if run.verdicts[scenario] in RED), "")
         since = (
-            f"Red for the last time on {text.format_display_time(last)}."
+            f"Last failed on {text.format_display_time(last)}."
             if last
             else f"Never red in {len(relevant_runs)} runs."
         )

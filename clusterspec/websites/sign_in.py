@@ -29,26 +29,25 @@ from clusterspec.websites.survey import Survey
 
 LOGIN_REJECTED = Rule(
     "LoginRejected",
-    summary="The identity provider rejects the authorization request with which a website starts its login.",
+    summary="The identity provider rejects a website's OIDC authorization request.",
     remediation="Compare the request with the client's settings at the provider, and correct the side that has "
     "changed.",
     failing="The application sends a redirect URI with `http`, and the client has one with `https`.",
-    harmless="The provider answers 401 to ask for a password.",
+    harmless="The provider returns HTTP 401 to prompt for a password.",
 )
 LOGIN_ADDRESS_INTERNAL = Rule(
     "LoginAddressInternal",
-    summary="A website sends browsers to a login at an address that is not public, or has no TLS.",
-    remediation="Give the application or its proxy the provider's public address for browsers.",
+    summary="A website redirects browsers to a login URL that is not public or does not use TLS.",
+    remediation="Configure the application or its proxy to redirect browsers to the identity provider's public URL.",
     failing="The login leads to `http://keycloak.auth.svc`.",
     harmless="Only the application itself contacts the provider at that address.",
 )
 LOGIN_UNAVAILABLE = Rule(
     "LoginUnavailable",
-    summary="A website, or the identity provider to which its login leads, does not answer or answers with a "
-    "server error.",
-    remediation="Follow the login with `curl -vL`, and read the log of the server at which it ends.",
+    summary="A website or its identity provider does not respond, or returns a server error.",
+    remediation="Follow the login with `curl -vL`, and read the log of the last server in the redirect chain.",
     failing="The SSO login button leads to HTTP 500.",
-    harmless="The callback answers 500 to a request without a code.",
+    harmless="The callback returns HTTP 500 for a request without an authorization code.",
 )
 
 _MAX_CONCURRENT_LOGINS = 8

@@ -26,7 +26,7 @@ def check(inventory: Inventory) -> None:
     ]
     if inventory.cluster.kubernetes_version not in versions:
         raise UserError(
-            f"the lab has no Kubernetes {inventory.cluster.kubernetes_version}",
+            f"the lab does not support Kubernetes {inventory.cluster.kubernetes_version}",
             f"set cluster.kubernetes_version to one of {', '.join(versions)}",
         )
     expected = _fixed_values(load(composition.inventory(inventory.cluster.variants, DESCRIBED)))

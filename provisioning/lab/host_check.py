@@ -163,7 +163,7 @@ def _check_distribution(system: System, cache: Path) -> Iterator[Obstacle]:
         )
     if hidden_parents := {Path("/usr"), Path("/etc")} & set(Path(os.path.realpath(cache)).parents):
         yield Obstacle(
-            f"the cache is below {hidden_parents.pop()}, which the lab's Debian system hides from the lab's programs",
+            f"the cache is below {hidden_parents.pop()}, which is not visible inside the lab's Debian system",
             "set CLUSTERSPEC_CACHE to another folder",
         )
 
@@ -193,7 +193,7 @@ def _check_privileges(system: System) -> Iterator[Obstacle]:
         else:
             yield Obstacle(
                 f"namespaces cannot be created ({error})",
-                "allow them in the service's or container's settings, and by `sysctl user.max_*_namespaces`",
+                "allow namespaces in the service's or container's settings, and check `sysctl user.max_*_namespaces`",
             )
 
 
@@ -226,7 +226,10 @@ def _check_cgroups(system: System) -> Iterator[Obstacle]:
     ]:
         yield Obstacle(
             f"/{cgroup_root} lacks the controllers {', '.join(missing)}",
-            "mount cgroup2 there, and boot without cgroup_disable; delegate them to a container",
+            (
+                "mount cgroup2 there, and boot without cgroup_disable; for a container, also delegate "
+                "these controllers to it"
+            ),
         )
     elif "ro" in system.mount(Path("/", cgroup_root, "" if unified else "memory")).options:
         yield Obstacle(f"/{cgroup_root} is read-only", _PRIVILEGED_ADVICE)

@@ -439,6 +439,6 @@ class LabProvider:
             except BlockingIOError:
                 raise Refusal(
                     f"another process is building or destroying the lab {self.name}",
-                    f"wait until it has ended, or build another lab: {NAME_VARIABLE}=NAME",
+                    f"wait for that process to exit, or build another lab: {NAME_VARIABLE}=NAME",
                 ) from None
             yield

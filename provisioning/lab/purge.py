@@ -108,7 +108,7 @@ def purge() -> None:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 raise Refusal(
-                    f"another process is building, and holds {file}", "wait until it has ended"
+                    f"another process is building, and holds the lock {file}", "wait for that process to exit"
                 ) from None
     for lab in sweep.labs():
         sweep.sweep(lab)

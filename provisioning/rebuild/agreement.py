@@ -76,7 +76,7 @@ class Agreement:
             if entries := self.content.get(key):
                 lines += [heading, *(f"  {_LOSS_BY_DATASTORE.get(entry, entry)}" for entry in entries)]
         if untested_kinds := ", ".join(self.content["untested"]):
-            lines.append(f"no sentinel tests whether these survive: {untested_kinds}")
+            lines.append(f"no sentinel (test data) checks that these survive the rebuild: {untested_kinds}")
         return "\n".join(lines)
 
 
@@ -100,7 +100,10 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
             "correct rebuild.machines, or import the machines into their layer",
         )
     if not any(layer["deletes"] for layer in layers.values()):
-        raise UserError("no ephemeral layer has resources", "run your procedure: there is nothing to destroy")
+        raise UserError(
+            "no ephemeral layer has resources",
+            "run the command in rebuild.procedure directly: there is nothing to destroy",
+        )
     site.verify_persistent_layers(persistent_layers)
     content = {
         "cluster": site.name,

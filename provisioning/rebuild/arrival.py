@@ -62,7 +62,7 @@ def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
     if predates_destroy(live.api(site.inventory), journal):
         raise Refusal(
             f"the kubeconfig leads to the cluster {live.identity(site.inventory)}, which is older than this rebuild",
-            "put the rebuilt cluster into the kubeconfig",
+            "update the kubeconfig to point to the rebuilt cluster",
         )
 
 

@@ -81,7 +81,8 @@ def find_backends(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Back
         except (OSError, ValueError, AttributeError):
             # Omit the original error, which may quote a secret.
             raise Refusal(
-                f"the backend of {name} cannot be read", "run `init` there, or correct rebuild.states"
+                f"the backend of {name} cannot be read",
+                "run `tofu init` or `terraform init` in that folder, or correct rebuild.states",
             ) from None
     return backends
 
@@ -107,7 +108,10 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
     if declared_types and backend_type not in declared_types:
         raise Refusal(
             f"{name} is not initialised for its backend {min(declared_types)}, so the location of its state is unknown",
-            "run `init` there, or list the roots that the two commands use in rebuild.states",
+            (
+                "run `tofu init` or `terraform init` in that folder, or set rebuild.states to the root "
+                "modules that rebuild.destroy and rebuild.procedure use"
+            ),
         )
     if not (record or declared_types or any(folder.glob("terraform.tfstate*"))):
         return None

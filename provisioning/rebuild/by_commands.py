@@ -60,7 +60,8 @@ def begin(
     record, agreed = agreement.find(rebuild_site, digest)
     if record.applied:
         raise Refusal(
-            f"this plan has already destroyed {rebuild_site.name}", f"leave out {PLAN_OPTION} for a new one"
+            f"this plan has already destroyed {rebuild_site.name}",
+            f"leave out {PLAN_OPTION} to create a new plan",
         )
     terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
     record.write(
@@ -146,7 +147,7 @@ def _identify_cluster(
     }:
         raise Refusal(
             f"the interrupted rebuild belongs to the cluster {old_identity}",
-            "set cluster.identity back to it until the rebuild is complete",
+            "set cluster.identity back to that ID until the rebuild is complete",
         )
     reachable_identity = live.identity(rebuild_site.inventory)
     if reachable_identity in {None, old_identity}:

@@ -48,7 +48,7 @@ class Checkout:
         if local_commit != upstream_commit:
             raise UserError(
                 f"{self.root} is at {local_commit[:9]}, and its upstream branch at {upstream_commit[:9]}",
-                "push, or pull: Flux builds the cluster from what is pushed",
+                "run `git push` or `git pull`: Flux builds the cluster from the upstream branch",
             )
         return local_commit
 
@@ -100,10 +100,13 @@ class Checkout:
                 check=False,
             )
         except (OSError, subprocess.TimeoutExpired) as error:
-            raise UserError(f"`git {arguments[0]}` did not work in {self.root}", "try it there") from error
+            raise UserError(
+                f"`git {arguments[0]}` did not work in {self.root}",
+                "run the Git command in that folder to see the error",
+            ) from error
         if process.returncode != 0:
             raise UserError(
                 f"`git {arguments[0]}` failed in {self.root}",
-                "run it there to see why; the checkout needs an upstream branch",
+                "run the Git command in that folder to see the error; the checkout needs an upstream branch",
             )
         return process.stdout.strip()

@@ -62,7 +62,7 @@ def find_dependencies(site: Site, snapshot: Snapshot, states: Sequence[Backend])
     if unread := sorted(kind for kind in snapshot.unread if kind.partition(".")[0] in required_kinds):
         raise UserError(
             f"the cluster does not list {', '.join(unread)}, so its contents are unknown",
-            "repair its API, or use a kubeconfig that may list everything",
+            "check the API server, or use a kubeconfig with permission to list all resources",
         )
     address_map = AddressMap(snapshot, site.inventory, live.api(site.inventory).server)
     dependencies = (

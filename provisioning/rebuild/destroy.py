@@ -82,7 +82,10 @@ class Destroy:
                 return f"{len(deletes)} deleted"
             self.site.require_idle()
             self._forget(layer, failed_addresses, stream, log)
-        raise UserError(f"{layer.name} could not be destroyed", f"read the streams in {self.journal.folder}")
+        raise UserError(
+            f"{layer.name} could not be destroyed",
+            f"read the OpenTofu or Terraform output in {self.journal.folder}",
+        )
 
     def _get_agreed_value(self, layer: Layer, key: str) -> str:
         return self.agreement.content["layers"][layer.name][key]
@@ -127,7 +130,10 @@ class Destroy:
                 address for address in undeleted if gate.matches(address, (machines.resources,))
             ]:
                 raise UserError(
-                    f"the refresh of {layer.name} does not find {', '.join(missing_machines)}, which would stay",
+                    (
+                        f"the refresh of {layer.name} does not find {', '.join(missing_machines)}, which "
+                        "would therefore not be destroyed"
+                    ),
                     "fix the connection to the hypervisor; if the machine is gone, set the layer's `refresh = false`",
                 )
         return deletes
@@ -136,7 +142,9 @@ class Destroy:
         for event in streams.phases(stream, self.build, layer.name):
             # A failure that the inventory expects does not fail the run.
             expected = replace(
-                event, outcome=Outcome.READY, detail="its command failed; it is removed from the state"
+                event,
+                outcome=Outcome.READY,
+                detail="the resource's destroy command failed; the resource is removed from the state",
             )
             self.listener.finished(expected if event.unit in forgotten else event)
 
@@ -155,7 +163,7 @@ class Destroy:
     def _forget(self, layer: Layer, failed_addresses: Sequence[str], stream: Stream, log: Path) -> None:
         """Remove command-only resources whose command failed from the state. Raises UserError if there are none."""
         if not failed_addresses:
-            errors = "; ".join(streams.errors(stream)) or "the tool gave no reason"
+            errors = "; ".join(streams.errors(stream)) or "no error message was reported"
             raise UserError(f"{layer.name} was not destroyed: {errors}", f"read {log}, and repair the cause")
         if not self._may_forget(layer):
             raise UserError(
@@ -163,7 +171,7 @@ class Destroy:
                     f"{', '.join(failed_addresses)} failed while the cluster's API did not answer, so it "
                     "may have left volumes"
                 ),
-                "restore access to the API, or set rebuild.residue.volumes to find them",
+                "restore access to the API, or set rebuild.residue.volumes to find leftover volumes",
             )
         for address in failed_addresses:
             self.journal.write("forgets", layer=layer.name, address=address)

@@ -77,7 +77,7 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
     folders = sorted(_find_state_folders(root))
     if not folders:
         raise UserError(
-            f"no folder below {root} has a state", "name the checkout from which you built the cluster"
+            f"no folder below {root} has a state", "pass the Git checkout from which you built the cluster"
         )
     folder_list = "".join(f"\n  {folder}" for folder in folders)
     matches_by_name = {
@@ -138,7 +138,7 @@ def _format_header(rebuild: Rebuild) -> Iterator[str]:
     if rebuild.environment:
         yield from _format_keys(environment=rebuild.environment)
     if not rebuild.check:
-        yield "# To do: a command that changes nothing, and fails if the procedure could not begin."
+        yield "# To do: a read-only command that fails if a prerequisite of the procedure is missing."
     yield from _format_keys(check=rebuild.check)
     yield "# The layers must be in the order in which the procedure applies them."
 
@@ -146,7 +146,9 @@ def _format_header(rebuild: Rebuild) -> Iterator[str]:
 def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
     """Return the TOML lines for an ephemeral layer, and append its planned deletions to `deleted`."""
     if layer.state().empty:
-        raise UserError(f"the layer {layer.name} has no resources", "draft while the cluster runs")
+        raise UserError(
+            f"the layer {layer.name} has no resources", "create the draft while the cluster is running"
+        )
     tool.plan_destroy(layer, file)
     with seal_plan(file) as plan:
         plan_json = tool.show(layer, plan)
@@ -163,7 +165,7 @@ def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> 
     )
     if volatile := globs(tool.changes(layer, file)):
         lines += [
-            "# A plan changes these now. Keep only those that every plan changes.",
+            "# These resources have pending changes. Keep only the ones that change in every plan.",
             *_format_keys(volatile=volatile),
         ]
     return lines

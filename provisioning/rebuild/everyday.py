@@ -135,7 +135,7 @@ def _list_doubts(plan: JsonObject) -> Iterator[str]:
     if not str(plan["format_version"]).startswith("1."):
         yield "its format is not 1.x"
     if plan.get("errored"):
-        yield "it was made with errors"
+        yield "planning ended with errors"
     if plan.get("deferred_changes"):
         yield "some of its changes are deferred"
     if plan.get("action_invocations"):

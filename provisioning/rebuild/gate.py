@@ -83,7 +83,7 @@ def validate_destroy_plan(plan: object, rules: Rules) -> tuple[Deletion, ...]:
 
     """
     if not isinstance(plan, dict):
-        raise Refused(rules.layer.name, ["it is not an object"])
+        raise Refused(rules.layer.name, ["the plan is not a JSON object"])
     plan_json = cast("Mapping[str, Any]", plan)
     reasons = [*_find_format_problems(plan_json)]
     changes: object = plan_json.get("resource_changes", [])
@@ -106,7 +106,7 @@ def _find_format_problems(plan: Mapping[str, Any]) -> Iterator[str]:
     if plan.get("format_version") not in FORMATS:
         yield f"its format is {plan.get('format_version')!r}; supported formats are {', '.join(FORMATS)}"
     if plan.get("errored") is not False:
-        yield "it was made with errors"
+        yield "planning ended with errors"
     if plan.get("complete", True) is not True:
         yield "it is not complete"
     for key in ("deferred_changes", "action_invocations"):
@@ -132,7 +132,7 @@ def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion 
     if matches(address, rules.protected):
         reasons.append(f"{address} is protected")
     if not isinstance(before, dict):
-        return [*reasons, f"{address} has no earlier value"], None
+        return [*reasons, f"{address} has no earlier value (`before`) in the plan"], None
     values = cast("Mapping[str, object]", before)
     managed_object = ManagedObject(kind, str(values.get("id")))
     if managed_object in rules.kept:

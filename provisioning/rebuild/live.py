@@ -138,7 +138,9 @@ def losses(inventory: Inventory) -> dict[str, list[str]]:
             ],
         }
     except CannotObserve as error:
-        raise UserError(str(error), "repair the cluster first: the data at risk cannot be listed") from error
+        raise UserError(
+            str(error), "restore read access to the Kubernetes API, so that the data at risk can be listed"
+        ) from error
 
 
 def volume_backups(inventory: Inventory) -> list[str]:
@@ -198,7 +200,8 @@ def check_restore_test_age(rebuild: Rebuild) -> UserError | None:
     if record_file is None or time.time() - record_file.stat().st_mtime <= rebuild.drill_age:
         return None
     return UserError(
-        f"the last restore test ({record_file}) is too old", "restore a backup somewhere, and try again"
+        f"the last restore test ({record_file}) is too old",
+        "run a restore test, update that file, and try again",
     )
 
 
@@ -255,7 +258,10 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
         _require_own_nodes(api, inventory)
         return kubernetes.identity(api)
     except (NeverHappened, CannotObserve) as error:
-        raise UserError(f"the cluster was built and is not healthy: {error}", "repair it") from error
+        raise UserError(
+            f"the cluster was built and is not healthy: {error}",
+            "check the API server and the nodes with `kubectl get nodes`",
+        ) from error
 
 
 def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress = SILENT) -> str:
@@ -304,7 +310,7 @@ def _require_own_nodes(api: Api, inventory: Inventory) -> None:
                 f"the kubeconfig now leads to {api.server} instead of {previous_server}, and the nodes "
                 "there have other addresses"
             ),
-            "put the rebuilt cluster into the kubeconfig",
+            "update the kubeconfig to point to the rebuilt cluster",
         )
 
 

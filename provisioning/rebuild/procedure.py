@@ -80,7 +80,7 @@ class Attempt:
             self.code == _TIMEOUT_EXIT_STATUS
         )
         advice = (
-            "correct it for the next time"
+            "and fix the procedure before the next rebuild"
             if self.built
             else "repair the cause, and import resources that are missing from the state"
         )

@@ -76,7 +76,7 @@ def find_regressions(planned: Mapping[str, Any], present: Mapping[str, Any]) -> 
             yield f'the backup of {name} went from "{planned_state}" to "{state}"'
     for key, label in {
         "inline_volumes": "a volume is new",
-        "restore_needs": "a restore has a new need",
+        "restore_needs": "a restore has a new prerequisite",
     }.items():
         if key in planned:
             yield from (f"{label} ({line})" for line in present.get(key, ()) if line not in planned[key])

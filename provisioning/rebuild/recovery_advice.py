@@ -95,7 +95,10 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
     if attempt and attempt.built:
         action = "continue without running the procedure again"
     elif attempt and not journal.working:
-        action, resume = "run the procedure again, on what it has built", [*resume, "--procedure=repeat"]
+        action, resume = (
+            "run the procedure again on the partly built cluster",
+            [*resume, "--procedure=repeat"],
+        )
     else:
         action = "continue"
     return f"{action}:\n    {command(site, file, plan, *resume)}"

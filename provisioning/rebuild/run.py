@@ -236,7 +236,7 @@ class Run:
                 for commit in self.site.checkout.list_unmerged()
             ]
         except UserError as problem:
-            warnings = [f"{problem.says}, so the checkout was used as it was"]
+            warnings = [f"{problem.says}, so the checkout was used without an update"]
         for warning in warnings:
             if warning not in self.journal.warnings:
                 self.journal.write("warning", text=warning)
@@ -291,7 +291,8 @@ class Run:
             identity = live.wait_for_nodes(self.site.inventory)
         if identity == self.agreement.content["identity"]:
             raise UserError(
-                "the cluster is the old one: it was not destroyed", "look for machines without a state"
+                "the cluster is the old one: it was not destroyed",
+                "look for machines that are not tracked in a Terraform state",
             )
         self.site.guard(self.journal).check_new_cluster()
         self.journal.write("built", identity=identity)

@@ -33,7 +33,10 @@ def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
         text = f"clusterspec-{secrets.token_hex(8)}"
         process = _run([word.replace("{value}", text) for word in sentinel.plant], rebuild, variables)
         if process.returncode != 0 or _read(sentinel, rebuild, variables) != text:
-            raise UserError(f"the sentinel {name} could not be planted", f"correct rebuild.sentinels.{name}")
+            raise UserError(
+                f"the test data for the sentinel {name} could not be written",
+                f"correct rebuild.sentinels.{name}",
+            )
         planted[name] = text
     return planted
 

@@ -102,7 +102,7 @@ class Site:
         for layer in self.ephemeral_layers:
             if layer.is_locked():
                 raise UserError(
-                    f"a process holds the lock of the state of {layer.name}",
+                    f"another process holds the lock of the state of {layer.name}",
                     "wait until it has finished; do not kill it, and do not unlock the state by force",
                 )
             if (layer.folder / _ERRORED_STATE_FILE).exists():
@@ -134,7 +134,7 @@ class Site:
             if before is not None and (changes := state.changes(before[layer.name])):
                 raise UserError(
                     f"the persistent layer {layer.name} has changed during the rebuild: {', '.join(changes)}",
-                    f"compare {layer.state_file} with its backup; nothing more was done",
+                    f"compare {layer.state_file} with its backup; the rebuild has stopped",
                 )
             fingerprints[layer.name] = state.recorded()
         return fingerprints
@@ -192,4 +192,6 @@ def _find_risks(site: Site) -> Iterator[UserError]:
     try:
         yield from live.risks(site.inventory, site.rebuild, rebuild_times)
     except CannotObserve as error:
-        yield UserError(str(error), "repair the cluster first: its backups cannot be checked")
+        yield UserError(
+            str(error), "restore read access to the Kubernetes API, so that the backups can be checked"
+        )

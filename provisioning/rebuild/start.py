@@ -105,7 +105,7 @@ def _refuse_method_change(rebuild_site: Site) -> None:
         key = "layers" if rebuild_site.by_commands else "destroy"
         raise Refusal(
             f"a rebuild of {rebuild_site.name} by `{key}` is not complete",
-            "restore its [rebuild], and resume it",
+            "revert [rebuild] in the inventory to the settings that this rebuild started with, and use --resume",
         )
 
 

@@ -136,8 +136,8 @@ def read(path: Path) -> State:
     except (AttributeError, KeyError, TypeError, ValueError) as error:
         # Omit the original error, which may quote a secret.
         raise UserError(
-            f"{path} is not a plain state of version {_VERSION}",
-            "repair it; encrypted states are not supported",
+            f"{path} is not an unencrypted Terraform state of version {_VERSION}",
+            "restore a valid state file; encrypted states are not supported",
         ) from error
 
 
@@ -190,7 +190,7 @@ def resolve(rebuild: Rebuild) -> tuple[Layer, ...]:
         if shared_part := _find_shared_part(first, second):
             raise UserError(
                 f"the layers {first.name} and {second.name} have the same {shared_part}",
-                "give each layer a folder and a state of its own; a state that was copied has the lineage of the first",
+                "give each layer a folder and a state of its own; a copied state file keeps the original's lineage ID",
             )
     return layers
 

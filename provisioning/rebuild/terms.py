@@ -50,7 +50,10 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
         snapshot = recoverability.take_snapshot(site.inventory)
         rebuild_dependencies = dependencies.find_dependencies(site, snapshot, states)
     except CannotObserve as error:
-        raise UserError(str(error), "repair the cluster first: its contents cannot be listed") from error
+        raise UserError(
+            str(error),
+            "restore read access to the Kubernetes API, so that the cluster's resources can be listed",
+        ) from error
     if reasons := [*dependencies.find_problems(site, rebuild_dependencies)]:
         raise Refusal(reasons[0].says, "\n".join([reasons[0].change, *map(str, reasons[1:])]))
     pvcs = snapshot.of("PersistentVolumeClaim")

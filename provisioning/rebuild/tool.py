@@ -51,7 +51,7 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
     """
     if forbidden_names := sorted(name for name in variables if name.startswith(FORBIDDEN_VARIABLE_PREFIXES)):
         raise UserError(
-            f"{', '.join(forbidden_names)} would change what the tool acts on",
+            f"{', '.join(forbidden_names)} would change which resources OpenTofu or Terraform acts on",
             f"run `unset {' '.join(forbidden_names)}`",
         )
     inherited_variables = {
@@ -170,13 +170,17 @@ class Tool:
 def _require_ephemeral(layer: Layer) -> None:
     """Raise UserError for a persistent layer: even a plan may run programs that make new credentials."""
     if layer.spec.lifecycle != "ephemeral":
-        raise UserError(f"{layer.name} is persistent: no command runs in it", "correct its lifecycle")
+        raise UserError(
+            f"{layer.name} is persistent: no command runs in it",
+            "correct the layer's `lifecycle` in the inventory",
+        )
 
 
 def _build_command_error(program: str, verb: str, folder: Path) -> UserError:
     # Omit the output, which may contain secrets.
     return UserError(
-        f"`{program} {verb}` failed in {folder}", "run it there to see why, and repair the layer"
+        f"`{program} {verb}` failed in {folder}",
+        "run the command in that folder, and fix the error that it reports",
     )
 
 

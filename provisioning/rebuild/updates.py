@@ -98,7 +98,7 @@ def _compare_disks(old: list[JsonObject], new: list[JsonObject], path: str) -> I
     for number, disk in enumerate(old):
         successor = new_disks_by_slot.get(str(disk.get(slot_attribute, number)))
         if successor is None:
-            yield Harm("loses a disk", f"its {path} no longer has one with the same {slot_attribute}")
+            yield Harm("loses a disk", f"its {path} no longer has a disk with the same {slot_attribute}")
         elif name := _find_reduced_size(disk, successor):
             yield Harm("loses a disk", f"the {name} of its {path} is smaller")
 

@@ -38,7 +38,7 @@ TICK = 0.05
 def needs_came_first(bootstrap: Bootstrap, record: Recorder) -> None:
     pairs = [(need, unit) for unit, needs in bootstrap.needs.items() for need in needs]
     with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
-        assert pairs, "no unit of the plan needs another one"
+        assert pairs, "the bootstrap plan has no dependencies between units"
     with blaming(UNIT_OUT_OF_ORDER, _get_first_unit(early := _find_early_starts(bootstrap, pairs, record))):
         assert early == [], _describe_early_starts(early)
 

@@ -24,7 +24,7 @@ BOOTSTRAP_TOO_SLOW = Rule(
     "BootstrapTooSlow",
     summary="A bootstrap takes longer than timeouts.bootstrap. It is only a warning unless the inventory sets "
     "that limit.",
-    remediation="Find the slowest units in the report. If their times are right, raise timeouts.bootstrap in the "
+    remediation="Find the slowest units in the report. If their durations are normal, raise timeouts.bootstrap in the "
     "inventory.",
 )
 START_NOT_CLEAN = Rule(
@@ -36,7 +36,7 @@ START_NOT_CLEAN = Rule(
 )
 FLUX_NOT_SETTLED = Rule(
     "FluxNotSettled",
-    summary="After a bootstrap, something that Flux applies does not become Ready in time.",
+    summary="After a bootstrap, a resource managed by Flux does not become Ready in time.",
     remediation="Find the first object that is not Ready with `flux get all -A`, and read its message.",
 )
 SECOND_BOOTSTRAP_CHANGES = Rule(
@@ -63,7 +63,8 @@ SEALED_SECRET_NOT_OPENED = Rule(
 )
 DATA_NOT_REBUILT = Rule(
     "DataNotRebuilt",
-    summary="Gitea or the identity provider has an account before its restore, or lacks the account or the commit "
-    "of the backup afterwards.",
+    summary="Gitea or the identity provider already has the test user before the restore, or the backed-up "
+    "user or commit "
+    "is missing after the restore.",
     remediation="Check which backup was restored, and that it holds both the database and the repositories.",
 )

@@ -159,7 +159,7 @@ def certificate_is_renewed(eventually: Wait, api: Api, website: Website, first: 
             f"{format_value(first.sans)}"
         )
         assert renewed.not_before > first.not_before, (
-            f"the new certificate starts at {renewed.not_before}, and the old one at {first.not_before}"
+            f"the new certificate is valid from {renewed.not_before}, but the old certificate from {first.not_before}"
         )
 
 

@@ -40,7 +40,7 @@ TESTSSL_DISAGREES = Rule(
 )
 TLS_WEAKNESS = Rule(
     "TlsWeakness",
-    summary="testssl.sh reports a weakness that the scenario does not list.",
+    summary="testssl.sh reports a TLS weakness that the scenario does not list as expected.",
     remediation="Run testssl.sh for the host to read the finding, and look at the ingress controller's TLS settings "
     "and at the certificate.",
 )

@@ -80,7 +80,7 @@ def reports_agree(scan: Scan) -> None:
         probe_results = _convert_to_testssl(scan.handshake)
         expected = {check: sorted(scan.report.of(check).split()) for check in _COMPARED_CHECKS}
         assert probe_results == expected, describe_mismatch(
-            "the TLS probe differs from the values expected by testssl.sh", probe_results, expected
+            "clusterspec's TLS results differ from the testssl.sh results", probe_results, expected
         )
 
 

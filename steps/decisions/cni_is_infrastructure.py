@@ -39,7 +39,7 @@ def objects_of_the_cni(api: Api, record: Recorder) -> tuple[Object, ...]:
 @then("at least one exists, and GitOps tracks none of them by a label or annotation")
 def none_is_owned_by_gitops(cni_objects: tuple[Object, ...]) -> None:
     with blaming(NONE_EXISTS, Ref("CNI", "", ""), "Install one of these CNIs, or leave out this scenario."):
-        assert cni_objects != (), "no object has the name of Calico, Cilium or flannel"
+        assert cni_objects != (), "no Calico, Cilium or flannel object was found by name"
     with blaming(
         CNI_MANAGED_BY_GITOPS, first("Object", (resource for resource in cni_objects if resource.gitops))
     ):

@@ -6,7 +6,7 @@ from clusterspec.findings.rule import Rule
 
 CNI_MANAGED_BY_GITOPS = Rule(
     "CniManagedByGitOps",
-    summary="An object of the CNI has a label or annotation of a GitOps tool.",
+    summary="A CNI plugin object has a label or annotation that marks it as managed by a GitOps tool.",
     remediation="Let only Terraform manage the CNI. Switch off pruning for the object before you remove it from the"
     " GitOps repository.",
 )

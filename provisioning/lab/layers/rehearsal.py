@@ -64,7 +64,7 @@ class Rehearsal:
         outcome = self.command()
         match = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", outcome[1])
         self.shell.require(NAME, outcome, 1 if match else 0)
-        say(f"The dry run of `clusterspec rebuild` says:\n{textwrap.indent(outcome[1].rstrip(), '  | ')}")
+        say(f"Output of the `clusterspec rebuild` dry run:\n{textwrap.indent(outcome[1].rstrip(), '  | ')}")
         return match[0] if match else ""
 
     def destroy(self, say: Say = discard_message) -> None:

@@ -136,7 +136,7 @@ def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
         if (variant.standalone or variant.subset) and len(loaded) > 1:
             kind = "another platform" if variant.standalone else "a smaller lab"
             raise UserError(
-                f"the variant {variant.name} is {kind}, and cannot be combined with a variant",
+                f"the variant {variant.name} is {kind}, and cannot be combined with other variants",
                 f"choose only --variant={variant.name}",
             )
     return loaded

@@ -133,7 +133,7 @@ def _apply_edit(text: str, edit: Edit, variant: Variant) -> str:
 
 def _outdated_variant_error(variant: Variant, reason: str) -> UserError:
     return UserError(
-        f"the variant {variant.name} does not fit: {reason}", f"correct {variant.folder / variants.FILE}"
+        f"the variant {variant.name} cannot be applied: {reason}", f"correct {variant.folder / variants.FILE}"
     )
 
 
