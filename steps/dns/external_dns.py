@@ -84,7 +84,7 @@ def primary_has_records(
         eventually(
             lambda: ingress.ownership_records(zone_records(), host),
             bool,
-            expected=f"the primary has an ownership TXT record for {host}",
+            expected=f"the primary name server has an ownership TXT record for {host}",
             timeouts=within,
         )
 
@@ -120,7 +120,7 @@ def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair,
                 for dns_record in _select_host_records(zone_records(), host)
             ),
             lambda remaining: not remaining,
-            expected=f"the primary has no record of {', '.join(pair[0].hosts)}",
+            expected=f"the primary name server has no record for {', '.join(pair[0].hosts)}",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=1.0),
         )
 
@@ -141,7 +141,7 @@ def vps_answers_nxdomain(eventually: Wait, names: Names, pair: Pair, within_refr
         eventually(
             lambda: {host: names.at_vps(host) for host in pair[0].hosts},
             lambda answers: all(map(is_nxdomain, answers.values())),
-            expected=f"the VPS answers NXDOMAIN for {', '.join(pair[0].hosts)}",
+            expected=f"the VPS returns NXDOMAIN for {', '.join(pair[0].hosts)}",
             timeouts=within_refresh,
             vantage=names.internet.name,
         )
@@ -175,7 +175,7 @@ def every_host_has_records(
                 inventory.dns.owner_id,
             ),
             lambda unpublished: not unpublished,
-            expected="every Ingress host has the VPS' address and an ownership TXT record",
+            expected="every Ingress host resolves to the VPS and has an ownership TXT record",
             timeouts="record_written",
         )
 
@@ -223,7 +223,8 @@ def no_orphans(
                 inventory.dns.owner_id,
             ),
             lambda orphans: not orphans,
-            expected="every ownership TXT record has the planned owner id and an existing Ingress host",
+            expected="every ownership TXT record has the owner ID from the inventory and belongs to an existing "
+            "Ingress host",
             timeouts="record_written",
         )
 
@@ -272,6 +273,6 @@ def delete_contested(eventually: Wait, scratch: Scratch, names: Names, contested
         eventually(
             lambda: {host: names.at_primary(host) for host in contested.own},
             lambda answers: all(map(is_nxdomain, answers.values())),
-            expected=f"the primary answers NXDOMAIN for {', '.join(contested.own)}",
+            expected=f"the primary name server returns NXDOMAIN for {', '.join(contested.own)}",
             timeouts="record_written",
         )

@@ -81,7 +81,7 @@ def _require_capture_started(capture: Capture, vps: Vantage) -> str:
     if capture.is_over:
         return "the capture has ended"
     if not capture.listens:
-        raise CannotObserve("DNS packets", vps.name, "tcpdump does not listen yet")
+        raise CannotObserve("DNS packets", vps.name, "tcpdump is not listening yet")
     return "tcpdump is listening"
 
 
@@ -94,7 +94,7 @@ def notify_interval_passes(
         eventually(
             lambda: find_unresolved_hosts(names.workstation, names.primary, ingress.hosts, names.vps),
             lambda missing: not missing,
-            expected="the primary keeps the A record",
+            expected="the primary name server keeps the A record",
             timeouts=Timeouts(within=seconds, every=1.0, hold=seconds),
         )
 
@@ -112,7 +112,9 @@ def no_notify_captured(capture: Capture, names: Names, vps: Vantage, record: Rec
 def _require_capture_running(capture: Capture, vps: Vantage) -> None:
     """Raise CannotObserve if the capture ended before the zone had changed."""
     if capture.is_over:
-        raise CannotObserve("packets during the change", vps.name, "the capture ended before the change")
+        raise CannotObserve(
+            "packets during the change", vps.name, "the packet capture ended before the zone changed"
+        )
 
 
 @given("the VPS' DNS counters", target_fixture="before")
@@ -138,4 +140,7 @@ def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int
         assert (  # noqa: PT018
             record("counted since", increase, vps) == {**increase, NOTIFICATIONS: 0}
             and increase[UDP] + increase[TCP] > 0
-        ), f"the VPS has counted {increase[UDP] + increase[TCP]} queries and {increase[NOTIFICATIONS]} NOTIFY"
+        ), (
+            f"the VPS received {increase[UDP] + increase[TCP]} DNS queries and "
+            f"{increase[NOTIFICATIONS]} NOTIFY messages; expected at least one query and no NOTIFY"
+        )

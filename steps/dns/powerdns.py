@@ -115,7 +115,7 @@ def _wait_for_pod_ip(eventually: Wait, api: Api, scratch: Scratch) -> str:
         (pod,) = eventually(
             lambda: kubernetes.pods(api, scratch.namespace, f"app={CLUSTER_DNS}"),
             lambda pods: any(pod.ready for pod in pods),
-            expected="the copy of the cluster DNS runs",
+            expected="the test copy of the cluster DNS server is running",
             timeouts="pod_ready",
         )
     return pod.ip
@@ -140,7 +140,7 @@ def _read_upstreams(eventually: Wait, pod: Vantage, server: str) -> frozenset[st
     return eventually(
         lambda: corefile.list_responding_upstreams(pod, server),
         lambda _: True,
-        expected="the copy of the cluster DNS serves its metrics",
+        expected="the test copy of the cluster DNS server serves its metrics",
         timeouts="service_answers",
         vantage=pod.name,
     )
@@ -151,7 +151,7 @@ def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, nam
         eventually(
             lambda: dns.query(pod, server, website, "A"),
             lambda answer: has_only_address(answer, names.vps),
-            expected=f"the copy of the cluster DNS resolves {website}",
+            expected=f"the test copy of the cluster DNS server resolves {website}",
             # A new CoreDNS pod waits several seconds for the Kubernetes API before it responds.
             timeouts="pod_ready",
             vantage=pod.name,

@@ -8,30 +8,33 @@ from clusterspec.findings.rule import Rule
 
 DELEGATION_DIFFERS = Rule(
     "DelegationDiffers",
-    summary="The parent zone, the primary or the secondary does not have the planned name servers and addresses.",
-    remediation="Compare the NS records and their addresses at the registrar and in the zone with `dns.nameservers` "
-    "in the inventory, and correct the side that differs. If a server did not answer, start with that.",
+    summary="The NS records or name server addresses at the parent zone, the primary or the secondary differ "
+    "from the inventory.",
+    remediation="Compare the NS records and their addresses at the registrar and in the zone with "
+    "`dns.nameservers` in the inventory, and correct the side that differs. If a server did not "
+    "respond, restore that server first.",
 )
 SOA_DIFFERS = Rule(
     "SoaDiffers",
-    summary="The SOA record of the zone does not have the planned name server, mailbox or timers.",
+    summary="The name server, mailbox or timers in the zone's SOA record differ from the inventory.",
     remediation="Compare the SOA record with `[dns]` in the inventory. If the record is wrong, correct it at the "
     "primary and "
     "raise its serial.",
 )
 ZONEMASTER_DIFFERS = Rule(
     "ZonemasterDiffers",
-    summary="Zonemaster reports a finding that the scenario does not list, or no longer reports one that it lists.",
+    summary="Zonemaster's findings for the DNS zone differ from the expected findings listed in the scenario.",
     remediation="Run `zonemaster-cli` for the zone, and look up the finding's tag in Zonemaster's test cases.",
 )
 PRIVATE_ADDRESS_IN_ZONE = Rule(
     "PrivateAddressInZone",
-    summary="A record of the public zone has a private address.",
-    remediation="Give the name a public address, or remove it. If external-dns wrote it, change its target there.",
+    summary="A record in the public DNS zone points to a private IP address.",
+    remediation="Point the DNS record to a public address, or delete the record. If external-dns manages the "
+    "record, change the external-dns target.",
 )
 TRANSFER_INCOMPLETE = Rule(
     "TransferIncomplete",
-    summary="A zone transfer from the primary fails, or does not have the zone's records.",
+    summary="A zone transfer (AXFR) from the primary name server fails, or returns records that differ from the zone.",
     remediation="Repeat the transfer with `dig AXFR` from the same client. If it is refused, see `allow-axfr-ips`; "
     "if it "
     "stalls, check the path MTU; if it is closed after a pause, raise `tcp-idle-timeout`. "
@@ -39,7 +42,8 @@ TRANSFER_INCOMPLETE = Rule(
 )
 NAME_SERVER_ACCESS_DIFFERS = Rule(
     "NameServerAccessDiffers",
-    summary="A name server does not limit transfers, updates, its API or its address to the planned clients.",
+    summary="A name server does not restrict zone transfers, updates, API access or connections to the "
+    "permitted clients.",
     remediation="If the server responded, restrict access in its settings, its Service or the firewall. Otherwise "
     "fix the connection first, because the restriction could not be checked.",
 )

@@ -173,7 +173,10 @@ def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) ->
         assert (isinstance(vps, Connected | Refused), isinstance(primary, TimedOut | Unreachable)) == (
             True,
             True,
-        ), f"a connection to the VPS: {vps}; an AXFR from the DNS VIP: {primary}"
+        ), (
+            "expected the internet to reach the VPS but not the DNS VIP; a connection to the VPS: "
+            f"{vps}; an AXFR from the DNS VIP: {primary}"
+        )
 
 
 @when(parsers.parse("{count:d} new names have A records at the primary"), target_fixture="ingress")
@@ -202,7 +205,7 @@ def zone_with_records(scratch_zone: ScratchZone, count: str) -> frozenset[Record
     """Fill the test zone and return its records, except SOA and NS."""
     records = scratch_zone.fill(int(count.replace(",", "")))
     with blaming(
-        ZONE_NOT_SERVED, Ref("Zone", "", scratch_zone.name), "Read PowerDNS' log of the requests to its API."
+        ZONE_NOT_SERVED, Ref("Zone", "", scratch_zone.name), "Check the PowerDNS log for failed API requests."
     ):
         assert f"{len(records):,}" == count, f"the zone has {len(records):,} records, not {count} records"
     return records
@@ -233,8 +236,8 @@ def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> 
     limits = inventory.dns.expire, inventory.dns.minimum
     with blaming(SOA_DIFFERS, names.zone):
         assert soa.expire >= limits[0] and soa.minimum <= limits[1], (  # noqa: PT018
-            f"expire is {soa.expire} s (planned: at least {limits[0]} s), "
-            f"minimum {soa.minimum} s (planned: at most {limits[1]} s)"
+            f"the SOA expire value is {soa.expire} s (expected at least {limits[0]} s) and the SOA "
+            f"minimum is {soa.minimum} s (expected at most {limits[1]} s)"
         )
 
 
@@ -304,5 +307,5 @@ def check_black_hole(control_transfers: list[Axfr], names: Names, record: Record
 def _require_stall(to_vps: Transfer) -> None:
     # Without a black hole the first transfer proved nothing, but the platform is not at fault.
     if not isinstance(to_vps, CutAfterOpening | Stalled):
-        reason = f"the AXFR was expected to stall without probing, but its result was: {to_vps}"
+        reason = f"the AXFR was expected to stall without TCP MTU probing, but its result was: {to_vps}"
         raise CannotObserve("the effect of TCP MTU probing", "the VPS", reason)

@@ -86,7 +86,7 @@ def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
         eventually(
             own_flux.objects,
             lambda objects: NAME in objects and objects[NAME].text == NEW,
-            expected="the ConfigMap has the text of the commit",
+            expected="the ConfigMap contains the committed change",
             timeouts=build_reconcile_timeouts(INTERVAL),
         )
 
@@ -97,7 +97,7 @@ def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
         eventually(
             own_flux.objects,
             lambda objects: objects.keys() == {"kept"},
-            expected="the ConfigMap does not exist, and the other one does",
+            expected="the ConfigMap that was removed from Git is deleted, and the other ConfigMap still exists",
             timeouts=build_reconcile_timeouts(INTERVAL),
         )
 
@@ -144,7 +144,8 @@ def waits(own_flux: OwnFlux, eventually: Wait) -> None:
         )
     with blaming(DEPENDENCY_NOT_AWAITED, _get_kustomization_ref(own_flux, NAME)):
         assert _get_ready_time(objects, POD) <= _get_ready_time(objects, NAME), (
-            f"the ConfigMap exists since {objects[NAME].since}, and the pod is ready since {objects[POD].since}"
+            f"the ConfigMap was created at {objects[NAME].since}, but the pod that it depends on became "
+            f"ready at {objects[POD].since}"
         )
 
 
@@ -157,7 +158,9 @@ def _get_ready_time(objects: Mapping[str, Applied], name: str) -> float:
 @when("a branch is pushed", target_fixture="asked")
 def push(flux: Flux, inventory: Planned, unsupported: SayUnsupported, git_branch: GitBranch) -> str:
     """Push a branch, and return the last reconcile request that the GitRepository had handled before the push."""
-    _ = inventory.gitops.webhook or unsupported("the Git server reports no push (gitops.webhook)")
+    _ = inventory.gitops.webhook or unsupported(
+        "the inventory configures no Git push webhook (gitops.webhook)"
+    )
     before = flux.source().asked
     return git_branch.push({}) and before
 
@@ -169,6 +172,6 @@ def is_asked(flux: Flux, eventually: Wait, asked: str) -> None:
         eventually(
             lambda: flux.source().asked,
             lambda last_request: last_request != asked,
-            expected="the source has handled a new reconcile request",
+            expected="the Flux source has handled a new reconcile request",
             timeouts="record_written",
         )

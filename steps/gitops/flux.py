@@ -46,7 +46,7 @@ from clusterspec.steps.wiring import JudgedObjects, SayUnsupported, Unhealthy, W
 scenarios("gitops/flux.feature")
 
 _LONG_AGO = datetime.min.replace(tzinfo=UTC)
-_NO_CUSTOM_RESOURCE = "Flux applies no further custom resource with a condition"
+_NO_CUSTOM_RESOURCE = "Flux applies no other custom resources that report a status condition"
 
 
 @then(parsers.re(rf"every (?P<kind>{'|'.join(KINDS)}) of Flux is Ready and not suspended"))
@@ -98,7 +98,7 @@ def custom_resources_are_ready(
     eventually(
         lambda: list(read_conditions().unready),
         nothing_found,
-        expected="every custom resource of Flux that is not suspended is ready",
+        expected="every custom resource that Flux applies is ready or suspended",
         timeouts="workload",
     )
 
@@ -116,7 +116,7 @@ def source_is_current(flux: Flux, eventually: Wait, commit: str) -> Source:
         return eventually(
             flux.source,
             lambda source: (source.branch, source.commit) == (flux.branch, commit),
-            expected=f"the source has the commit {commit} of {flux.branch}",
+            expected=f"the Flux source has fetched commit {commit} of branch {flux.branch}",
             timeouts=build_reconcile_timeouts(flux.source().interval),
         )
 
@@ -136,7 +136,8 @@ def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> 
                 _has_root(kustomizations, flux)
                 and {kustomization.revision for kustomization in kustomizations} == {source.revision}
             ),
-            expected=f"{flux.planned.kustomization} and all others have applied {source.revision}",
+            expected=f"Kustomization {flux.planned.kustomization} and all others with the same source have "
+            f"applied {source.revision}",
             timeouts="workload",
         )
 

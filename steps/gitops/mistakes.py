@@ -108,6 +108,6 @@ def is_received(own_flux: OwnFlux, scratch: Scratch, eventually: Wait) -> None:
         eventually(
             lambda: applied.messages(own_flux.platform.api, scratch.namespace, WEBSITE),
             lambda messages: any(message.reason == "ArtifactFailed" for message in messages),
-            expected="the website has a message with the reason ArtifactFailed",
+            expected="the test webhook has received a Flux notification with the reason ArtifactFailed",
             timeouts=build_reconcile_timeouts(INTERVAL),
         )

@@ -4,7 +4,7 @@ from clusterspec.findings.rule import Rule
 
 COMMIT_NOT_FETCHED = Rule(
     "CommitNotFetched",
-    summary="A Flux source does not have the latest commit of its branch after its interval.",
+    summary="A Flux source has not fetched the latest commit of its Git branch within its reconcile interval.",
     remediation="Read the source's conditions and branch with `kubectl describe`, and the log of source-controller.",
 )
 COMMIT_NOT_APPLIED = Rule(
@@ -20,9 +20,9 @@ DEPENDENCY_NOT_AWAITED = Rule(
 )
 PUSH_NOT_REPORTED = Rule(
     "PushNotReported",
-    summary="A push does not make Flux fetch the platform's source.",
-    remediation="Look at the deliveries of the webhook on the Git server, at the Receiver, and at the log of "
-    "notification-controller.",
+    summary="A Git push does not trigger Flux to fetch the platform's repository.",
+    remediation="Check the webhook deliveries on the Git server, the status of the Flux Receiver, and the "
+    "notification-controller log.",
 )
 APPLIED_COMMIT_GONE = Rule(
     "AppliedCommitGone",
@@ -48,11 +48,11 @@ UPGRADED_WITHOUT_COMMIT = Rule(
 MISTAKE_NOT_REPORTED = Rule(
     "MistakeNotReported",
     summary="A deliberately misconfigured Flux object reports no error, or the wrong error.",
-    remediation="Check that Flux' controllers run and watch every namespace, and read their logs.",
+    remediation="Check that the Flux controllers are running and watch every namespace, and read their logs.",
 )
 NOT_IN_GIT = Rule(
     "NotInGit",
-    summary="An object that a person created, or that Flux has labelled, belongs to no Kustomization.",
+    summary="An object was created manually or has Flux labels, but no Kustomization manages it.",
     remediation="Check the object's `managedFields` to see who created it. Add it to Git, delete it, or list it in "
     "`gitops.unowned`. Keep the values of a Secret out of Git.",
 )

@@ -159,7 +159,7 @@ def _require_completed_logins(sessions: Sequence[Session]) -> None:
         assert not failed, "\n".join(map(repr, failed))
     for session in sessions:
         if isinstance(session.outcome, NeedsPerson):
-            reason = f"{session.outcome}; name a test account that needs only its password"
+            reason = f"{session.outcome}; configure a test account that can sign in with only a password"
             subject = f"a login to {session.website.entrance.host}"
             raise CannotObserve(subject, session.website.stranger.vantage.name, reason)
 

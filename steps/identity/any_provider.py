@@ -153,7 +153,7 @@ def _check_entrance(website: Website, provider: str) -> Iterator[Finding]:
 def providers_are_described(follow_logins: FollowLogins, record: Recorder) -> Sequence[Provider]:
     logins = follow_logins()
     providers = _discover_providers(logins) or logins.end_without_logins(
-        "no discovery document was found; name its issuer in sign_in.issuer"
+        "no OIDC discovery document was found; set sign_in.issuer to the identity provider's issuer URL"
     )
     return [
         record(f"the provider at {provider.issuer}", provider, provider.vantage) for provider in providers
@@ -234,7 +234,10 @@ def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) 
     ]
     if len(undecided) == len(redirects):
         logins.end_without_logins(
-            next(iter(undecided), "no login leads to an authorization request at a provider of the cluster")
+            next(
+                iter(undecided),
+                "no login redirects to the authorization endpoint of an identity provider in the cluster",
+            )
         )
     return redirects
 
@@ -257,7 +260,7 @@ def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Fo
     logins = follow_logins()
     protected = [website for website in logins.websites if forgeries.is_closed(website.entrance)]
     return _send_forgeries(
-        protected or logins.end_without_logins("no published host asks for a login"), logins.inventory, record
+        protected or logins.end_without_logins("no published host requires a login"), logins.inventory, record
     )
 
 

@@ -88,7 +88,7 @@ def documents_are_requested(as_client: GetClient, inventory: Planned) -> Descrip
     with blaming(
         NONE_EXISTS, Ref("Client", "", ""), "Add the applications to [relying_parties] in the inventory."
     ):
-        assert responses, "the inventory has no relying party"
+        assert responses, "the inventory lists no OIDC application in [relying_parties]"
     return _require_documents(responses, inventory)
 
 
@@ -190,7 +190,9 @@ def _now() -> float:
 def _exchange_code(client: AsClient, grant: AuthorizationGrant, record: Recorder) -> SignedIn:
     exchanged = record("the exchange of the code", client.exchange(grant.callback), client.internet)
     with blaming(CODE_EXCHANGE_DIFFERS, client.ref):
-        assert isinstance(exchanged, Tokens), f"the code is not exchanged: {exchanged}"
+        assert isinstance(exchanged, Tokens), (
+            f"the authorization code could not be exchanged for tokens: {exchanged}"
+        )
     return SignedIn(client, grant, exchanged, _now())
 
 
@@ -243,7 +245,7 @@ def _check_userinfo(signed_in: SignedIn) -> tuple[bool, object]:
         client.roots,
     )
     with blaming(PROVIDER_ENDPOINT_FAILS, client.provider):
-        assert isinstance(info, dict), f"the userinfo endpoint does not answer with claims: {info}"
+        assert isinstance(info, dict), f"the OIDC userinfo endpoint returned no claims: {info}"
     return bool(info.get("sub")) and info["sub"] == signed_in.signed.claims.get("sub"), info.get("email")
 
 
@@ -252,7 +254,9 @@ def state_is_unchanged(signed_in: SignedIn) -> None:
     # Compare outside the assertion, because pytest would print both secret values on failure.
     is_unchanged = signed_in.given.callback.state == signed_in.given.request.state
     with blaming(TOKEN_CLAIMS_DIFFER, signed_in.as_client.ref):
-        assert is_unchanged, "the callback's state differs from the request's"
+        assert is_unchanged, (
+            "the OAuth state parameter in the callback differs from the value in the authorization request"
+        )
 
 
 @then("the ID token has the nonce of the request")

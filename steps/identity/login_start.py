@@ -120,7 +120,7 @@ def states_differ(both: tuple[StartedLogin, StartedLogin], size: int) -> None:
     # Assert only on lengths, so that a failure does not print the secret OAuth `state` values.
     lengths = [len(state) for state in {begun.start.state for begun in both}]
     with blaming(STATE_PREDICTABLE, both[0].party.ref):
-        assert len(lengths) == len(both), "both logins have the same state"
+        assert len(lengths) == len(both), "two separate logins used the same OAuth state parameter"
         assert min(lengths) >= size, (
-            f"a state has {min(lengths)} characters; the minimum is {size} characters"
+            f"the OAuth state parameter has {min(lengths)} characters; the minimum is {size} characters"
         )

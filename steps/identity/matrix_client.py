@@ -64,7 +64,7 @@ def login_flows(relying_party: GetParty, record: Recorder) -> Offered:
 def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
     provider = relying_party(MATRIX).planned.login_start.rpartition("/")[2]
     with blaming(LOGIN_NOT_STARTED, relying_party(MATRIX).ref):
-        assert isinstance(offered, tuple), f"Matrix does not answer with login flows: {offered}"
+        assert isinstance(offered, tuple), f"the Matrix server did not return its login flows: {offered}"
         assert provider in offered, (
             f"Matrix offers the identity providers {format_value(offered)}; expected {provider}"
         )

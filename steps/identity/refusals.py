@@ -38,7 +38,7 @@ def provider_rejects(attempt: Attempt, inventory: Planned, reason: str) -> None:
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.client_ref):
         assert isinstance(attempt.ended, Denied), f"the provider does not reject the login: {attempt.ended}"
         assert attempt.ended.why == expected_reason, (
-            f"the provider rejects it for another reason: {attempt.ended}"
+            f"the identity provider rejected the login for an unexpected reason: {attempt.ended}"
         )
 
 

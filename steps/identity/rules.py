@@ -7,7 +7,7 @@ from clusterspec.findings.rule import Rule
 TEST_ACCOUNT_REFUSED = Rule(
     "TestAccountRefused",
     summary="The identity provider refuses the test account.",
-    remediation="Sign in by hand with the account's name and password.",
+    remediation="Sign in manually with the test account to check its username and password.",
 )
 FORGED_IDENTITY_ACCEPTED = Rule(
     "ForgedIdentityAccepted",
@@ -18,7 +18,7 @@ FORGED_IDENTITY_ACCEPTED = Rule(
 LOGIN_MISSING = Rule(
     "LoginMissing",
     summary="A website listed in sign_in.websites does not require a login.",
-    remediation="Restore its login, or remove it from sign_in.websites.",
+    remediation="Re-enable authentication for the website, or remove the website from sign_in.websites.",
 )
 LOGIN_AT_OTHER_PROVIDER = Rule(
     "LoginAtOtherProvider",
@@ -40,7 +40,8 @@ STATE_PREDICTABLE = Rule(
 LOGIN_PAGE_NOT_SHOWN = Rule(
     "LoginPageNotShown",
     summary="The identity provider does not show its login page in response to an application's authorization request.",
-    remediation="Read the provider's log of this request, and compare the client's settings with the inventory.",
+    remediation="Find this request in the identity provider's log, and compare the OIDC client's settings with the "
+    "inventory.",
 )
 DISCOVERY_UNUSABLE = Rule(
     "DiscoveryUnusable",
@@ -50,33 +51,35 @@ DISCOVERY_UNUSABLE = Rule(
 )
 SIGNING_KEYS_UNUSABLE = Rule(
     "SigningKeysUnusable",
-    summary="The identity provider publishes no signing key or a symmetric one, or does not sign its ID tokens "
-    "with a published RSA key.",
-    remediation="Check the signing key and the algorithm of this client at the provider.",
+    summary="The identity provider publishes no signing key, publishes a symmetric key, or does not sign its "
+    "ID tokens with a published RSA key.",
+    remediation="Check this OIDC client's signing key and algorithm in the identity provider.",
 )
 TOKEN_CLAIMS_DIFFER = Rule(
     "TokenClaimsDiffer",
-    summary="An ID token or a callback does not carry the issuer, audience, user, state or nonce of its login.",
-    remediation="Check the scopes and the claim mappings of this client at the provider.",
+    summary="The issuer, audience, user, state or nonce in an ID token or OIDC callback does not match the "
+    "login request.",
+    remediation="Check this OIDC client's scopes and claim mappings in the identity provider.",
 )
 TOKEN_TIMES_WRONG = Rule(
     "TokenTimesWrong",
     summary="A new ID token has already expired, or its issue time differs from the current time.",
-    remediation="Compare the clock of the provider's node with that of this machine, and check the lifetime of "
-    "tokens.",
+    remediation="Compare the clocks of this machine and the identity provider's node, and check the configured "
+    "token lifetime.",
 )
 CODE_EXCHANGE_DIFFERS = Rule(
     "CodeExchangeDiffers",
-    summary="The token endpoint accepts a code that is used, expired or not verified, or refuses a good one.",
-    remediation="Check PKCE and the lifetime of codes in this client's settings at the provider, and the client's "
-    "secret.",
+    summary="The token endpoint rejects a valid authorization code, or accepts a code that is reused, expired "
+    "or fails PKCE verification.",
+    remediation="Check this OIDC client's PKCE setting, authorization code lifetime and client secret in the "
+    "identity provider.",
 )
 ACCOUNT_DIFFERS = Rule(
     "AccountDiffers",
     summary="An application's user account is missing after a login, exists before the first login, or differs "
     "from the identity provider's data.",
-    remediation="Check which claims the application takes for name, email address and role, and what the provider "
-    "puts into them.",
+    remediation="Check which OIDC claims the application uses for the name, email address and role, and which "
+    "values the identity provider sends.",
 )
 ROLE_DIFFERS = Rule(
     "RoleDiffers",
@@ -88,6 +91,5 @@ ROLE_DIFFERS = Rule(
 SESSION_NOT_ENDED = Rule(
     "SessionNotEnded",
     summary="Signing out fails, or the session remains valid at the application or the identity provider.",
-    remediation="Sign out by hand, and check the logout settings of the application and of its client at the "
-    "provider.",
+    remediation="Sign out manually, and check the logout settings in the application and in the identity provider.",
 )

@@ -43,7 +43,7 @@ def agents(api: Api, installed: Cilium, in_pod: InPod) -> Agents:
 def agents_are_healthy(settles: Settles, agents: Agents) -> None:
     settles(
         lambda: cilium.find_unhealthy_agents(agents),
-        "every node has a healthy agent",
+        "every node has a healthy Cilium agent",
         timeouts=AGENT_SYNC_TIMEOUT,
     )
 
@@ -62,7 +62,9 @@ def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: 
     some("pod in the pod network", record("the pods in the pod network", len(cilium.networked_pods(api))))
     if not inventory.conventions:
         some("CiliumEndpoint", cilium.has_endpoints(api))
-    settles(lambda: cilium.find_unmanaged_pods(api), "every pod has an endpoint", timeouts=AGENT_SYNC_TIMEOUT)
+    settles(
+        lambda: cilium.find_unmanaged_pods(api), "every pod has a CiliumEndpoint", timeouts=AGENT_SYNC_TIMEOUT
+    )
 
 
 @then(
@@ -72,7 +74,7 @@ def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_no
     names = [node.name for node in inventory.nodes]
     settles(
         lambda: cilium_mesh.check_node_mesh(cilium_mesh.responders(api), names, at_node),
-        "every responder answers every node",
+        "every node reaches the cilium-health endpoints of the other nodes",
         timeouts=AGENT_SYNC_TIMEOUT,
     )
 
@@ -90,6 +92,6 @@ def kube_proxy_is_replaced(settles: Settles, agents: Agents) -> None:
 def services_are_translated(settles: Settles, api: Api, agents: Agents) -> None:
     settles(
         lambda: cilium.find_untranslated_services(agents, cilium.frontends(api)),
-        "every agent has every address",
+        "every Cilium agent handles every Service address",
         timeouts=AGENT_SYNC_TIMEOUT,
     )

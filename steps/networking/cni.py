@@ -153,7 +153,7 @@ def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) 
         eventually(
             lambda: calls.answers(REQUESTS_PER_POD * len(greeters.pods), greeters.pods),
             lambda responses: {*responses.values()} == {Balanced(greeters.greetings())},
-            expected=f"each node's calls to {calls.host} reach every echo pod, and none fails",
+            expected=f"requests from each node to {calls.host} reach every echo pod, and none fails",
             timeouts="service_answers",
             vantage="a pod on every node",
         )
@@ -230,6 +230,6 @@ def pods_resolve(eventually: Wait, outside_clients: Clients, acme: Acme) -> None
     eventually(
         lambda: outside_clients.check_resolution(acme.chosen.host),
         nothing_found,
-        expected=f"every pod gets the address of {acme.chosen.host}",
+        expected=f"every pod resolves {acme.chosen.host}",
         timeouts="service_answers",
     )

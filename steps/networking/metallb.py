@@ -197,7 +197,9 @@ def answers_again(
     recovery_timeouts = Timeouts(within=timeouts["balancer_recovers"].within, every=0.25)
     answer = load_balancers.answered(workstation, announced.address, announced.greeters, recovery_timeouts)
     with blaming(POWER_NOT_SWITCHED, Ref("Node", "", announced.announcer.name)):
-        assert getattr(answer, "node", None) != announced.announcer.name, "a pod of the failed node answers"
+        assert getattr(answer, "node", None) != announced.announcer.name, (
+            "the response came from a pod on the failed node"
+        )
 
 
 @then("another node announces its address")

@@ -60,11 +60,13 @@ class PolicyTestPods:
         for name, outcome in map_concurrently(self._call, self.callers).items():
             if outcome.pods and name not in answered:
                 yield Finding.of(
-                    POLICY_NOT_ENFORCED, node, f"{pod} answers the {name}, whom its NetworkPolicy denies"
+                    POLICY_NOT_ENFORCED,
+                    node,
+                    f"{pod} responds to the {name}, although its NetworkPolicy denies that client",
                 )
             elif not outcome.pods and name in answered:
                 yield Finding.of(
-                    ALLOWED_CLIENT_BLOCKED, node, f"{pod} does not answer the {name}: {outcome.failure}"
+                    ALLOWED_CLIENT_BLOCKED, node, f"{pod} does not respond to the {name}: {outcome.failure}"
                 )
 
     def _call(self, name: str) -> Balanced:

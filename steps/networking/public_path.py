@@ -148,7 +148,7 @@ def primary_resolves(
         eventually(
             lambda: resolve(workstation, _get_primary_address(inventory), publication.website.host),
             lambda answer: resolves_to(answer, _get_vps_address(inventory)),
-            expected=f"the primary resolves {publication.website.host} to the VPS",
+            expected=f"the primary name server resolves {publication.website.host} to the VPS",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
         )
@@ -167,7 +167,7 @@ def vps_resolves(
         eventually(
             lambda: resolve(internet, _get_vps_address(inventory), publication.website.host),
             lambda answer: resolves_to(answer, _get_vps_address(inventory)),
-            expected=f"the VPS resolves {publication.website.host} to itself",
+            expected=f"the name server on the VPS resolves {publication.website.host} to the VPS's address",
             timeouts=within_refresh,
             vantage=internet.name,
         )
@@ -200,7 +200,7 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
         eventually(
             lambda: identify_responder(request_https(internet, publication.website.host, acme.chosen.roots)),
             publication.website.served_by,
-            expected=f"https://{publication.website.host} answers with a trusted certificate",
+            expected=f"https://{publication.website.host} responds with a trusted certificate",
             timeouts="website_answers",
             vantage=internet.name,
         )
@@ -295,7 +295,7 @@ def host_is_gone_at_primary(
         eventually(
             lambda: resolve(workstation, _get_primary_address(inventory), neighbours.first.host),
             _is_nxdomain,
-            expected=f"the primary answers {NXDOMAIN} for {neighbours.first.host}",
+            expected=f"the primary name server returns {NXDOMAIN} for {neighbours.first.host}",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
         )
@@ -313,7 +313,7 @@ def host_is_gone_at_vps(
         eventually(
             lambda: resolve(internet, _get_vps_address(inventory), neighbours.first.host),
             _is_nxdomain,
-            expected=f"the VPS answers {NXDOMAIN} for {neighbours.first.host}",
+            expected=f"the VPS returns {NXDOMAIN} for {neighbours.first.host}",
             timeouts=within_refresh,
             vantage=internet.name,
         )
@@ -390,7 +390,7 @@ def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, reco
     }
     with blaming(UPLOAD_NOT_ACCEPTED, subjects.first_named("Host", refused)):
         assert refused == {}, (
-            f"uploads of the size in the inventory were not accepted: {format_value(refused)}"
+            f"websites did not accept the upload size that the inventory requires: {format_value(refused)}"
         )
 
 
@@ -416,7 +416,7 @@ def only_planned_hosts_are_public(
                 _list_unplanned_hosts(websites, zone_records(), ingresses.ingresses(api, selector=OURS)),
             ),
             lambda answers: not _list_served_hosts(answers, own_answers),
-            expected="no unplanned host answers the public internet",
+            expected="only hosts listed in the inventory are reachable from the public internet",
             timeouts=HOST_REMOVAL_TIMEOUTS,
             vantage=internet.name,
         )

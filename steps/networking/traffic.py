@@ -36,7 +36,7 @@ def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vanta
     eventually(
         lambda: tuple(traffic.find_stalled_downloads(senders, addresses, size)),
         nothing_found,
-        expected=f"every pod gets {size} bytes",
+        expected=f"every test pod receives {size} bytes",
         timeouts="service_answers",
     )
 

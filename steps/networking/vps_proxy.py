@@ -249,7 +249,7 @@ def website_at_the_ingress(
         eventually(
             lambda: identify_responder(request_at(workstation, str(inventory.vips.ingress), site.host)),
             site.served_by,
-            expected=f"http://{site.host} answers at the ingress VIP",
+            expected=f"http://{site.host} responds at the ingress VIP",
             timeouts="website_answers",
             vantage=workstation.name,
         )

@@ -173,7 +173,7 @@ def only_the_operator_is_authorized(
                 anonymous_statuses,
             ),
             lambda statuses: statuses == dict.fromkeys(anonymous_statuses, ok),
-            expected=f"{requested.endpoint} answers the operator's request for {requested.path} with {ok}",
+            expected=f"{requested.endpoint} returns {ok} for the operator's request for {requested.path}",
             timeouts="service_answers",
             vantage=workstation.name,
         )

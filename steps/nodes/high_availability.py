@@ -128,7 +128,7 @@ def quorum_is_lost(
         eventually(
             lambda: etcd.read_states(workstation, inventory, etcd_certificates),
             lambda states: len(states) == all_ and _list_leaders(states) == [""] * alive,
-            expected=f"{alive} of {all_} members of etcd answers, and names no leader",
+            expected=f"{alive} of {all_} etcd members responds and reports no leader",
             timeouts="etcd",
             vantage=workstation.name,
         )
@@ -149,7 +149,7 @@ def no_write_is_accepted(
         holds(
             lambda: map_concurrently(lambda name: writer.write(address[name]), address),
             lambda outcomes: _list_refusing_servers(outcomes) == alive,
-            expected=f"{', '.join(alive)} refuses writes, and the other API servers do not answer",
+            expected=f"{', '.join(alive)} refuses writes, and the other API servers do not respond",
             timeouts="no_writes",
             vantage=writer.workstation.name,
         )

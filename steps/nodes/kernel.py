@@ -162,7 +162,7 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
         offsets = eventually(
             lambda: _measure_offsets(inventory, api, seconds),
             bool,
-            expected="every node answers quickly enough to compare its clock",
+            expected="every node responds quickly enough to measure its clock offset",
             timeouts="pod_ready",
         )
     skewed = {name: str(offset) for name, offset in offsets.items() if abs(offset.seconds) > seconds}

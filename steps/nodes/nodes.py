@@ -150,7 +150,8 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
         NODE_ADDRESS_DIFFERS, first_named("Node", _find_missing_addresses(interface_addresses, inventory))
     ):
         assert (nodes := _find_missing_addresses(interface_addresses, inventory)) == [], (
-            f"interface {inventory.node.interface} lacks the address in the inventory on {format_value(nodes)}"
+            "the node's IP address from the inventory is not assigned to interface "
+            f"{inventory.node.interface} on these nodes: {format_value(nodes)}"
         )
     # The nodes are queried in sequence, so a moving VIP may appear on no node or on two.
     with blaming_last(
@@ -163,7 +164,8 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
                 list(extra_addresses.values()) == [{str(inventory.vips.api)}]
                 and extra_addresses.keys() <= {node.name for node in inventory.controlplanes}
             ),
-            expected=f"one control-plane node also has {inventory.vips.api}, and there is no other address",
+            expected=f"exactly one control-plane node holds the API VIP {inventory.vips.api}, and no node has "
+            "any other extra address",
             timeouts="leader",
         )
 

@@ -15,12 +15,12 @@ from clusterspec.health.snapshot import Snapshot
 
 ETCD_STATE_DIFFERS = Rule(
     "EtcdStateDiffers",
-    summary="The members of etcd are not the control-plane nodes, or are not in the expected state in time.",
+    summary="The etcd members do not match the control-plane nodes, or do not reach the expected state in time.",
     remediation="Compare the member list of etcd with the inventory, and read the log of the member that differs.",
 )
 API_NOT_READY = Rule(
     "ApiNotReady",
-    summary="An API server, or the API's VIP, does not answer as ready or does not accept a write in time.",
+    summary="An API server or the API VIP does not become ready, or does not accept a write, before the timeout.",
     remediation="Request `/readyz?verbose` at that address, and check etcd. If the address is the VIP, check which "
     "node holds it.",
 )
@@ -32,13 +32,12 @@ WRITE_WITHOUT_QUORUM = Rule(
 ACCESS_DIFFERS = Rule(
     "AccessDiffers",
     summary="An API server, a kubelet or etcd accepts an unauthorized client, or does not respond to the operator.",
-    remediation="Read the answers in the report, and check the server's settings for authentication and "
-    "authorization.",
+    remediation="Read the server's responses in the report, and check its authentication and authorization settings.",
 )
 LEASE_NOT_RENEWED = Rule(
     "LeaseNotRenewed",
     summary="No control-plane node renews the lease of the scheduler or the controller manager.",
-    remediation="Read the log of that component on the control-plane nodes.",
+    remediation="Read the kube-scheduler or kube-controller-manager log on the control-plane nodes.",
 )
 BOOTSTRAP_TOKEN_PERMANENT = Rule(
     "BootstrapTokenPermanent",
@@ -54,12 +53,12 @@ SYSCTLS_DIFFER = Rule(
 )
 CLOCK_DIFFERS = Rule(
     "ClockDiffers",
-    summary="The clock of a node differs from that of the workstation.",
-    remediation="Check the time synchronisation of both machines.",
+    summary="A node's clock is out of sync with the workstation's clock.",
+    remediation="Check time synchronization (NTP) on the node and on the workstation.",
 )
 NODE_SERVICE_DOWN = Rule(
     "NodeServiceDown",
-    summary="A service of a node does not run, or is not healthy.",
+    summary="A system service on a node is not running or is unhealthy.",
     remediation="Read the log of that service on the node.",
 )
 NODE_ADDRESS_DIFFERS = Rule(
@@ -87,42 +86,43 @@ POD_RANGE_DIFFERS = Rule(
 )
 POD_HOSTNAME_DIFFERS = Rule(
     "PodHostnameDiffers",
-    summary="A command in a test pod does not print the pod's own name.",
+    summary="Running `hostname` in a test pod does not return the pod's name.",
     remediation="Run `hostname` in a pod on that node with `kubectl exec`, and read the log of its kubelet.",
 )
 NODE_RESOLVER_UNFIT = Rule(
     "NodeResolverUnfit",
-    summary="A resolver of a node does not resolve a public name, or all its resolvers are inside the cluster.",
-    remediation="Check the name servers in the node's configuration: each must answer, and one must work while the "
-    "cluster is down.",
+    summary="A node's DNS resolver cannot resolve a public hostname, or the node has no resolver outside the cluster.",
+    remediation="Check the name servers in the node's configuration: each must respond, and one must work while "
+    "the cluster is down.",
 )
 UNMET_CONDITION = Rule(
     "UnmetCondition",
     summary="Talos is waiting for time synchronization, the network, a service, a static pod or the Node object.",
-    remediation="Read `talosctl dmesg` of that node.",
+    remediation="Read the node's log with `talosctl dmesg`.",
 )
 OTHER_VERSION = Rule(
     "OtherVersion",
     summary="A node's Talos version differs from the inventory.",
-    remediation="Upgrade the node to the planned image (`talosctl upgrade --image`), or correct [talos] in the "
-    "inventory.",
+    remediation="Upgrade the node to the expected Talos image (`talosctl upgrade --image`), or correct [talos] in "
+    "the inventory.",
 )
 EXTENSION_MISSING = Rule(
     "ExtensionMissing",
-    summary="The image of a node lacks a system extension that is planned for its role.",
-    remediation="Upgrade the node to the planned image (`talosctl upgrade --image`), or correct [talos] in the "
-    "inventory.",
+    summary="A node's Talos image lacks a system extension that the inventory requires for the node's role.",
+    remediation="Upgrade the node to the expected Talos image (`talosctl upgrade --image`), or correct [talos] in "
+    "the inventory.",
 )
 EXTENSION_UNPLANNED = Rule(
     "ExtensionUnplanned",
-    summary="The image of a node has a system extension that is not planned for its role.",
-    remediation="Upgrade the node to the planned image (`talosctl upgrade --image`), or correct [talos] in the "
-    "inventory.",
+    summary="A node's Talos image has a system extension that the inventory does not list for the node's role.",
+    remediation="Upgrade the node to the expected Talos image (`talosctl upgrade --image`), or correct [talos] in "
+    "the inventory.",
 )
 API_OPEN = Rule(
     "ApiOpen",
-    summary="Talos' API on a node admits a client without a certificate, as in maintenance mode.",
-    remediation="Apply the node's configuration: until then anybody can apply one.",
+    summary="The Talos API on a node accepts clients without a certificate, as it does in maintenance mode.",
+    remediation="Apply the node's Talos machine configuration. Until then, anyone who can reach the node can "
+    "configure it.",
 )
 NO_NEW_BOOT = Rule(
     "NoNewBoot",
@@ -131,19 +131,19 @@ NO_NEW_BOOT = Rule(
 )
 NODE_ADDRESS_CHANGED = Rule(
     "NodeAddressChanged",
-    summary="A node returns from a reboot at another address.",
+    summary="A node has a different IP address after a reboot.",
     remediation="Give the node a static address without DHCP, and set kubelet.nodeIP.validSubnets.",
     former_reasons=("AddressChanged",),
 )
 NODE_UNPLANNED = Rule(
     "NodeUnplanned",
-    summary="The cluster has a node that the inventory does not have.",
-    remediation="Add it to [[nodes]], or to cluster.optional_nodes.",
+    summary="A node in the cluster is not listed in the inventory.",
+    remediation="Add the node to [[nodes]] or cluster.optional_nodes in the inventory.",
 )
 NODE_MISSING = Rule(
     "NodeMissing",
-    summary="The inventory has a node that the cluster does not have.",
-    remediation="Join it to the cluster, remove it from [[nodes]], or add it to cluster.optional_nodes.",
+    summary="A node listed in the inventory is missing from the cluster.",
+    remediation="Join the node to the cluster, remove it from [[nodes]], or add it to cluster.optional_nodes.",
 )
 
 
@@ -155,6 +155,8 @@ def compare_nodes_with_inventory(snapshot: Snapshot, planned: Collection[str]) -
             continue
         node = Ref("Node", "", name)
         if name in present:
-            yield Finding.of(NODE_UNPLANNED, node, "the inventory does not have this node")
+            yield Finding.of(NODE_UNPLANNED, node, "this node is not listed in the inventory")
         else:
-            yield Finding.of(NODE_MISSING, node, "the inventory has this node, and the cluster does not")
+            yield Finding.of(
+                NODE_MISSING, node, "this node is listed in the inventory but is missing from the cluster"
+            )

@@ -142,7 +142,7 @@ def every_node_has_booted(machines: Machines) -> None:
 def _check_stage(node: Node, machine: Machine) -> Iterator[Finding]:
     if machine.stage != "running":
         pending = tuple(f"{name}: {reason}" for name, reason in machine.unmet)
-        advice = f"`talosctl --nodes {node.address} services` shows what it waits for."
+        advice = f"Run `talosctl --nodes {node.address} services` to see what Talos is waiting for."
         yield Finding.of(
             NOT_BOOTED,
             _get_node_ref(node),
@@ -241,7 +241,7 @@ def _probe_anonymous_access(workstation: Vantage, address: str, talosconfig: Pat
 def _check_anonymous_access(node: Node, access: Stranger) -> Iterator[Finding]:
     if access.admitted:
         message = (
-            f"Talos' API at {node.address} admits a client without a certificate, as in maintenance mode"
+            f"the Talos API at {node.address} accepts a client without a certificate, as in maintenance mode"
         )
         yield Finding.of(API_OPEN, _get_node_ref(node), message)
 
@@ -295,13 +295,19 @@ def _check_node_recovered(api: Api, rebooted: Rebooted) -> list[Finding]:
     node = rebooted.node
     if boots.boot_id(api, node.name) == rebooted.boot:
         return [
-            Finding.of(NO_NEW_BOOT, _get_node_ref(node), "its kubelet has reported no boot since the request")
+            Finding.of(
+                NO_NEW_BOOT,
+                _get_node_ref(node),
+                "the kubelet has not reported a new boot since the reboot was requested",
+            )
         ]
     matching_nodes = [reported for reported in kubernetes.nodes(api) if reported.name == node.name]
     if (addresses := [address for reported in matching_nodes for address in reported.ipv4]) != [
         str(node.address)
     ]:
-        message = f"it has returned at {', '.join(addresses) or 'no address'}, not at {node.address}"
+        message = (
+            f"after the reboot, the node has {', '.join(addresses) or 'no address'}; expected {node.address}"
+        )
         return [Finding.of(NODE_ADDRESS_CHANGED, _get_node_ref(node), message)]
     # Also wait for fresh pod statuses. Otherwise the next scenario would see dead pods that still appear Ready.
     pending = [

@@ -43,7 +43,7 @@ def own_route(eventually: Wait, monitoring: Monitoring, scratch: Scratch, workst
     # Ignore [[accepted]] here: a misrouted test alert would page a real person.
     Settles(eventually)(
         lambda: alert.misrouted({"pod": POD, "container": POD}),
-        f"{alert.name} would reach only {alert.receiver}",
+        f"alert {alert.name} is routed only to receiver {alert.receiver}",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
     return alert
@@ -96,7 +96,9 @@ def alert_ends(settles: Settles, alert: Followed) -> None:
 
 @then(parsers.re("the receiver is told that it is (?P<state>firing|resolved)"))
 def receiver_is_told(settles: Settles, alert: Followed, state: str) -> None:
-    settles(lambda: alert.undelivered(state), f"{alert.receiver} has the alert as {state}", timeouts="alert")
+    settles(
+        lambda: alert.undelivered(state), f"{alert.receiver} has received the {state} alert", timeouts="alert"
+    )
 
 
 @then("the alert that always fires is active in Alertmanager")
@@ -174,7 +176,7 @@ def notifications_are_steady(
 
 def _require_notification_metrics(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:
     if not notifications.is_counted(server := monitoring.metrics()):
-        unsupported("Prometheus has no counters of Alertmanager's notifications")
+        unsupported("Prometheus has no Alertmanager notification metrics")
     return server
 
 
@@ -192,7 +194,7 @@ def nothing_is_critical(settles: Settles, monitoring: Monitoring, requires: Requ
 def silences_are_narrow(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
     settles(
         lambda: alertmanager.silences(monitoring.alerts(), inventory.alerts.longest_silence),
-        "no silence is broad or endless",
+        "no Alertmanager silence is too broad or lasts too long",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 

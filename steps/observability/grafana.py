@@ -35,7 +35,7 @@ def dashboards_have_data(
     titles = inventory.dashboards.of_nodes
     requires(
         lambda: grafana.find_dashboards(monitoring.dashboards(), titles[0]),
-        f"Grafana has no dashboard {NODE_DASHBOARDS[0]}: name yours in dashboards.of_nodes",
+        f"Grafana has no dashboard {NODE_DASHBOARDS[0]}; list your node dashboards in dashboards.of_nodes",
         promised=titles != NODE_DASHBOARDS,
     )
     settles(

@@ -102,7 +102,7 @@ def one_pod_prints_long_lines(printers: Printers, inventory: Planned) -> Printed
 def lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed, count: int) -> None:
     settles(
         lambda: pipeline().check_numbered_lines(printed, count, time.time()),
-        f"none of {count} lines is lost or duplicated",
+        f"all {count} test log lines are stored exactly once",
         timeouts="line_found",
     )
 
@@ -128,7 +128,7 @@ def namespaces_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], ap
 def pods_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api, requires: Requires) -> None:
     requires(
         lambda: collection.has_pod_label(pipeline(), time.time()),
-        "no line has the label of logs.pod_label",
+        "no log line has the label configured in logs.pod_label",
     )
     settles(
         lambda: collection.find_uncollected(pipeline(), shipping.list_running_pods(api), time.time()),

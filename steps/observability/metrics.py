@@ -36,7 +36,7 @@ def node_jobs(monitoring: Monitoring, inventory: Planned, requires: Requires) ->
             jobs = series.jobs_for_nodes(monitoring.metrics(), monitoring.nodes, NODE_JOBS)
     requires(
         lambda: jobs,
-        f"Prometheus has none of the jobs {', '.join(NODE_JOBS)}: name yours in metrics.node_jobs",
+        f"Prometheus has none of the jobs {', '.join(NODE_JOBS)}; list your node scrape jobs in metrics.node_jobs",
     )
     return jobs
 
@@ -56,7 +56,7 @@ def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tupl
 def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
     settles(
         lambda: series.check_node_series(monitoring.metrics(), monitoring.nodes, node_jobs),
-        f"Prometheus has the series of {', '.join(monitoring.nodes)}",
+        f"Prometheus has metrics for nodes {', '.join(monitoring.nodes)}",
     )
 
 
@@ -65,7 +65,7 @@ def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requir
     requires(lambda: series.map_selectors_to_alerts(monitoring.metrics()), "no alerting rule reads a metric")
     settles(
         lambda: series.find_unreadable_series(monitoring.metrics()),
-        "every alert gets its metrics",
+        "the metrics that each alerting rule queries exist",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
@@ -89,13 +89,13 @@ def targets_are_up(settles: Settles, monitoring: Monitoring) -> None:
 def monitors_select(settles: Settles, monitoring: Monitoring, api: Api) -> None:
     settles(
         lambda: prometheus.find_idle_monitors(monitoring.metrics(), prometheus.monitors(api)),
-        "no monitor lacks a target",
+        "every Prometheus monitor has a scrape target",
     )
 
 
 @then("every job has a sample of its last three scrapes")
 def samples_are_fresh(settles: Settles, monitoring: Monitoring) -> None:
-    settles(lambda: prometheus.find_stale_jobs(monitoring.metrics()), "no job's newest sample is overdue")
+    settles(lambda: prometheus.find_stale_jobs(monitoring.metrics()), "every scrape job has a recent sample")
 
 
 @then("Prometheus has the promised retention, and a sample as old as its retention or its own age")

@@ -35,7 +35,7 @@ def nodes_have_metrics(
                 [sample.name for sample in samples if sample.cpu_cores > 0 and sample.memory_bytes > 0]
                 == planned
             ),
-            expected=f"CPU and memory use of {', '.join(planned)}",
+            expected=f"the Metrics API reports CPU and memory usage for {', '.join(planned)}",
             timeouts="metrics",
         )
         # metrics-server leaves out a node whose kubelet answered late, until its next scrape.

@@ -33,7 +33,7 @@ _PRODUCTS = {"metrics": "prometheus", "alerts": "alertmanager", "dashboards": "g
 def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Target, store: str) -> None:
     settles(
         lambda: _find_anonymous_access(monitoring, target, store),
-        "no address allows anonymous access",
+        "no monitoring endpoint allows anonymous access",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 

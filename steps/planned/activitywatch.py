@@ -104,7 +104,7 @@ def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: W
 def reads_back(inventory: Planned, internet: Vantage, record: Recorder, user: Walker, event: Event) -> None:
     page = record("the events", user.get(event.url), internet)
     with blaming(DATA_NOT_STORED, _get_site_ref(inventory)):
-        assert event.is_in(page), f"the event is not in {page}"
+        assert event.is_in(page), f"the test event is missing from the response: {page}"
 
 
 @then("a stranger does not get it")

@@ -99,7 +99,7 @@ def _require_short_refresh(
     )
     soa = serials.soa(answer)
     with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
-        assert soa is not None, f"the VPS has no SOA of the zone: {answer}"
+        assert soa is not None, f"the VPS returned no SOA record for the zone: {answer}"
         assert soa.refresh <= max_seconds, (
             f"the zone's refresh interval is {duration(soa.refresh)}; the limit is {duration(max_seconds)}"
         )
@@ -117,7 +117,7 @@ def name_is_public(
     eventually(
         lambda: _check_propagation(internet, str(inventory.node.resolvers[0]), new_name, vps),
         nothing_found,
-        expected=f"its name server and a public resolver have the VPS' address for {new_name.host}",
+        expected=f"the zone's name server and a public resolver both resolve {new_name.host} to the VPS",
         timeouts=Timeouts(within=timeouts["record_written"].within + lag, every=1.0),
         vantage=internet.name,
     )
@@ -128,6 +128,6 @@ def _check_propagation(internet: Vantage, resolver: str, name: NewName, address:
     for server, recurse in ((name.server, False), (resolver, True)):
         answer = dns.query(internet, server, name.host, "A", recurse=recurse)
         if not has_only_address(answer, address):
-            message = f"{server} answers for {name.host}: {answer}"
+            message = f"{server} returned an unexpected DNS response for {name.host}: {answer}"
             return (Finding.of(UNEXPECTED_DNS_ANSWER, Ref("Zone", "", name.zone), message),)
     return ()

@@ -57,7 +57,7 @@ def backup_runs(eventually: Wait, drive_backup: Backup) -> None:
         eventually(
             lambda: drive_backup.state(job),
             lambda state: state == "Complete",
-            expected="a run of the backup is complete",
+            expected="a backup run has completed",
             timeouts="snapshot_taken",
             abort_if=lambda state: "the run has failed" if state == "Failed" else None,
         )
@@ -84,5 +84,5 @@ def file_is_deleted(drive_backup: Backup) -> None:
 def volume_has_file(record: Recorder, drive_backup: Backup, text: str, still: str | None) -> None:
     with blaming(FILE_LOST if still else DATA_NOT_STORED, _get_cron_job_ref(drive_backup)):
         assert text in record("the copies of the file", drive_backup.copies()), (
-            "the volume has no copy of the file"
+            "the test file is missing from the backup volume"
         )

@@ -94,7 +94,7 @@ def no_orphan(api: Api, disks: Disks, eventually: Wait) -> None:
         eventually(
             lambda: _find_orphans(disks(), planned.volume_names(api)),
             lambda orphans: orphans == [],
-            expected="the hypervisor has no volume without a PersistentVolume",
+            expected="every volume on the hypervisor belongs to a PersistentVolume",
             timeouts="service_answers",
         )
 

@@ -53,7 +53,7 @@ def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -
         assert any(
             isinstance(outcome, Response) and '"publicKey":"mkey:' in outcome.text
             for outcome in responses.values()
-        ), f"none of {', '.join(responses)} answers with the key of a control server"
+        ), f"none of {', '.join(responses)} returns the public key of a Headscale control server"
 
 
 def _request_keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict[str, object]:

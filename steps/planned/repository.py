@@ -79,7 +79,7 @@ def commit_with_two_owners(copy: ScratchCheckout, record: Recorder) -> Commit:
 def commit_is_refused(commit: Commit) -> None:
     with blaming(TWO_OWNERS_ACCEPTED, REPOSITORY):
         assert not commit.accepted, (
-            f"the commit is accepted, although the ConfigMap {hooks.FIRST} has two owners"
+            f"the Git hooks accepted a commit in which two Kustomizations apply the ConfigMap {hooks.FIRST}"
         )
 
 
@@ -105,7 +105,7 @@ def operator_plans(operator: Operator, record: Recorder) -> Blocks:
 def no_further_key(operator: Operator, record: Recorder, keys_before: int) -> None:
     key_count = record("the lines in the list of keys after the plan", operator.keys())
     with blaming(KEY_MADE_AGAIN, REPOSITORY):
-        assert key_count <= keys_before, "the plan itself has created a key"
+        assert key_count <= keys_before, "running the Terraform plan created a tailnet key"
 
 
 @then("the plan would create none")
@@ -113,7 +113,7 @@ def keys_on_demand(makers: Blocks, made: Blocks) -> None:
     """Assert that no block that the plan would create or read (`made`) is a key-creating block (`makers`)."""
     keys = [address for address, block in made.items() if block in makers.values()]
     with blaming(KEY_MADE_AGAIN, Ref("Block", "", next(iter(keys), ""))):
-        assert not keys, f"the apply would create {join_with_and(keys)}"
+        assert not keys, f"a Terraform apply would create {join_with_and(keys)}"
 
 
 @then("with the repository's settings, TFLint finds a module's violations of these rules")

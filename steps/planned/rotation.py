@@ -216,7 +216,7 @@ def application_answers(eventually: Wait, application: Application) -> None:
         eventually(
             application.send_request,
             lambda answer: isinstance(answer, Response) and answer.status == HTTPStatus.OK,
-            expected=f"the {application.service} answers {application.path} with status 200",
+            expected=f"the {application.service} returns HTTP 200 for {application.path}",
             timeouts="reload",
             vantage=application.node.name,
         )

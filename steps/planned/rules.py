@@ -22,12 +22,12 @@ FILE_LOST = Rule(
 )
 OPEN_TO_STRANGERS = Rule(
     "DataOpenToStrangers",
-    summary="A client without a login reads or writes an application's data.",
+    summary="An unauthenticated client can read or write an application's data.",
     remediation="Require a login, at the application or at its Ingress.",
 )
 TUNNEL_BYPASSED = Rule(
     "TunnelBypassed",
-    summary="A pod with a VPN reaches the internet, or resolves public names, without it.",
+    summary="A pod that must use a VPN can reach the internet or resolve public hostnames outside the VPN tunnel.",
     remediation="Configure the pod's firewall to drop all traffic outside the VPN tunnel, and use a DNS resolver "
     "inside the tunnel.",
 )
@@ -43,14 +43,15 @@ NOT_FROM_VAULT = Rule(
 )
 PASSWORD_NOT_ROTATED = Rule(
     "PasswordNotRotated",
-    summary="A database does not accept the password that Vault has, or still accepts the former one.",
+    summary="A database rejects the current password from Vault, or still accepts the previous password.",
     remediation="Configure the database to set its user's password whenever this Secret changes, not only at its "
     "first start.",
 )
 IMAGE_NOT_CACHED = Rule(
     "ImageNotCached",
-    summary="A node has pulled an image of a mirrored registry, and the cache does not have it.",
-    remediation="Compare the node's mirror for this registry with the path of its project in the cache.",
+    summary="A node pulled an image from a mirrored registry, but the image is missing from the pull-through cache.",
+    remediation="Check that the node's mirror URL for this registry points to the matching project in the "
+    "pull-through cache.",
 )
 WRITES_NOT_SHARED = Rule(
     "WritesNotShared",
@@ -60,22 +61,23 @@ WRITES_NOT_SHARED = Rule(
 NOT_SANDBOXED = Rule(
     "NotSandboxed",
     summary="A pod of gVisor's RuntimeClass does not start, or runs on the kernel of its node.",
-    remediation="Compare the handler of the class with the runtimes that containerd has on the node.",
+    remediation="Check that the RuntimeClass handler matches a runtime configured in containerd on the node.",
 )
 VOLUME_ORPHANED = Rule(
     "VolumeOrphaned",
     summary="The hypervisor has a volume that belongs to no PersistentVolume.",
-    remediation="See whether its data is still needed, and why the last destroy has left it.",
+    remediation="Check whether the volume's data is still needed, and why the volume was not deleted when the "
+    "cluster was last destroyed.",
 )
 TWO_OWNERS_ACCEPTED = Rule(
     "TwoOwnersAccepted",
-    summary="The hooks of the repository accept a commit by which two Kustomizations apply the same object.",
-    remediation="Add `clusterspec decisions` to the hooks.",
+    summary="The repository's Git hooks accept a commit that makes two Kustomizations apply the same object.",
+    remediation="Add `clusterspec decisions` to the repository's pre-commit hooks.",
 )
 KEY_MADE_AGAIN = Rule(
     "KeyMadeAgain",
     summary="A Terraform plan or apply creates a new tailnet key although nothing has changed.",
-    remediation="Create each key in a resource that is replaced only with its machine.",
+    remediation="Create each tailnet key in a Terraform resource that is replaced only when its machine is replaced.",
 )
 LINT_RULE_OFF = Rule(
     "LintRuleOff",

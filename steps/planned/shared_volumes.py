@@ -28,7 +28,7 @@ scenarios("planned/shared_volumes.feature")
 NAME = "shared"
 _SHARED_PROVISIONER_PATTERN = re.compile(r"nfs|smb|cephfs")
 """Matches the names of provisioners whose volumes can be shared between nodes."""
-_ADVICE = "Install a provisioner for NFS, or name the class in storage.shared_class_name."
+_ADVICE = "Install an NFS provisioner, or set storage.shared_class_name to a StorageClass for shared volumes."
 
 
 @given("a StorageClass for shared volumes", target_fixture="storage_class")

@@ -86,7 +86,12 @@ def gets_torrent(new_torrent: Callable[[], Swarm]) -> Swarm:
 @then("a peer connects to the seed in time", target_fixture="seen_by_seed")
 def peer_connects(eventually: Wait, running: tuple[Running, ...], swarm: Swarm) -> frozenset[str]:
     with blaming(DATA_NOT_STORED, _get_pod_ref(running), "Check that the pod's VPN tunnel is up."):
-        return eventually(swarm.at_seed, bool, expected="the seed has a peer", timeouts="pod_ready")
+        return eventually(
+            swarm.at_seed,
+            bool,
+            expected="a peer has connected to the test torrent's seeder",
+            timeouts="pod_ready",
+        )
 
 
 @then("the download completes in time")
@@ -116,7 +121,7 @@ def home_is_hidden(
     peer_addresses = record("the peers that the tracker knows", swarm.at_tracker(), _VPS) | seen_by_seed
     with blaming(TUNNEL_BYPASSED, _get_pod_ref(running)):
         assert not home_addresses & peer_addresses, (
-            f"the home address {', '.join(sorted(home_addresses))} was seen"
+            f"the home IP address {', '.join(sorted(home_addresses))} was exposed to the torrent tracker or seeder"
         )
 
 

@@ -55,5 +55,7 @@ def pod_sends_span(
 def span_is_accepted(reply: Response | NetworkFailure, collector: Service, record: Recorder) -> None:
     answer = record("the collector's answer", reply, "a pod on the first worker")
     with blaming(NOT_YET_BUILT, Ref("Service", collector.namespace, collector.name)):
-        assert isinstance(answer, Response), f"the span does not reach its port {planned.OTLP_PORT}: {answer}"
+        assert isinstance(answer, Response), (
+            f"the test span could not be sent to the collector on port {planned.OTLP_PORT}: {answer}"
+        )
         assert answer.status == HTTPStatus.OK, f"the collector does not accept the span: {answer}"

@@ -27,7 +27,7 @@ def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Ima
         eventually(
             lambda: cache.images(image.registry),
             lambda cached: isinstance(cached, NetworkFailure),
-            expected="the cache does not list its images",
+            expected="the stopped registry cache no longer lists its images",
             timeouts="service_answers",
         )
 
@@ -39,7 +39,7 @@ def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image
         eventually(
             lambda: cache.images(image.registry),
             lambda cached: not isinstance(cached, NetworkFailure),
-            expected="the cache lists its images",
+            expected="the registry cache lists its images",
             timeouts="workload",
         )
 
@@ -51,7 +51,7 @@ def cache_lacks_image(eventually: Wait, cache: Cache, image: Image) -> None:
         eventually(
             lambda: cache.images(image.registry),
             lambda cached: not isinstance(cached, NetworkFailure) and image.name not in cached,
-            expected=f"the cache lists its images, without {image}",
+            expected=f"the registry cache responds and does not contain {image}",
             timeouts="service_answers",
             abort_if=lambda cached: None if isinstance(cached, NetworkFailure) else f"the cache has {image}",
         )

@@ -193,7 +193,7 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
         eventually(
             own_flux.platform.source,
             lambda source: source.ready,
-            expected="the platform's source is Ready",
+            expected="the platform's Flux source is Ready",
             timeouts=build_reconcile_timeouts(INTERVAL),
         )
     # The Ready condition may predate the power cut, so test with a new source too.

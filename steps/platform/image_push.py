@@ -55,5 +55,7 @@ def _check_image_pulled(api: Api, namespace: str, node: str) -> tuple[Finding, .
     events = kubernetes.events(api, namespace)
     failures = (event.message for event in events if event.message.startswith("Failed to pull"))
     return (
-        Finding.of(IMAGE_NOT_PULLED, Ref("Node", "", node), next(failures, "its kubelet reports no pull")),
+        Finding.of(
+            IMAGE_NOT_PULLED, Ref("Node", "", node), next(failures, "the kubelet reported no image pull")
+        ),
     )

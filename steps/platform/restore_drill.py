@@ -132,7 +132,7 @@ def _wait_for_server(drill: VaultDrill, restored: Restored, eventually: Wait) ->
         eventually(
             lambda: vault.member(drill.client(restored.job, anonymous=True), restored.job),
             lambda member: isinstance(member, Member),
-            expected="the new Vault server answers",
+            expected="the new Vault server responds",
             timeouts="restored",
         )
     return restored

@@ -6,14 +6,13 @@ from clusterspec.findings.rule import Rule
 
 SNAPSHOT_JOB_OVERDUE = Rule(
     "SnapshotJobOverdue",
-    summary="The CronJob that takes snapshots is suspended, has not succeeded within the last day, or will not "
-    "run within the next.",
+    summary="The snapshot CronJob is suspended, has not succeeded in the last day, or is not scheduled to run "
+    "in the next day.",
     remediation="Check the CronJob's schedule and latest Jobs, and read their logs: `kubectl describe`",
 )
 SNAPSHOT_OUTDATED = Rule(
     "SnapshotOutdated",
-    summary="The CronJob that takes snapshots succeeds, but its folder has no recent snapshot that is not "
-    "empty.",
+    summary="The snapshot CronJob succeeds, but the backup folder contains no recent, non-empty snapshot.",
     remediation="Read its script and the log of its last Job: check where it writes the snapshot, and which files "
     "its retention deletes.",
 )
@@ -30,20 +29,19 @@ SNAPSHOT_NOT_RESTORED = Rule(
 )
 SECRET_NOT_WRITTEN = Rule(
     "SecretNotWritten",
-    summary="Vault does not acknowledge a new version of a secret.",
+    summary="Writing a new version of a secret to Vault fails.",
     remediation="Read Vault's log, and check that it is unsealed and that the administrator's token may write into "
     "the engine.",
 )
 CACHE_STATE_DIFFERS = Rule(
     "CacheStateDiffers",
-    summary="The registry cache does not answer, answers although it was stopped, or does not have the expected"
-    " images.",
+    summary="The registry cache is unreachable, still responds after being stopped, or lacks the expected images.",
     remediation="Read the registry cache's log, and check that the node's mirrors point to the cache.",
 )
 MIRRORS_DIFFER = Rule(
     "MirrorsDiffer",
-    summary="A node has no mirror for a planned registry, or one that does not try the cache first and the "
-    "upstream registry last.",
+    summary="A node has no mirror for a registry in `registry.mirrored`, or the mirror does not try the cache "
+    "first and the upstream registry last.",
     remediation="Correct the registry mirrors in the node's configuration.",
 )
 NOT_STARTED_AFTER_POWER_CUT = Rule(
@@ -59,8 +57,9 @@ VAULT_DEPENDENCY_MISSING = Rule(
 )
 DEPENDENCY_CYCLE = Rule(
     "DependencyCycle",
-    summary="A workload needs a Secret at its start that exists only after it has started.",
-    remediation="Give one object of the cycle a source that needs none of the others, such as a SealedSecret.",
+    summary="A workload has a circular dependency: it needs a Secret to start, but the Secret is created only "
+    "after the workload has started.",
+    remediation="Break the cycle by providing one of its Secrets from an independent source, such as a SealedSecret.",
 )
 CONTENT_DIFFERS = Rule(
     "ContentDiffers",

@@ -43,7 +43,7 @@ def rollouts_are_finished(
     eventually(
         lambda: unhealthy("rollouts"),
         nothing_found,
-        expected="no workload has a pod of an earlier version",
+        expected="every workload's pods run its current revision",
         timeouts="pod_ready",
     )
 

@@ -175,7 +175,7 @@ def values_are_tried(
 def passwords_open(
     api: Api, in_pod: InPod, record: Recorder, unsupported: SayUnsupported, unaccepted: Unaccepted
 ) -> None:
-    logins = databases.logins(api) or unsupported("no database has its password from a Secret")
+    logins = databases.logins(api) or unsupported("no database reads its password from a Secret")
     record("the logins", list(map(str, logins)))
     no_findings(
         unaccepted(

@@ -60,9 +60,7 @@ def administrator_reads(
 
 @then("a user outside that group signs in, and is denied access to it")
 def user_is_refused(relying_party: GetParty, people: People, sign_in: SignIn, secret_path: str) -> None:
-    advice = (
-        "Remove the secrets' paths from the policy default, and from the token_policies of the login's role."
-    )
+    advice = "Remove the secrets' paths from Vault's `default` policy and from the token_policies of the login role."
     session = _open_session(relying_party(VAULT), people.make(), sign_in)
     no_findings(
         session.check_denied("every user who may sign in", "read a secret", "GET", secret_path, advice)

@@ -8,17 +8,18 @@ from clusterspec.findings.rule import Rule
 
 EXTERNAL_SECRET_NOT_SYNCED = Rule(
     "ExternalSecretNotSynced",
-    summary="An ExternalSecret is not Ready or is overdue, or its Secret is missing or lacks the store's values.",
+    summary="An ExternalSecret is not Ready or is overdue for a refresh, or its Secret is missing or differs "
+    "from the secret store.",
     remediation="Read the conditions and events of the ExternalSecret and its store, and the log of External Secrets.",
 )
 SECRET_VALUE_EMPTY = Rule(
     "SecretValueEmpty",
     summary="The Secret of an ExternalSecret has no keys, or an empty value.",
-    remediation="Check the value in the store, and the property or template that the ExternalSecret names.",
+    remediation="Check the value in the secret store, and the property or template that the ExternalSecret refers to.",
 )
 SECRET_NOT_COMPARED = Rule(
     "SecretNotCompared",
-    summary="A Secret differs from a value that was written to Vault after its last refresh.",
+    summary="A Secret differs from Vault, where the value changed after the Secret's last refresh.",
     remediation="Run the scenario again after the next refresh. If the difference persists, find out what keeps "
     "writing the value.",
 )
@@ -29,14 +30,16 @@ MISSING_PATH_NOT_REPORTED = Rule(
 )
 REFRESH_INTERVAL_WRONG = Rule(
     "RefreshIntervalWrong",
-    summary="An ExternalSecret never refreshes the values of a store, or often replaces generated ones.",
-    remediation="Set the ExternalSecret's `refreshInterval`: above 0 for values of a store, and 0 for a generator.",
+    summary="An ExternalSecret never refreshes values from its secret store, or regenerates generated values "
+    "too often.",
+    remediation="Set the ExternalSecret's `refreshInterval` above 0 if it reads from a secret store, or to 0 if it "
+    "uses a generator.",
 )
 POD_OLDER_THAN_SECRET = Rule(
     "PodOlderThanSecret",
     summary="A pod started before its generated Secret was last written.",
-    remediation="Find out whether the value changed, and whether a database or another party still has the former "
-    "one, before you restart the pod.",
+    remediation="Before you restart the pod, check whether the Secret's value changed and whether a database or "
+    "another service still uses the old value.",
 )
 SECRET_IN_PLAIN_TEXT = Rule(
     "SecretInPlainText",
@@ -50,13 +53,13 @@ ADMINISTRATOR_CANNOT_READ = Rule(
 )
 VAULT_LOGIN_FAILS = Rule(
     "VaultLoginFails",
-    summary="An auth method of Vault is not enabled, refuses a planned role or user, or accepts an unknown role.",
+    summary="A Vault auth method is not enabled, rejects a configured role or user, or accepts an unknown role.",
     remediation="Compare `vault auth list` and the method's roles with the secret stores and the inventory, and "
     "read Vault's log.",
 )
 POD_NOT_RELOADED = Rule(
     "PodNotReloaded",
-    summary="Reloader does not replace exactly the pods whose Secret has changed.",
+    summary="Reloader fails to restart pods whose Secret has changed, or restarts unrelated pods.",
     remediation="Check that Reloader runs and watches every namespace, and read its log.",
 )
 NOT_ANNOTATED_FOR_RELOADER = Rule(
@@ -67,9 +70,10 @@ NOT_ANNOTATED_FOR_RELOADER = Rule(
 )
 SEALING_KEY_DIFFERS = Rule(
     "SealingKeyDiffers",
-    summary="The sealed-secrets controller does not hold, or does not serve, the key pair of layer 00.",
-    remediation="Compare the Secrets with the label `sealedsecrets.bitnami.com/sealed-secrets-key` with the pair "
-    "of layer 00. Keep every key until nothing is sealed with it any more.",
+    summary="The sealed-secrets controller does not hold or serve the persistent sealing key pair (Terraform "
+    "layer 00).",
+    remediation="Compare the Secrets labelled `sealedsecrets.bitnami.com/sealed-secrets-key` with the persistent "
+    "sealing key pair (Terraform layer 00). Keep each key until no SealedSecret uses it.",
 )
 SEALING_KEY_UNFIT = Rule(
     "SealingKeyUnfit",
@@ -90,7 +94,7 @@ WRONG_SEAL_NOT_REFUSED = Rule(
 )
 RAFT_DEGRADED = Rule(
     "VaultRaftDegraded",
-    summary="Vault's servers are not all voters that follow one leader, or elect no new leader in time.",
+    summary="A Vault server is not a Raft voter, the servers do not agree on a leader, or leader election times out.",
     remediation="Compare `vault operator raft list-peers` with `vault status` of each server, and read their logs.",
 )
 VAULT_VOLUME_WRONG = Rule(
@@ -100,23 +104,23 @@ VAULT_VOLUME_WRONG = Rule(
 )
 VAULT_WRITE_FAILS = Rule(
     "VaultWriteFails",
-    summary="Vault does not accept a secret, or does not return a version that it has acknowledged.",
+    summary="Vault fails to store a secret, or fails to return a version that was written successfully.",
     remediation="Check `vault status` of each server and that the engine is KV version 2, and read the leader's log.",
 )
 VAULT_READ_NOT_REFUSED = Rule(
     "VaultReadNotRefused",
     summary="A Vault server does not return 403 for a read without a token.",
-    remediation="If it answers with the secret, look for a proxy or an agent that adds a token. Otherwise check its "
-    "`vault status`.",
+    remediation="If Vault returns the secret, look for a proxy or an agent that adds a token. Otherwise run `vault "
+    "status` on the server.",
 )
 VAULT_SEAL_STATE_WRONG = Rule(
     "VaultSealStateWrong",
-    summary="A sealed Vault server remains the leader, or other servers are sealed too.",
+    summary="After one Vault server is sealed, that server remains the leader or other servers become sealed too.",
     remediation="Check `vault status` of each server, and read the log of the component that unseals them.",
 )
 VAULT_UI_NOT_SERVED = Rule(
     "VaultUiNotServed",
-    summary="Vault's UI does not load at its public name.",
+    summary="The Vault UI does not load at its public URL.",
     remediation="Request `/ui/` with `curl -v`. Check its certificate and its Ingress, and `ui = true` in Vault's "
     "configuration.",
 )

@@ -56,7 +56,7 @@ def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventua
         eventually(
             lambda: cluster(administered_vault),
             lambda raft: len(raft.voters) == count == len({voter.address for voter in raft.voters}),
-            expected=f"{count} voters with different addresses",
+            expected=f"Vault has {count} Raft voters with different addresses",
             timeouts="vault",
         )
 
@@ -68,7 +68,7 @@ def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
         eventually(
             lambda: cluster(administered_vault),
             lambda raft: raft.leader is not None,
-            expected="one server is active, and the voters follow it",
+            expected="one Vault server is active, and the other Raft voters follow it",
             timeouts="vault",
         )
 
@@ -206,7 +206,7 @@ def _list_roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsup
         {store.role for store in external_secrets.stores(api) if store.login == method and store.role}
     )
     with blaming(VAULT_LOGIN_FAILS, VAULT):
-        assert roles, f"no secret store signs in to Vault by {method}"
+        assert roles, f"no secret store authenticates to Vault with the {method} auth method"
     return roles
 
 

@@ -134,7 +134,7 @@ def leader_accepts_writes(administered_vault: VaultServers, eventually: Wait, wr
         eventually(
             lambda: (writer.write(), cluster(administered_vault)),
             lambda state: state[0] and state[1].leader is not None,
-            expected="there is a leader, and it accepts a write",
+            expected="Vault has a leader that accepts a write",
             timeouts="vault",
         )
 
@@ -196,7 +196,7 @@ def nothing_is_lost(eventually: Wait, writer: Writer, record: Recorder) -> None:
         eventually(
             writer.missing,
             lambda lost: lost == [],
-            expected="the leader has every acknowledged secret",
+            expected="the Vault leader has every secret that was written successfully",
             timeouts="vault",
         )
 

@@ -109,7 +109,7 @@ def first_pod_writes(
 
 def _write_file(keepers: VolumePods, pod: Vantage, unsupported: SayUnsupported) -> None:
     if any(volume.node for volume in keepers.volumes()):
-        unsupported(f"the volumes of {keepers.class_name} are disks of single nodes")
+        unsupported(f"volumes of StorageClass {keepers.class_name} are node-local")
     process = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
     with blaming(DATA_NOT_KEPT, keepers.storage_class):
         assert process.returncode == 0, f"the pod could not write to its volume: {process}"
@@ -124,7 +124,7 @@ def pod_is_replaced(keepers: VolumePods, scratch: Scratch, first: Pod) -> Pod:
 @then("that pod reads the same file")
 def second_pod_reads(keepers: VolumePods, scratch: Scratch, in_pod: InPod, first: Pod, second: Pod) -> None:
     process = in_pod(scratch.namespace, SECOND).run(["cat", FILE])
-    message = f"a pod on {second.node} does not read what one on {first.node} wrote: {process}"
+    message = f"a pod on {second.node} cannot read the data that a pod on {first.node} wrote: {process}"
     no_findings(
         []
         if process.stdout.strip() == scratch.namespace

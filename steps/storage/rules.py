@@ -17,22 +17,23 @@ VOLUME_NOT_PROVIDED = Rule(
 )
 VOLUME_NOT_MOVED = Rule(
     "VolumeNotMoved",
-    summary="A test pod does not become Ready with a volume that a pod on another node had before.",
+    summary="A test pod does not become Ready with a volume that was previously mounted on another node.",
     remediation=_CSI_DRIVER_ADVICE,
 )
 DATA_LEFT_BEHIND = Rule(
     "DataLeftBehind",
-    summary="A pod does not read what a pod on another node wrote to the same volume.",
+    summary="A pod cannot read the data that a pod on another node wrote to the same volume.",
     remediation="Configure the StorageClass so that its volumes use the same backing storage on every node.",
 )
 DATA_NOT_KEPT = Rule(
     "DataNotKept",
-    summary="A test pod cannot write to its volume, or the next pod does not read what it wrote.",
-    remediation="Read the log of the class' provisioner, and check the free space and the permissions of its storage.",
+    summary="A test pod cannot write to its volume, or its replacement pod cannot read the data back.",
+    remediation="Read the log of the StorageClass's provisioner, and check the free space and permissions of the "
+    "backing storage.",
 )
 DEFAULT_CLASS_DIFFERS = Rule(
     "DefaultStorageClassDiffers",
-    summary="The planned StorageClass is not the only default.",
+    summary="The StorageClass named in the inventory is not the default, or another class is also marked as default.",
     remediation="Set the annotation `storageclass.kubernetes.io/is-default-class` to true on this class, and on no "
     "other.",
 )
@@ -44,12 +45,13 @@ VOLUME_NOT_RETAINED = Rule(
 )
 VOLUME_NOT_RWO = Rule(
     "VolumeNotRwo",
-    summary="A volume of the planned StorageClass may be mounted on several nodes at once.",
+    summary="A volume of the inventory's StorageClass can be mounted on several nodes at once; expected ReadWriteOnce.",
     remediation="Check whether the application needs shared access. Access modes are immutable, so changing them "
     "requires a new PVC and a copy of the data.",
 )
 STRATEGY_NOT_RECREATE = Rule(
     "StrategyNotRecreate",
-    summary="A Deployment with one replica and an RWO volume starts its new pod while the old one has the volume.",
+    summary="A single-replica Deployment with a ReadWriteOnce volume starts its new pod while the old pod "
+    "still mounts the volume.",
     remediation="Set `strategy.type` to Recreate, and remove `strategy.rollingUpdate`.",
 )

@@ -37,7 +37,7 @@ _CONDITION = parsers.re(
 
 def _build_workload_reader(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Workload | str]:
     if not namespace:
-        raise ValueError(f'a {kind} has a namespace: write "NAMESPACE/{name}"')
+        raise ValueError(f'a {kind} is namespaced: write "NAMESPACE/{name}"')
     return lambda: _READERS[kind](api, namespace, name) or f"there is no {kind} {namespace}/{name}"
 
 
@@ -76,7 +76,9 @@ def _build_resource_reader(api: Api, kind: str, namespace: str, name: str) -> Ca
         if kinds[0].namespaced != bool(namespace):
             raise ValueError(f'write the name of a {kind} as "{"NAMESPACE/" * kinds[0].namespaced}{name}"')
         if kinds[0].plural == "secrets" and not kinds[0].group:
-            raise ValueError("a Secret has no conditions, and its value is not read")
+            raise ValueError(
+                "this step cannot check a Secret: a Secret has no conditions, and its value is not read"
+            )
         resource = resources.resource(api, kinds[0], namespace, name)
         return resource or f"there is no {kind} {'/'.join(filter(None, (namespace, name)))}"
 
@@ -96,7 +98,7 @@ def workload_is_available(
         eventually(
             _build_workload_reader(api, kind, *sentence.named(name)),
             lambda workload: _is_available(workload, int(pods or 1)),
-            expected=f"the {kind} {sentence.text(name)} has all its pods, up to date and ready: at least {pods or 1}",
+            expected=f"all pods of the {kind} {sentence.text(name)} are up to date and ready (at least {pods or 1})",
             timeouts=sentence.timeouts(within, "workload"),
         )
 
@@ -111,7 +113,8 @@ def every_workload_is_available(
         eventually(
             lambda: kubernetes.workloads(api, sentence.expand_nonempty(namespace)),
             _are_all_available,
-            expected=f"{sentence.text(namespace)} has workloads, and each has all its pods: at least 1",
+            expected=f"namespace {sentence.text(namespace)} has workloads, and all pods of each workload are "
+            "ready (at least 1)",
             timeouts=sentence.timeouts(within, "workload"),
         )
 

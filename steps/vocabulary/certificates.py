@@ -31,7 +31,7 @@ def acme(inventory: Planned) -> Acme:
 
 def get_staging_roots(acme: Acme, unsupported: SayUnsupported) -> Path:
     """Return the file with the staging roots, which no trust store has."""
-    return acme.staging.roots or unsupported("the inventory has no staging roots")
+    return acme.staging.roots or unsupported("the inventory has no root certificates for the ACME staging CA")
 
 
 def get_roots(acme: Acme, environment: AcmeEnvironment, unsupported: SayUnsupported) -> Path | None:

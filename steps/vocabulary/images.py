@@ -109,7 +109,7 @@ def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -
     return eventually(
         lambda: cache.first_without(unseen),
         lambda _: True,
-        expected="an image that neither the cache nor a node has",
+        expected="a test image is available that is neither in the registry cache nor on a node",
         timeouts="service_answers",
     )
 
@@ -134,7 +134,7 @@ def image_is_pulled(eventually: Wait, api: Api, scratch: Scratch, image: Image) 
         eventually(
             lambda: _list_pull_messages(kubernetes.events(api, scratch.namespace)),
             lambda messages: any(ALREADY_PRESENT not in message for message in messages),
-            expected=f"an event of the kubelet that it has pulled {image}",
+            expected=f"the kubelet reports that it has pulled {image}",
             timeouts="service_answers",
         )
 

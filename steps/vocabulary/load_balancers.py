@@ -169,7 +169,7 @@ class LoadBalancers:
         with blaming(
             NONE_EXISTS,
             Ref("Service", self.scratch.namespace, name),
-            "Find out what has deleted the scenario's Service.",
+            "Find out which controller or user deleted the test Service.",
         ):
             assert service is not None, f"there is no Service {name}"
         return announcer(self.api, self.inventory, self.eventually, service, other_than)
@@ -180,7 +180,7 @@ class LoadBalancers:
             return self.eventually(
                 lambda: call(vantage, address, greeters),
                 lambda outcome: outcome == Balanced(greeters.greetings()),
-                expected=f"every echo pod answers at {address}, and no call fails",
+                expected=f"every echo pod responds at {address}, and no request fails",
                 timeouts="service_answers",
                 vantage=vantage.name,
             )
@@ -193,7 +193,7 @@ class LoadBalancers:
             return self.eventually(
                 lambda: greeting.fetch_greeting(vantage, address, PORT, timeout=2.0),
                 lambda answer: answer in greeters.greetings(),
-                expected=f"an echo pod of the scenario answers at {address}",
+                expected=f"one of the scenario's echo pods responds at {address}",
                 timeouts=timeouts,
                 abort_if=lambda answer: "another pod answers" if isinstance(answer, Greeting) else None,
                 vantage=vantage.name,

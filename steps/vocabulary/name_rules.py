@@ -8,29 +8,31 @@ from clusterspec.findings.rule import Rule
 
 ZONE_NOT_SERVED = Rule(
     "ZoneNotServed",
-    summary="A name server does not answer for the zone, or not as an authoritative server must.",
-    remediation="Repeat the query with `dig +norecurse`. Without an answer, check that the server runs and that "
-    "port 53 reaches it; with a wrong one, read its log and its list of zones.",
+    summary="A name server does not respond to queries for the zone, or does not give a correct authoritative "
+    "response.",
+    remediation="Repeat the query with `dig +norecurse`. If there is no response, check that the server is running "
+    "and reachable on port 53. If the response is wrong, check the server's log and zone list.",
 )
 RECORD_LEFT_BEHIND = Rule(
     "RecordLeftBehind",
-    summary="The primary keeps a record whose Ingress is gone, or whose owner id is not the planned one.",
+    summary="The primary name server has a DNS record whose Ingress was deleted, or whose external-dns owner "
+    "ID differs from the inventory.",
     remediation="Read the log of external-dns. It deletes only with `--policy=sync`, and only records of its own "
     "`--txt-owner-id`.",
 )
 OTHER_RECORD_CHANGED = Rule(
     "OtherRecordChanged",
-    summary="A record changed, or got no answer, when an Ingress that does not own it was created or deleted.",
-    remediation="Look for the name in the log of external-dns, and check its `--registry` and `--txt-owner-id`.",
+    summary="A DNS record changed or stopped resolving when an Ingress that does not own it was created or deleted.",
+    remediation="Search the external-dns log for the hostname, and check the `--registry` and `--txt-owner-id` flags.",
 )
 CLUSTER_DNS_FAILS = Rule(
     "ClusterDnsFails",
-    summary="The cluster's DNS does not give a pod or a node the right answer for a name.",
+    summary="Cluster DNS fails to resolve a hostname correctly for a pod or a node.",
     remediation="Read the log of CoreDNS and its Corefile, and query the servers to which CoreDNS forwards the name.",
 )
 CERTIFICATE_NOT_ISSUED = Rule(
     "CertificateNotIssued",
-    summary="cert-manager does not issue or renew a Certificate in time, or not for the requested names.",
+    summary="cert-manager does not issue or renew a Certificate in time, or issues it for the wrong DNS names.",
     remediation="Check that the Certificate's issuer exists and is Ready, and read the events of its "
     "CertificateRequest, Order "
     "and Challenge, and the log of cert-manager.",

@@ -80,7 +80,7 @@ class Names:
         answer = query(self.domain, "SOA")
         soa = serials.soa(answer)
         with blaming(UNEXPECTED_DNS_ANSWER, self.zone):
-            assert soa is not None, f"no SOA of {self.domain}: {answer}"
+            assert soa is not None, f"the DNS response has no SOA record for {self.domain}: {answer}"
         return soa
 
 
@@ -95,7 +95,9 @@ def names(workstation: Vantage, internet: Vantage, inventory: Planned, address_o
 def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: SayUnsupported) -> None:
     no_findings(findings := _find_wildcard(workstation, str(inventory.vips.dns), inventory.cluster.domain))
     if findings:
-        unsupported(f"the accepted wildcard *.{inventory.cluster.domain} answers every name")
+        unsupported(
+            f"the accepted wildcard *.{inventory.cluster.domain} makes every hostname in the domain resolve"
+        )
 
 
 def _find_wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, ...]:
@@ -228,7 +230,7 @@ def await_at_primary(
         return eventually(
             lambda: find_unresolved_hosts(names.workstation, names.primary, hosts, names.vps),
             lambda unresolved: not unresolved,
-            expected=f"the primary has the VPS' address for {_describe_hosts(hosts)}",
+            expected=f"the primary name server resolves {_describe_hosts(hosts)} to the VPS",
             timeouts=timeouts,
             vantage=names.workstation.name,
         )
@@ -244,7 +246,7 @@ def await_at_vps(
             # A zone transfer delivers all records at once, so poll a single host until it arrives.
             lambda: query([*hosts][-1:]) or query(hosts),
             lambda unresolved: not unresolved,
-            expected=f"the VPS serves its own address for {_describe_hosts(hosts)}",
+            expected=f"the name server on the VPS resolves {_describe_hosts(hosts)} to the VPS's address",
             timeouts=timeouts,
             vantage=names.internet.name,
         )
@@ -281,7 +283,7 @@ def await_zone_replication(eventually: Wait, names: Names, inventory: Planned, t
         return eventually(
             lambda: _measure_replication_lag(names, inventory, target_serial, first_seen),
             lambda state: isinstance(state, serials.InStep),
-            expected=f"the VPS has the serial {target_serial}",
+            expected=f"the zone on the VPS has SOA serial {target_serial}",
             timeouts=timeouts,
             # Keep waiting if the VPS is merely late (`serials.Late`), because `timeouts` also allows time for the
             # transfer.

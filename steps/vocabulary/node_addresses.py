@@ -36,7 +36,7 @@ def having(unsupported: SayUnsupported) -> Having:
 
     def require_program(vantage: Vantage, program: str) -> Vantage:
         if vantage.run(("sh", "-c", _FIND_PROGRAM, "sh", program)).returncode:
-            unsupported(f"{vantage.name} has no program {program}")
+            unsupported(f"{program} is not installed on {vantage.name}")
         return vantage
 
     return require_program

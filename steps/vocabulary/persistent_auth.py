@@ -23,7 +23,9 @@ from clusterspec.steps.vocabulary.rules import NONE_EXISTS, PERSISTENT_LAYER_CHA
 from clusterspec.steps.wiring import CredentialFile, Provider
 
 LAYER_00 = Ref("Layer", "", "00")
-_MISSING_CREDENTIALS_ADVICE = "Name the credentials sealing_certificate and sealing_key in the inventory."
+_MISSING_CREDENTIALS_ADVICE = (
+    "Set credentials.sealing_certificate and credentials.sealing_key in the inventory."
+)
 
 
 def has_layer_00(inventory: Planned) -> bool:
@@ -92,5 +94,5 @@ def layer_00_is_unchanged(
     with blaming(PERSISTENT_LAYER_CHANGED, LAYER_00):
         current = record("layer 00", _read_layer_00(inventory, credential, provider))
         assert current == layer_00_before, (
-            f"layer 00 changed; it now has {current}; before, it had {layer_00_before}"
+            f"the persistent Terraform layer 00 changed; it now has {current}; before, it had {layer_00_before}"
         )

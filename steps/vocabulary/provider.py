@@ -101,7 +101,9 @@ class AsClient:
         outcome = codes.sign_in(visitor, self.kind, request.url, person.username, person.password)
         self.seen("the provider's answer", outcome, self.internet)
         with blaming(CODE_NOT_ISSUED, self.ref):
-            assert isinstance(outcome, Callback), f"the provider does not redirect back: {outcome}"
+            assert isinstance(outcome, Callback), (
+                f"the identity provider does not redirect back to the application: {outcome}"
+            )
         return AuthorizationGrant(request, outcome, SYSTEM.now())
 
     def exchange(self, callback: Callback, verifier: Verifier | None = None) -> Exchanged:
@@ -142,7 +144,9 @@ class GetClient:
         with blaming(
             PROVIDER_ENDPOINT_FAILS, provider_ref(self._inventory.identity.issuer_of(planned.client_id))
         ):
-            assert isinstance(document, Discovery), f"there is no discovery document: {document}"
+            assert isinstance(document, Discovery), (
+                f"the OIDC discovery document could not be read: {document}"
+            )
         kind = self._inventory.identity.kind
         return AsClient(kind, planned, client, document, self._internet, self._roots, self._record)
 

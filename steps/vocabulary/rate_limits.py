@@ -54,7 +54,7 @@ def retry_rate_limited(
         eventually(
             lambda: "a rate limit",
             lambda _: True,
-            expected="the application admits another login",
+            expected="the application's rate limit allows another login",
             timeouts=Timeouts(within=1.0, every=5.0, hold=retry_after + interval * (logins - 1) + 1),
         )
         attempt = again()

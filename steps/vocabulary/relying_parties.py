@@ -111,7 +111,7 @@ class Party:
         return self.eventually(
             lambda: self.application.api.account(self.internet, self.host, name, access, self.roots),
             lambda _: True,
-            expected=f"{self.name} answers a request for the user's account",
+            expected=f"{self.name} responds to a request for the user's account",
             timeouts="service_answers",
             vantage=self.internet.name,
         )
@@ -154,8 +154,10 @@ class Attempt:
     def callback(self) -> Callback:
         """The redirect to the relying party, with a code."""
         with blaming(CODE_NOT_ISSUED, self.party.client_ref):
-            assert isinstance(self.ended, Callback), f"the provider does not redirect back: {self.ended}"
-            assert self.ended.code, f"the provider issued no code: {self.ended}"
+            assert isinstance(self.ended, Callback), (
+                f"the identity provider does not redirect back to the application: {self.ended}"
+            )
+            assert self.ended.code, f"the identity provider issued no authorization code: {self.ended}"
         return self.ended
 
     def returns(self) -> SignedIn | Refusal | NetworkFailure:
@@ -263,7 +265,7 @@ def expire(inventory: Planned, eventually: Wait) -> Expire:
         eventually(
             lambda: round(SYSTEM.now() - since, 1),
             lambda _age: True,
-            expected=f"the code is older than {lifetime:g} s",
+            expected=f"the authorization code is older than {lifetime} s",
             # Sleep through `hold` rather than `within`, because fault-injection tests shorten the `within` deadline.
             timeouts=Timeouts(within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
         )
