@@ -158,9 +158,7 @@ def _get_ready_time(objects: Mapping[str, Applied], name: str) -> float:
 @when("a branch is pushed", target_fixture="asked")
 def push(flux: Flux, inventory: Planned, unsupported: SayUnsupported, git_branch: GitBranch) -> str:
     """Push a branch, and return the last reconcile request that the GitRepository had handled before the push."""
-    _ = inventory.gitops.webhook or unsupported(
-        "the inventory configures no Git push webhook (gitops.webhook)"
-    )
+    _ = inventory.gitops.webhook or unsupported("the Git server reports no push (gitops.webhook)")
     before = flux.source().asked
     return git_branch.push({}) and before
 

@@ -46,7 +46,7 @@ from clusterspec.steps.wiring import JudgedObjects, SayUnsupported, Unhealthy, W
 scenarios("gitops/flux.feature")
 
 _LONG_AGO = datetime.min.replace(tzinfo=UTC)
-_NO_CUSTOM_RESOURCE = "Flux applies no other custom resources that report a status condition"
+_NO_CUSTOM_RESOURCE = "Flux applies no further custom resource with a condition"
 
 
 @then(parsers.re(rf"every (?P<kind>{'|'.join(KINDS)}) of Flux is Ready and not suspended"))
