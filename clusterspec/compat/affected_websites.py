@@ -1,4 +1,7 @@
-"""The former website check of ``verify``, limited to websites whose dependencies changed."""
+"""Backward compatibility: the website check that ``clusterspec verify`` ran in earlier releases.
+
+The check covers only affected websites, which are those whose dependencies changed since the baseline run.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,14 @@ from clusterspec.websites.visitor import Visitor
 def websites(
     look: ClusterObservation, visitor: Visitor, accepted: Sequence[Acceptance], progress: Progress = SILENT
 ) -> tuple[Scenario, ...]:
-    """Check the affected websites and return the scenario results; empty if none is affected."""
+    """Check the affected websites and return the scenario results, or nothing if no website is affected.
+
+    Args:
+        look: A snapshot of the cluster and its comparison with the baseline run.
+        visitor: The client that sends requests to the websites.
+        accepted: The findings that the user has chosen to accept.
+        progress: Receives progress updates during the check.
+    """
     hosts = [
         name for name in published_hosts(look.snapshot) if look.comparison.touches(Ref("Host", "", name))
     ]

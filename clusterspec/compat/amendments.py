@@ -1,4 +1,8 @@
-"""Applies a module's entries of ``former.toml`` to its functions and classes."""
+"""Patches a loaded module so that code written for an earlier release can still use it.
+
+``former.toml`` lists the old class members, keyword arguments and parameter lists of each module, and the
+decorators (wrappers) that convert old calls. This module applies those entries to functions and classes.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +18,14 @@ from clusterspec.compat.table import KEYWORDS, NAMES, PREFIX, SIGNATURES, WRAPPE
 
 
 class Amendments:
-    """The entries of one loaded module. Both sides of an entry may use former names.
+    """The ``former.toml`` entries of one loaded module.
 
-    name: the module's present name without the prefix. pytest collects a step module under another ``__name__``.
+    Both the key and the value of an entry may contain names that have since been renamed again.
+
+    Args:
+        module: The module to patch.
+        name: The module's current name without "clusterspec.". It is passed separately because pytest collects a
+            step module under a different ``__name__``.
     """
 
     def __init__(self, module: ModuleType, name: str) -> None:
@@ -55,7 +64,7 @@ class Amendments:
         return reduce(getattr, filter(None, path.split(".")), module)
 
     def _locate(self, path: str) -> tuple[Any, str]:
-        """Return the module or class that holds a path, and the present name in it."""
+        """Resolve "function" or "Class.member" to the containing module or class and the current name."""
         *owners, name = path.split(".")
         if owners:
             owner: Any = reduce(getattr, owners, self._module)
@@ -67,6 +76,7 @@ class Amendments:
         return self._module, name
 
     def _add_members(self) -> None:
+        """Add each old class member as an alias if it was renamed, or as a lazy import if it was moved."""
         renames = defaultdict[type, dict[str, str]](dict)
         for path, target in self._names.items():
             *owners, name = path.split(".")

@@ -1,4 +1,8 @@
-"""Static repository checks that scenarios used before they ran the repository's own programs."""
+"""Backward compatibility: static checks of the automation in a GitOps repository.
+
+Earlier scenarios used these functions to inspect Terraform, TFLint and pre-commit configuration. The current
+scenarios run the repository's own programs instead.
+"""
 
 from __future__ import annotations
 
@@ -21,13 +25,16 @@ _DISABLED = re.compile(r'rule\s+"(\w+)"\s*\{[^}]*?\benabled\s*=\s*false')
 
 
 def declaring(repo: Repository, resource: str) -> tuple[str, ...]:
-    """The folders with a Terraform resource of this type, sorted."""
+    """Return the sorted directories that declare a Terraform resource of type `resource`."""
     blocks = (block for block in repo.blocks if block.kind == "resource" and block.labels[:1] == (resource,))
     return tuple(sorted({posixpath.dirname(block.file) or "." for block in blocks}))
 
 
 def given_tls(repo: Repository) -> tuple[str, ...]:
-    """The Ingresses that are rendered with TLS, and written without it or generated."""
+    """Return the Ingresses that gain ``spec.tls`` during rendering.
+
+    Such an Ingress either has no TLS settings in its source file, or is generated and has no source file.
+    """
     return tuple(
         str(manifest)
         for manifest in repo.objects
@@ -37,7 +44,10 @@ def given_tls(repo: Repository) -> tuple[str, ...]:
 
 
 def ownership_hooks(repo: Repository) -> tuple[str, ...]:
-    """The ids of the pre-commit hooks that look for objects with two owners."""
+    """Return the ids of the pre-commit hooks that check for objects managed by two owners.
+
+    A hook counts if its id or name contains "owner" or "clusterspec-decisions".
+    """
     return tuple(
         str(hook.get("id"))
         for document in repo.documents
@@ -49,7 +59,7 @@ def ownership_hooks(repo: Repository) -> tuple[str, ...]:
 
 
 def tailnet_keys(repo: Repository) -> dict[str, bool]:
-    """Map each block that creates a tailnet key to whether it runs in every plan."""
+    """Map each Terraform block that creates a Tailscale or Headscale key to whether every plan runs it."""
     return {
         f"{block} in {block.file}": block.kind == "data" and not {"count", "for_each"} & block.body.keys()
         for block in repo.blocks
@@ -63,7 +73,7 @@ def tailnet_keys(repo: Repository) -> dict[str, bool]:
 
 
 def disabled_lint_rules(repo: Repository) -> tuple[str, ...] | None:
-    """The rules that ``.tflint.hcl`` disables; None without this file."""
+    """Return the rules that ``.tflint.hcl`` disables, or None if the file does not exist."""
     text = repo.files.read_lossy(".tflint.hcl") if ".tflint.hcl" in repo.files.names else None
     return None if text is None else tuple(_DISABLED.findall(_COMMENT.sub("", text)))
 

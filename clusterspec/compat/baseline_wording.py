@@ -1,4 +1,9 @@
-"""Map reworded repository messages back to their released wording, so that stored baselines keep matching."""
+"""Map reworded repository messages back to their released wording, so that stored baselines keep matching.
+
+A baseline is a file of known findings of the repository checks. Matching a finding against the baseline depends on
+its message, so rewording a message would make a known finding look new. ``baseline_wording.toml`` pairs each
+current message with the released one; "*" stands for the variable parts.
+"""
 
 from __future__ import annotations
 

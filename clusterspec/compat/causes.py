@@ -1,4 +1,12 @@
-"""Adapters from the former `Candidate` and stored `Cause` types to `Finding`."""
+"""Backward compatibility: adapters from the older `Candidate` and `Cause` APIs to `Finding`.
+
+A `Finding` describes one problem with one object. A `Cause` ("stored cause") is the same information as it is saved
+in a run's report. `Candidate` was the class for a possible root cause. A finding's path is the chain of
+dependencies or network components that leads to the problem; each element is a `Link`, saved as a `Hop`.
+
+``former.toml`` maps the old names to the definitions here. Module-level properties and functions that take `self`
+are attached to their original classes.
+"""
 
 from __future__ import annotations
 
@@ -15,10 +23,12 @@ from clusterspec.reports import causes
 from clusterspec.reports.model import Cause
 from clusterspec.tracing import arbitration, requests, walk
 
+# The positional parameters of `Candidate`, in order.
 _OF_A_CANDIDATE = (
     *("subject", "reason", "message", "remediation", "evidence", "suspect", "slug", "change", "affects"),
     *("path", "rule", "hosts", "recorded"),
 )
+# The rules for a request that fails in the network, for example at DNS, a tunnel or a proxy.
 OF_HOPS = (
     request_rules.NAME_NOT_RESOLVED,
     request_rules.NAME_NOT_PUBLISHED,
@@ -29,6 +39,7 @@ OF_HOPS = (
     request_rules.TUNNEL_BROKEN,
     request_rules.NOT_FORWARDED,
 )
+# Everything that the two rule modules define. `BY_REASON` indexes the rules by current and old name.
 _OF_REQUESTS = (*vars(request_rules).values(), *vars(website_rules).values())
 BY_REASON = {
     reason: rule
@@ -38,6 +49,7 @@ BY_REASON = {
 }
 OF_WEBSITES = tuple(rule for rule in vars(website_rules).values() if isinstance(rule, Rule))
 REMEDIES = {reason: rule.remediation for reason, rule in BY_REASON.items() if rule in OF_HOPS}
+# The names of the rules that say only where a request fails, and not why.
 SHALLOW = frozenset(reason for reason, rule in BY_REASON.items() if rule.shallow)
 
 
@@ -50,7 +62,11 @@ class _CountingFindings(type):
 
 @dataclass(frozen=True, init=False, eq=False)
 class Candidate(Finding, metaclass=_CountingFindings):
-    """A `Finding` with its arguments in another order, which remembers the cause that it was read from."""
+    """A `Finding` whose constructor takes its positional arguments in the old order.
+
+    Attributes:
+        recorded: The stored cause from which `read` built this candidate, if any.
+    """
 
     recorded: Cause | None = field(default=None, kw_only=True, repr=False)
 
@@ -87,15 +103,18 @@ def written(self: Finding) -> Cause:
 
 
 def _stored(key: str) -> property:
+    """Return a property that reads the attribute `key` from a finding's stored form."""
     return property(lambda finding: getattr(causes.cause_of(finding), key))
 
 
+# Removed attributes of `Finding`.
 subject = property(lambda finding: finding.object)
 name, statement, headline = _stored("name"), _stored("statement"), _stored("headline")
 accepted, commit, revert = _stored("accepted"), _stored("commit"), _stored("revert")
 recorded = property(
     lambda finding: getattr(finding, "__dict__", {}).get("recorded") or causes.cause_of(finding)
 )
+# Removed attributes of `Link`.
 name_of_link = property(lambda link: str(link.subject))
 detail_of_link = property(lambda link: causes.hop_of(link).detail)
 read_link = staticmethod(causes.link_of)
@@ -107,7 +126,7 @@ def written_link(self: Link) -> Any:
 
 
 def written_ref(ref: Ref) -> str:
-    """Return the text that `Ref.read` takes."""
+    """Format an object reference as a string that `Ref.read` can parse."""
     return str(ref)
 
 
@@ -117,6 +136,7 @@ def is_among(ref: Ref, patterns: Iterable[str]) -> bool:
 
 
 def _read(value: Any) -> Any:
+    """Convert a stored cause, or a sequence of them, to findings. Return other values unchanged."""
     if isinstance(value, list | tuple) and any(isinstance(element, Cause) for element in value):  # pyright: ignore[reportUnknownVariableType]
         return tuple(map(_read, value))  # pyright: ignore[reportUnknownArgumentType]
     return causes.finding_of(value) if isinstance(value, Cause) else value  # pyright: ignore[reportUnknownVariableType]
@@ -132,6 +152,7 @@ def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = t
     return call
 
 
+# Old names of root cause analysis functions. Each calls its replacement and returns stored causes.
 handed = _in_stored_form(arbitration.get_failing_findings)
 traced = _in_stored_form(walk.trace)
 apart = _in_stored_form(walk.other_problems)
@@ -151,12 +172,16 @@ def of_known_issue(self: Any, evidence: Any, settings: Any) -> tuple[Cause, ...]
 
 
 def with_paths(handed: Iterable[Cause], snapshot: Any) -> tuple[Cause, ...]:
-    """Add dependency paths to stored causes. Formerly `walk.located`."""
+    """Add dependency paths to the stored causes in `handed`. Formerly `walk.located`."""
     return _in_stored_form(walk.with_paths)(tuple(handed), snapshot)
 
 
 def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any) -> tuple[Cause, ...]:
-    """Add separately passed request paths to stored causes. Formerly `walk.with_ways`."""
+    """Add separately passed request paths to stored causes. Formerly `walk.with_ways`.
+
+    Each cause in `found` takes its `path` and `change` from the cause in `asked` that has the same object and
+    reason. The other arguments are passed to `walk.deepen_host_findings`.
+    """
     traced_by_key = {(cause.object, cause.reason): cause for cause in map(_read, asked)}
     traced = [
         replace(finding, path=traced_finding.path, change=traced_finding.change)

@@ -1,4 +1,4 @@
-"""The former text output of ``check --network``."""
+"""Backward compatibility: the text output of ``clusterspec check --network`` in earlier releases."""
 
 from __future__ import annotations
 
@@ -11,11 +11,17 @@ from clusterspec.reports.causes import cause_of
 from clusterspec.reports.digest import Entry
 from clusterspec.reports.model import Cause
 
+# The word that was printed for each exit status.
 WORDS = {Status.OK: "green", Status.RED: "red", Status.INTERRUPTED: "interrupted"}
 
 
 def of_causes(causes: Sequence[Cause | Finding], shown: set[tuple[str, str]]) -> Iterator[str]:
-    """Yield output lines for each cause whose object and reason are not in `shown`, and add them to it."""
+    """Yield the console lines for each problem that has not been printed yet.
+
+    Args:
+        causes: The problems, as findings or as the `Cause` records of a saved run.
+        shown: The (object, reason) pairs that were already printed. This function adds to the set.
+    """
     for cause in causes:
         if (cause.object, cause.reason) not in shown:
             shown.add((cause.object, cause.reason))

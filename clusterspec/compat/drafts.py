@@ -1,4 +1,8 @@
-"""The former discovery API, keyed by plural resource names, and the former `Check.add`."""
+"""Backward compatibility: the old cluster discovery API and the removed method `Check.add`.
+
+Discovery lists a cluster's objects to draft an inventory, the file that describes the cluster. The old API
+identified resources by plural name ("ingresses"); the current API uses the kind ("Ingress").
+"""
 
 from __future__ import annotations
 
@@ -35,13 +39,20 @@ def _plural(kind: str) -> str:
     )
 
 
+# `_NAMES` maps each plural resource name to its kind, and `KINDS` maps it to its API group.
 _NAMES = {_plural(kind): kind for kinds in cluster.KINDS.values() for kind in kinds}
 KINDS: Mapping[str, str] = {_plural(kind): group for group, kinds in cluster.KINDS.items() for kind in kinds}
 
 
 @dataclass(frozen=True, init=False)
 class Reading(cluster.Cluster):
-    """A discovered cluster whose `objects` and `unread` are keyed by plural resource name."""
+    """A discovered cluster whose objects are keyed by plural resource name.
+
+    Attributes:
+        snapshot: The same objects in the form that the current API uses.
+        objects: The listed objects of each resource.
+        unread: The error message for each resource that could not be listed.
+    """
 
     snapshot: Objects = field(init=False, compare=False)
     objects: Mapping[str, tuple[JsonObject, ...]] = field(kw_only=True)
@@ -57,13 +68,13 @@ class Reading(cluster.Cluster):
         unread: Mapping[str, str] | None = None,
         groups: frozenset[str] | None = None,
     ) -> None:
-        known = {plural: _NAMES[plural] for plural in objects if plural in _NAMES}
+        kind_by_plural = {plural: _NAMES[plural] for plural in objects if plural in _NAMES}
         items = (
             {**item, "kind": kind, "apiVersion": item.get("apiVersion") or f"{KINDS[plural]}/v1".lstrip("/")}
-            for plural, kind in known.items()
+            for plural, kind in kind_by_plural.items()
             for item in objects[plural]
         )
-        complete = dict.fromkeys(known.values(), (EVERYWHERE,))
+        complete = dict.fromkeys(kind_by_plural.values(), (EVERYWHERE,))
         snapshot = Objects(items, datetime.now(UTC), complete, unread=unread)
         super().__init__(snapshot, server, version, identity, groups, secrets or {})
         vars(self).update(objects=objects, unread=snapshot.unread)
@@ -75,10 +86,10 @@ class Reading(cluster.Cluster):
 
 def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Reading:
     """List resources by plural name. With `secrets`, also list the names and keys of Secrets."""
-    wanted: dict[str, list[str]] = {}
+    kinds_by_group: dict[str, list[str]] = {}
     for plural in kinds:
-        wanted.setdefault(KINDS[plural], []).append(_NAMES[plural])
-    discovered = cluster.Cluster.of(api, wanted)
+        kinds_by_group.setdefault(KINDS[plural], []).append(_NAMES[plural])
+    discovered = cluster.Cluster.of(api, kinds_by_group)
     discovered = cluster.add_secret_keys(discovered, api) if secrets else discovered
     objects = {_plural(kind): tuple(discovered.snapshot.all(kind)) for kind in discovered.snapshot.complete}
     unread = {_plural(kind): error for kind, error in discovered.snapshot.unread.items()}
@@ -106,7 +117,10 @@ def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> s
 
 
 def add(self: Any, folder: Path, asked: Sequence[Scenario]) -> None:
-    """Add scenarios to a saved run and regenerate its report. Formerly a method of `Check`."""
+    """Append the scenario results in `asked` to the run saved in `folder`, and regenerate its report.
+
+    This function was a method of `Check`, so `self` is a `Check`.
+    """
     run, now = store.load(folder), text.timestamp(datetime.now(UTC))
     scenarios = (*run.scenarios, *(replace(scenario, started=now) for scenario in asked))
     Recorder(folder.parent.parent, self._redactor).whole_run(replace(run, scenarios=scenarios, finished=now))

@@ -1,4 +1,4 @@
-"""Exit codes of the former ``python -m`` entry points."""
+"""Backward compatibility: exit codes of old entry points such as ``python -m provisioning``."""
 
 from __future__ import annotations
 
@@ -8,7 +8,10 @@ from clusterspec.cli.output import Handler, Status, run_and_print
 
 
 def formerly(handler: Handler, given: argparse.Namespace) -> int:
-    """Run a command and print its result. Every error gives exit code 1."""
+    """Run a command, print its result and return the exit code that earlier releases used.
+
+    `given` holds the parsed command-line arguments. Every error except an interruption gives exit code 1.
+    """
     command_result = run_and_print(handler, given)
     return (
         1

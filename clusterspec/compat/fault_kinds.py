@@ -1,4 +1,7 @@
-"""Support for custom fault kinds that override or call `FaultKind` methods by their former names."""
+"""Support for custom fault kinds that override or call `FaultKind` methods by their former names.
+
+A fault kind is a class that injects one type of failure into a cluster and reverts it afterwards.
+"""
 
 from __future__ import annotations
 
@@ -6,11 +9,18 @@ from typing import Any
 
 from clusterspec.compat import members
 
+# Maps each old method name to the current name.
 _METHODS = {"_harm": "_inject", "_undo": "_revert", "_undone": "_is_reverted", "_look": "_save"}
 
 
 def with_both_names(hook: Any) -> Any:
-    """Return the ``__init_subclass__`` of `FaultKind`. hook: the one that it has inherited."""
+    """Add the old method names to `FaultKind`, and return its new ``__init_subclass__``.
+
+    The new hook makes a subclass's override take effect under both the old and the current name.
+
+    Args:
+        hook: The inherited ``__init_subclass__``, which is bound to `FaultKind`.
+    """
     base = hook.__self__
     members.add_former_names(base, _METHODS)
     return members.find_attribute(base, "__init_subclass__")

@@ -1,4 +1,8 @@
-"""Former ways to construct a finding: from strings, from `dataclasses.asdict`, and as a `Defect`."""
+"""Backward compatibility: older ways to construct a `Finding`, the record of one detected problem.
+
+Earlier releases built findings from plain strings, from the output of `dataclasses.asdict`, and through the
+`Defect` class. ``former.toml`` applies the decorators in this module to the methods of `Finding`.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import asdict, replace
 from typing import Any
 
+# The old positional parameters of `Finding` that follow `object` and `reason`, in order.
 _AFTER_REASON = (
     "message",
     "remediation",
@@ -19,6 +24,7 @@ _AFTER_REASON = (
     "affects",
     "effects",
 )
+# The positional parameters of `Defect`, in order.
 _OF_A_DEFECT = (
     *("object", "reason", "message", "evidence", "remediation", "check", "related", "because", "needed_by"),
     *("latent", "young", "suspect", "since", "aside", "rule", "level", "permanent", "outdated"),
@@ -32,9 +38,12 @@ def _module(name: str) -> Any:
 
 
 def from_strings(initialise: Callable[..., None]) -> Callable[..., None]:
-    """Let ``Finding("Deployment wiki/wiki", "IndexStale", warning=True)`` make a finding."""
+    """Wrap `Finding.__init__` so that it accepts strings and dicts in place of typed values.
 
-    def accept(self: Any, object: str, reason: str, *given: Any, **named: Any) -> None:  # noqa: A002 - its keyword
+    An example is ``Finding("Deployment wiki/wiki", "IndexStale", warning=True)``.
+    """
+
+    def accept(self: Any, object: str, reason: str, *given: Any, **named: Any) -> None:  # noqa: A002 - public name
         if len(given) > len(_AFTER_REASON):
             raise TypeError("Finding() has too many positional arguments")
         named.update(zip(_AFTER_REASON, given, strict=False))
@@ -64,7 +73,7 @@ def _is_list(value: object) -> bool:
 
 
 def _restore_tuples(fields: dict[str, Any]) -> dict[str, Any]:
-    """JSON and YAML turn tuples into lists."""
+    """Convert list values back to tuples, which a round trip through JSON or YAML turns into lists."""
     return {name: tuple(value) if _is_list(value) else value for name, value in fields.items()}
 
 
@@ -95,7 +104,7 @@ def _restore_rule(fields: dict[str, Any]) -> Any:
 
 
 def about_text(of: Any) -> Any:
-    """Let `Finding.of` accept the object as a string, which probes used to allow."""
+    """Wrap the class method `Finding.of` so that it accepts the affected object as a string or a `Ref`."""
     make = of.__func__
 
     @functools.wraps(make)
@@ -107,7 +116,10 @@ def about_text(of: Any) -> Any:
 
 
 def by_all_words(equals: Callable[[Any, Any], Any]) -> Callable[[Any, Any], Any]:
-    """Compare findings from custom steps by all fields, so that a set keeps each distinct message."""
+    """Wrap `Finding.__eq__` so that findings from users' own steps are compared by all their old fields.
+
+    Such findings have no rule. The stricter comparison lets a set keep findings that differ only in their message.
+    """
 
     def compare(self: Any, other: Any) -> Any:
         is_equal = equals(self, other)
@@ -136,9 +148,15 @@ class _LikeFinding(type):
 
 
 class Defect(metaclass=_LikeFinding):
-    """A `Finding`, with its arguments in another order, and by default the rule of its reason."""
+    """The old class for health findings. Calling it returns a `Finding`.
+
+    Positional arguments follow the old order. If `rule` is omitted, it is looked up in the catalogue by `reason`.
+    """
 
 
 def stated(self: Any, *, suspect: bool = False) -> Any:
-    """Return the finding for a step to report. Formerly `Defect.stated`."""
+    """Return a copy of the finding for a step to report. Formerly the method `Defect.stated`.
+
+    With `suspect`, the copy is marked as a possible cause rather than a confirmed one.
+    """
     return replace(self, suspect=suspect or self.suspect)

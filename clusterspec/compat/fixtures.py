@@ -1,4 +1,8 @@
-"""A pytest plugin: the fixtures that only users' steps still request, and the former names in step modules."""
+"""A pytest plugin that keeps users' step definitions from earlier releases working.
+
+The plugin provides a fixture that built-in steps no longer use, restores old names in the built-in step modules,
+and lets calls with an old parameter list obtain their missing arguments from fixtures.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 
 @pytest.fixture
 def listing(api: Api) -> Any:
-    """The platform's objects; each kind is listed once in a scenario."""
+    """Return a `Listing`, which fetches each kind of Kubernetes object at most once per scenario."""
     return importlib.import_module("clusterspec.compat.listings").Listing(api)
 
 
@@ -23,7 +27,10 @@ def listing(api: Api) -> Any:
 def pytest_make_collect_report(
     collector: pytest.Collector,
 ) -> Generator[None, pytest.CollectReport, pytest.CollectReport]:
-    """Add the former names to a built-in step module that pytest has loaded by its path, past our import hook."""
+    """Add the old names to a built-in step module after pytest has collected it.
+
+    pytest loads the module by file path, which bypasses the import hook that normally adds these names.
+    """
     report = yield
     if report.passed and isinstance(collector, pytest.Module):
         file, steps = collector.path.resolve(), (paths.PACKAGE / "steps").resolve()
@@ -37,7 +44,7 @@ def pytest_make_collect_report(
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
-    """Give former calls of step functions access to the fixtures of the running test."""
+    """Expose the running test's fixtures to step functions that are called with an old parameter list."""
     request = getattr(item, "_request", None)
     if not request:
         return (yield)

@@ -1,4 +1,12 @@
-"""Earlier versions of step functions, for calls whose arguments the present versions cannot use."""
+"""Backward compatibility: earlier implementations of pytest-bdd step functions.
+
+Users' code may call a built-in step function with an old parameter list. If the current function cannot use those
+arguments, the ``[signatures]`` section of ``former.toml`` routes the call to a function here.
+
+Most arguments are fixtures. `record` saves an observed value for the report and returns the value. `eventually`
+polls until a condition holds. A `Vantage` is a machine or pod from which requests and commands are run. The helper
+`existing` requires a collection to be non-empty and returns it.
+"""
 
 # ruff: noqa: S101 - steps assert
 
@@ -41,7 +49,7 @@ _CENTURY_DAYS = 36500
 
 
 def _import_steps(name: str) -> Any:
-    """A step module binds its scenarios when it is imported, so only the one in use may be imported."""
+    """Import one step module on demand. Importing binds its scenarios, so unused modules must stay unloaded."""
     return importlib.import_module(current(f"steps.{name}"))
 
 
@@ -51,7 +59,7 @@ def build_timeouts(seconds: float) -> Mapping[str, Timeouts]:
 
 
 def compute_remaining_time(self: Any, minutes: int, hold: float = 0.0) -> Timeouts:
-    """`ColdStart.within`: return the rest of a time limit that began at power-on."""
+    """Return the remainder of a time limit that began at power-on. Formerly `ColdStart.within`."""
     return self.left(Timeouts(within=60 * minutes), hold)
 
 
@@ -90,7 +98,7 @@ def assert_upgrades_have_commits(flux: object, record: Recorder) -> None:
 
 
 def assert_invalid_grant(late: object) -> None:
-    """Assert that the token endpoint rejected an expired code."""
+    """Assert that `late`, the token endpoint's response to an expired code, is an invalid_grant error."""
     assert isinstance(late, RefusedExchange), "the token endpoint did not reject the expired code"
     assert late.error == "invalid_grant", f"the error is {late.error}; expected invalid_grant"
 
@@ -108,7 +116,7 @@ def assert_signed_out(signed_out: object) -> None:
 
 
 def wait_for_acme_connections(eventually: Wait, senders: dict[str, Vantage], acme: Acme) -> None:
-    """Wait until every sender can connect to the ACME server."""
+    """Wait until every pod in `senders` can connect to the ACME server."""
     server = urlsplit(acme.chosen.directory)
     eventually(
         lambda: tuple(traffic.find_egress_failures(senders, server.hostname or "", server.port or 443)),
@@ -119,13 +127,17 @@ def wait_for_acme_connections(eventually: Wait, senders: dict[str, Vantage], acm
 
 
 def wait_for_websites(eventually: Wait, monitor: object, record: Recorder, seconds: int) -> None:
-    """Wait until all websites respond. The failed component only selects the limit, so any will do."""
+    """Wait up to `seconds` until all websites respond.
+
+    The current step uses the name of the failed component only to select a timeout. All timeouts are equal here, so
+    "pod" is an arbitrary choice.
+    """
     steps = _import_steps("networking.vps_proxy_resilience")
     steps.websites_are_up_again(eventually, monitor, record, build_timeouts(seconds), "pod")
 
 
 def list_hypervisor_volumes(workstation: Vantage, inventory: Planned, record: Recorder) -> object:
-    """Return the volumes that the inventory's residue command prints."""
+    """Return the hypervisor's volumes, as listed by the inventory's ``rebuild.residue.volumes`` command."""
     assert inventory.rebuild, "the inventory has no [rebuild] table"
     volumes = planned.read_command_output(
         workstation, inventory.rebuild.residue["volumes"], inventory.rebuild.root
@@ -141,13 +153,13 @@ def assert_no_orphaned_disk(api: Api, record: Recorder, disks: Sequence[str]) ->
 
 
 def list_key_blocks(checkout: Repository, record: Recorder) -> object:
-    """Return each block that creates a tailnet key, and whether it runs in every plan."""
+    """Map each Terraform block that creates a tailnet auth key to whether it runs in every plan."""
     blocks = record("whether each runs in every plan", automation.tailnet_keys(checkout), _REPOSITORY)
     return existing("block that creates a key for the tailnet", blocks)
 
 
 def assert_keys_on_demand(keys: Mapping[str, bool]) -> None:
-    """Assert that no block creates a key in every plan."""
+    """Assert that no Terraform block creates a new auth key in every plan."""
     for block, in_every_plan in keys.items():
         assert not in_every_plan, f"{block} creates a key in every plan"
 
@@ -181,7 +193,7 @@ def assert_service_responds(
 
 
 def assert_span_accepted(reply: object, record: Recorder) -> None:
-    """Assert that the collector responded with 200."""
+    """Assert that the trace collector responded to a submitted span with HTTP 200."""
     record("the collector's answer", reply, "a pod on the first worker")
     assert isinstance(reply, Response), str(reply)
     assert reply.status == HTTPStatus.OK, str(reply)
@@ -205,7 +217,7 @@ def assert_secrets_complete(api: Api, record: Recorder) -> None:
 
 
 def assert_sealing_pair_unchanged(credential: CredentialFile, pair_before: object, record: Recorder) -> None:
-    """Assert that the sealing key pair is still the given one."""
+    """Assert that the Sealed Secrets key pair still equals `pair_before`."""
     assert record("the sealing key pair", sealing_pair(credential)) == pair_before, (
         "the sealing key pair changed"
     )

@@ -1,6 +1,10 @@
-"""The upgrade gate's former API in the `nightly` package."""
+"""Backward compatibility: the upgrade gate API that the `nightly` package used to provide.
 
-# ruff: noqa: PLC0415 - a wrapper is imported with its module, which verify imports
+The upgrade gate compares test runs from before and after a cluster upgrade to decide whether the upgrade broke
+anything. It is now implemented in `verify.gate`.
+"""
+
+# ruff: noqa: PLC0415 - avoids an import cycle: `verify` imports `nightly.command`, which loads this module
 
 from __future__ import annotations
 
@@ -19,7 +23,10 @@ if TYPE_CHECKING:
 
 
 def with_step(run: Callable[..., Any]) -> Callable[..., Any]:
-    """Let `nightly.command.run` run a step of the gate."""
+    """Wrap `nightly.command.run` so that it still accepts `step`, the phase of the upgrade gate to run.
+
+    The call goes to `verify.gate.run` if `step` is set, unless the `test` or `first` option is set as well.
+    """
 
     @functools.wraps(run)
     def call(
@@ -36,13 +43,14 @@ def with_step(run: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def compared(then: PastRun, now: PastRun) -> tuple[Outcome, str]:
-    """Evaluate an upgrade from the summaries of the runs before and after it."""
+    """Evaluate an upgrade from the summaries of the run before it (`then`) and the run after it (`now`)."""
     from clusterspec.verify import gate
 
     return gate.evaluate_upgrade(_run(then), _run(now))
 
 
 def _run(past: PastRun) -> Run:
+    """Expand a run summary into the minimal `Run` that the upgrade gate can evaluate."""
     scenarios = (
         Scenario(
             scenario,

@@ -1,4 +1,7 @@
-"""Functions and constants that were removed from the `health` package."""
+"""Backward compatibility: functions and constants that were removed from the `health` package.
+
+That package finds problems in a snapshot of a cluster's objects. ``former.toml`` maps the old names to this module.
+"""
 
 from __future__ import annotations
 
@@ -19,18 +22,25 @@ from clusterspec.health.storage import claims
 from clusterspec.health.workloads import next_pods
 from clusterspec.jsonobjects import JsonObject
 
+# Labels of references between objects: to a certificate, and to an issuer or secret store.
 CERTIFICATE = "its certificate"
 SUPPLIERS = frozenset({"its issuerRef", "its secretStoreRef", "its storeRef"})
 
 
 def of_lifecycle(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the findings of deletions, PVCs, drains and conversions."""
+    """Yield problems with deletions, PVCs, node drains and CRD conversions.
+
+    Formerly ``health.lifecycle.analyze``.
+    """
     for analyzer in (deletions, claims, drains, conversions):
         yield from analyzer.analyze(snapshot)
 
 
 def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield latent problems that would surface at the next pod start, node drain or attack."""
+    """Yield latent problems that would surface at the next pod start, node drain or attack.
+
+    `known` holds the findings that other analyzers have already reported. Formerly ``health.risks.analyze``.
+    """
     platform_analyzers = (conditions, flux_controllers, stores)
     for analyzer in (
         *platform_analyzers,
@@ -46,13 +56,13 @@ def of_risks(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
 
 @property
 def is_log(evidence: Evidence) -> bool:
-    """Whether the evidence is quoted from a container log."""
+    """Whether the evidence is quoted from a container log. This property is attached to `Evidence`."""
     return evidence.source.startswith("log ")
 
 
 def is_suspended_by_hand(item: JsonObject) -> bool:
-    """Whether a person has suspended or paused an object apart from its manifest.
+    """Return whether an object was suspended or paused manually rather than through its manifest.
 
-    item: of a snapshot, or as the API returns it.
+    `item` is a Kubernetes object, either from a snapshot or directly from the API server.
     """
     return any(suspensions._find_manual_write(item, switch) for switch in suspensions._RULE_BY_SUSPEND_FIELD)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001

@@ -1,7 +1,8 @@
-"""Serves the former names when a program imports them.
+"""An import hook that keeps the module and attribute names of earlier releases importable.
 
-A moved module is the module itself, so no class loads twice. Only a checkout serves the names without the prefix, such
-as ``probes.dns``: in an installed package they would hide the user's own modules.
+``former.toml`` lists the old names. Importing a moved module by its old name returns the same module object as the
+new name, so no class is defined twice. Names without the "clusterspec." prefix, such as ``probes.dns``, work only
+in a Git checkout, because in an installed package they would shadow the user's own modules.
 """
 
 from __future__ import annotations
@@ -33,17 +34,26 @@ _FORMER_MODULES = frozenset({*MOVED, *SPLIT})
 _FORMER_PARENTS = frozenset(
     current(name.rpartition(".")[0]).removeprefix(PREFIX) for name in _FORMER_MODULES if "." in name
 )
+# The modules that must be patched with old names after they are loaded.
 _AMENDED = frozenset({*SPLIT, *NAMES, *KEYWORDS, *SIGNATURES, *WRAPPERS, *_FORMER_PARENTS})
 _ABSENT = object()
 
 
 def install() -> None:
-    """Put the finder first: pytest's would load a second copy of a module, to rewrite its assertions."""
+    """Put the import hook first in `sys.meta_path`.
+
+    Otherwise pytest's hook would load a second copy of a moved module in order to rewrite its assertions.
+    """
     sys.meta_path[:] = [_FINDER, *(finder for finder in sys.meta_path if finder is not _FINDER)]
 
 
 def serve(name: str, package: str) -> None:
-    """Make a package at the top of a checkout an alias, or run it. name: the caller's ``__name__``."""
+    """Redirect an old top-level package of the checkout to its current location.
+
+    Args:
+        name: The caller's ``__name__``. For "__main__", the current package is run instead of imported.
+        package: The old package name, such as "probes".
+    """
     if name == "__main__":
         runpy.run_module(current(package), run_name=name, alter_sys=True)
     elif name == package:
@@ -61,24 +71,27 @@ class _Finder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None, /
     ) -> ModuleSpec | None:
-        short = fullname.removeprefix(PREFIX)
-        if short == fullname:
-            is_served = "." in short and short.partition(".")[0] in self.packages
-            return _alias(fullname, current(short)) if is_served else None
-        if short not in MOVED and short not in _AMENDED:
+        unprefixed_name = fullname.removeprefix(PREFIX)
+        if unprefixed_name == fullname:
+            is_served = "." in unprefixed_name and unprefixed_name.partition(".")[0] in self.packages
+            return _alias(fullname, current(unprefixed_name)) if is_served else None
+        if unprefixed_name not in MOVED and unprefixed_name not in _AMENDED:
             return None
-        others = (finder for finder in sys.meta_path if finder is not self)
-        spec = next(filter(None, (finder.find_spec(fullname, path, target) for finder in others)), None)
-        # A folder without a loader is what Git leaves of a package: its __pycache__.
+        other_finders = (finder for finder in sys.meta_path if finder is not self)
+        spec = next(
+            filter(None, (finder.find_spec(fullname, path, target) for finder in other_finders)), None
+        )
+        # Ignore a spec without a loader: it is a removed package's directory, which only holds __pycache__.
         if spec and spec.loader:
             spec.loader = cast("Any", _Amending(spec.loader))
             return spec
-        if short in MOVED:
-            return _alias(fullname, current(short))
-        return ModuleSpec(fullname, cast("Any", _Gone()), is_package=short in _FORMER_PARENTS)
+        if unprefixed_name in MOVED:
+            return _alias(fullname, current(unprefixed_name))
+        return ModuleSpec(fullname, cast("Any", _Gone()), is_package=unprefixed_name in _FORMER_PARENTS)
 
 
 def _alias(former: str, present: str) -> ModuleSpec | None:
+    """Return a spec that imports module `present` under the name `former`, or None if it does not exist."""
     try:
         real = find_spec(present)
     except ModuleNotFoundError:
@@ -91,7 +104,7 @@ def _alias(former: str, present: str) -> ModuleSpec | None:
 
 
 class _Moved:
-    """Puts the real module in the place of its alias."""
+    """A loader that registers the current module in `sys.modules` under its old name."""
 
     def __init__(self, real: ModuleSpec) -> None:
         self._real = real
@@ -133,14 +146,16 @@ class _Amending:
 
 
 def amend(module: ModuleType, name: str) -> None:
-    """Give a loaded module its former names. name: its importable name."""
-    short = name.removeprefix(PREFIX)
-    if short not in _AMENDED:
+    """Add the old names from ``former.toml`` to a loaded module whose full import name is `name`."""
+    unprefixed_name = name.removeprefix(PREFIX)
+    if unprefixed_name not in _AMENDED:
         return
-    vars(module)["__getattr__"] = partial(_former, module, short, vars(module).get("__getattr__"))
-    if listed := vars(module).get("__all__"):
-        vars(module)["__all__"] = list(dict.fromkeys((*listed, *_public(NAMES.get(short, ())))))
-    Amendments(module, short).apply()
+    vars(module)["__getattr__"] = partial(_former, module, unprefixed_name, vars(module).get("__getattr__"))
+    if exported_names := vars(module).get("__all__"):
+        vars(module)["__all__"] = list(
+            dict.fromkeys((*exported_names, *_public(NAMES.get(unprefixed_name, ()))))
+        )
+    Amendments(module, unprefixed_name).apply()
 
 
 def _public(names: Iterable[str]) -> list[str]:
@@ -148,7 +163,14 @@ def _public(names: Iterable[str]) -> list[str]:
 
 
 def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
-    """Resolve a former module attribute. own: the module's original ``__getattr__``, if any."""
+    """Resolve an old attribute name. This function becomes the module's ``__getattr__``.
+
+    Args:
+        module: The module whose attribute is requested.
+        short: The module's name without "clusterspec.".
+        own: The module's original ``__getattr__``, or None.
+        name: The requested attribute.
+    """
     if name in NAMES.get(short, ()):
         return Amendments(module, short).load_target(NAMES[short][name])
     if name == "__all__":  # "from module import *"
@@ -158,7 +180,7 @@ def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
             for holder in (module, *successors)
             for key in (*vars(holder), *NAMES.get(holder.__name__.removeprefix(PREFIX), ()))
         )
-    # "from package import module" asks here first, and must go on to import it.
+    # "from package import module" tries this function first. For a real submodule it must fail, so Python imports it.
     if not name.startswith("__") and not PathFinder.find_spec(name, vars(module).get("__path__", [])):
         for former in (f"{short}.{name}", f"{stored(module.__name__)}.{name}"):
             if former in _FORMER_MODULES:

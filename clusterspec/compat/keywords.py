@@ -1,4 +1,7 @@
-"""Former names of parameters, fields and methods."""
+"""Backward compatibility: wrappers that keep renamed keyword arguments, fields and methods working.
+
+Throughout this module, `names` maps each old name to the name that replaced it.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ from typing import Any, TypeVar, cast
 from clusterspec.compat import members
 
 __tracebackhide__ = True
-# As in `inspect`, which is too slow to import at every start.
+# These code flags are copied from `inspect`, which is too slow to import at every start.
 _CO_GENERATOR = 0x20
 _CO_COROUTINE = 0x80
 
@@ -18,23 +21,24 @@ T = TypeVar("T", bound=Callable[..., Any])
 
 
 def formerly(**names: str) -> Callable[[T], T]:
-    """Let a function or class accept former names: ``@formerly(hopeless="abort_if")``.
+    """Return a decorator that keeps old names working: ``@formerly(old_name="new_name")``.
 
-    A function accepts them as keywords. A class does so when it is called, and has them as attributes.
+    A decorated function accepts the old names as keyword arguments. A decorated class accepts them in its
+    constructor and also exposes them as attributes.
     """
 
     def decorate(subject: T) -> T:
         if not isinstance(subject, type):
             return cast("T", _accepting(subject, names))
-        kind = cast("Any", subject)
+        decorated_class = cast("Any", subject)
         for old, new in names.items():
-            if old not in vars(kind):
-                setattr(kind, old, _alias(new))
-        if "__init__" in vars(kind):
-            kind.__init__ = _accepting(kind.__init__, names)
-        elif "__new__" in vars(kind):
-            kind.__new__ = _accepting(vars(kind)["__new__"], names)
-        return cast("T", kind)
+            if old not in vars(decorated_class):
+                setattr(decorated_class, old, _alias(new))
+        if "__init__" in vars(decorated_class):
+            decorated_class.__init__ = _accepting(decorated_class.__init__, names)
+        elif "__new__" in vars(decorated_class):
+            decorated_class.__new__ = _accepting(vars(decorated_class)["__new__"], names)
+        return cast("T", decorated_class)
 
     return decorate
 
@@ -57,7 +61,10 @@ def adapt_method(cls: type, name: str, names: Mapping[str, str]) -> None:
 
 
 def resolve_keyword(function: object, names: Mapping[str, str], keyword: str) -> str:
-    """Follow a keyword through its renames. A name that the function has as a parameter keeps that meaning."""
+    """Return the current name of a keyword argument, following successive renames.
+
+    A name that is still a parameter of `function` is not translated further.
+    """
     parameters = _list_parameters(function)
     for _ in names:
         if keyword not in parameters:
@@ -73,12 +80,15 @@ def _list_parameters(function: Any) -> tuple[str, ...]:
 
 
 def returning_a_wait(make: Callable[..., Any]) -> Callable[..., Any]:
-    """Let the waits that the fixtures ``eventually`` and ``holds`` give accept ``patience``."""
+    """Wrap the factory behind the polling fixtures ``eventually`` and ``holds``.
+
+    The polling functions that `make` returns then accept ``patience``, the old name of ``timeouts``.
+    """
     return lambda *given: _accepting(make(*given), {"patience": "timeouts"})
 
 
 def method(implementation: object, name: str, former: str) -> Callable[..., Any]:
-    """Return a method of an object that may implement a protocol by its former names."""
+    """Return the object's method with the old name `former` if it exists, and otherwise the method `name`."""
     return getattr(implementation, former, None) or getattr(implementation, name)
 
 
@@ -87,6 +97,7 @@ def _alias(name: str) -> property:
 
 
 def _accepting(function: Any, names: Mapping[str, str]) -> Any:
+    """Wrap a function so that old keyword names are translated before each call."""
     descriptor: Any = function.__class__
     if descriptor in {staticmethod, classmethod}:
         return function.__class__(_accepting(function.__func__, names))

@@ -1,4 +1,8 @@
-"""The manual account linking that a Gitea restore needed before the lab backed up its identity provider."""
+"""Backward compatibility: relinks a restored Gitea account to a recreated SSO user.
+
+In earlier releases, the lab (the local test cluster) backed up Gitea but not the identity provider. After a
+restore, the user had to be recreated, and the Gitea account had to be updated with the user's new OIDC subject.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,10 @@ if TYPE_CHECKING:
 
 
 def create_again(self: GiteaData, username: str) -> Person:
-    """Create the user at the identity provider, and enter the new subject in Gitea's account of that name."""
+    """Recreate a user at the identity provider, and store the new OIDC subject in the Gitea account.
+
+    ``former.toml`` attaches this function to `GiteaData` as a method.
+    """
     person, gitea = self.people.make(username=username), self.accounts.administration("gitea")
     linked = {"login_name": self.people.subject(person)}
     gitea.call("PATCH", f"/api/v1/admin/users/{quote(username)}", linked, basic(gitea.access), expected=(OK,))

@@ -1,4 +1,9 @@
-"""The former `Listing`, which lists each kind on first use, and the `health` checks that took one."""
+"""Backward compatibility: the `Listing` class and the health checks that took one as an argument.
+
+A `Listing` is a cache of Kubernetes objects that fetches each kind on first use. The current checks take a
+`Snapshot`, a fixed set of objects, so the functions here build a snapshot and call the current check. A `Template`
+is a workload's pod template; the `templates` arguments select the workloads to check.
+"""
 
 from __future__ import annotations
 
@@ -33,13 +38,13 @@ SCRATCH_NAMESPACE = re.compile(r"clusterspec-[0-9a-f]{8}-")
 
 
 class Objects(objects.Objects, ABC):
-    """Objects by kind and name, without those that scenarios create."""
+    """A lazily filled cache of Kubernetes objects. It omits clusterspec's own test objects."""
 
     def __init__(self) -> None:
         super().__init__((), datetime.now(UTC), {})
 
     def of(self, kind: str, namespace: str | None = None) -> Mapping[Ref, JsonObject]:
-        """Return the objects of a kind, which are listed the first time."""
+        """Return the objects of a kind, fetching them on first use."""
         if kind not in self.complete:
             for item in self._listed(kind):
                 if not is_ours(item):
@@ -63,14 +68,17 @@ class Objects(objects.Objects, ABC):
 
 
 class Listing(Objects):
-    """The objects of a cluster with all their values. Methods raise CannotObserve."""
+    """The complete objects of a live cluster. Methods raise `CannotObserve` if a kind cannot be listed."""
 
     def __init__(self, api: Api) -> None:
         super().__init__()
         self.api = api
 
     def may_list(self, *kinds: str) -> None:
-        """Record the permissions for kinds that are listed only if an object refers to one."""
+        """Declare that the scenario needs RBAC permission to list these kinds.
+
+        Use this method for kinds that are fetched only when another object refers to them.
+        """
         rights.need(*snapshots.get_list_permissions(*kinds))
 
     def _listed(self, kind: str) -> Iterable[JsonObject]:
@@ -94,13 +102,16 @@ def called(item: JsonObject) -> Ref:
 
 
 def snapshot_for(listing: Listing, check: Check, templates: Iterable[Template] | None = None) -> Snapshot:
-    """Return a snapshot of the kinds that a scenario reads. templates: only their workloads."""
-    subject = scenario_of(check)
-    kinds = (*subject.kinds, *subject.needs, *subject.reads)
+    """Return a snapshot of the kinds that the health check named `check` reads.
+
+    If `templates` is given, only their workloads are included as the objects to check.
+    """
+    scenario = scenario_of(check)
+    kinds = (*scenario.kinds, *scenario.needs, *scenario.reads)
     if templates is None:
         items = [item for kind in kinds for item in listing.all(kind)]
     else:
-        items = [item for kind in kinds if kind not in subject.kinds for item in listing.all(kind)]
+        items = [item for kind in kinds if kind not in scenario.kinds for item in listing.all(kind)]
         items += (template.item for template in templates)
     versioned = ({"apiVersion": api_version(item["kind"]), **item} for item in items)
     return of_objects(versioned, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, (EVERYWHERE,)))
@@ -112,7 +123,7 @@ def stated(defects: Iterable[Finding]) -> list[Finding]:
 
 
 def unschedulable(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
-    """Return the workloads whose pods would not find a node again, or the tainted nodes that are the reason."""
+    """Find workloads whose pods could not be rescheduled, or the tainted nodes that would prevent it."""
     return stated(rescheduling.check_rescheduling(snapshot_for(listing, "scheduling", templates)))
 
 
@@ -127,22 +138,22 @@ def missing_objects(listing: Listing, templates: Iterable[Template]) -> list[Fin
 
 
 def missing_secrets(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
-    """Return the missing Secrets and keys of Secrets, also those for pulling images."""
+    """Find missing Secrets and Secret keys, including image pull Secrets."""
     return stated(of_scenario(snapshot_for(listing, "next-secrets", templates), "next-secrets"))
 
 
 def without_controller(listing: Listing) -> list[Finding]:
-    """Return the pods that are meant to keep running, and that nothing would create again."""
+    """Find long-running pods that no controller would recreate."""
     return stated(of_scenario(snapshot_for(listing, "controllers"), "controllers"))
 
 
 def without_renewal(listing: Listing) -> Iterator[Finding]:
-    """Yield the Secrets of cert-manager that are in use, and that no Certificate or several write."""
+    """Find cert-manager Secrets that are in use but are managed by no Certificate, or by more than one."""
     yield from stated(of_scenario(snapshot_for(listing, "renewal"), "renewal"))
 
 
 def webhooks_in_their_own_way(listing: Listing) -> list[Finding]:
-    """Return the webhooks that must admit their own pods: once all of these are gone, none is created again."""
+    """Find admission webhooks that must admit their own pods, and so cannot recover if all pods are lost."""
     return stated(of_scenario(snapshot_for(listing, "webhooks"), "webhooks"))
 
 
@@ -157,7 +168,7 @@ def granted_to_anybody(listing: Listing) -> list[Finding]:
 
 
 def administering_pods(listing: Listing, trusted: Collection[str]) -> Iterator[Finding]:
-    """Yield the bindings by which a pod outside the trusted namespaces may do everything in the cluster."""
+    """Find RBAC bindings that give cluster-admin access to pods outside the `trusted` namespaces."""
     yield from stated(grants.find_cluster_admin_pods(snapshot_for(listing, "administrators"), trusted))
 
 

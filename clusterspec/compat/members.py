@@ -1,4 +1,7 @@
-"""Former names of methods and properties, for callers and for subclasses that override them."""
+"""Backward compatibility: keeps the old names of renamed methods and properties working.
+
+Callers can use either name, and a subclass that overrides one name overrides the other as well.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ __tracebackhide__ = True
 
 
 class Alias:
-    """A class attribute that stands for another attribute of the same object."""
+    """A descriptor that forwards access from the attribute `name` to the attribute `target`."""
 
     def __init__(self, name: str, target: str) -> None:
         self.name = name
@@ -57,7 +60,10 @@ def defines(cls: type, name: str) -> bool:
 
 
 def add_former_names(cls: type, renames: Mapping[str, str]) -> None:
-    """Let members be used and overridden by their former names. renames: the next name of each former name."""
+    """Let class members be accessed and overridden by their old names.
+
+    `renames` maps each old name to its replacement, which may itself have been renamed later.
+    """
     for former, target in renames.items():
         setattr(cls, former, Alias(former, target))
     synonyms: dict[str, list[str]] = {}
@@ -68,7 +74,10 @@ def add_former_names(cls: type, renames: Mapping[str, str]) -> None:
 
 
 def _link_overrides(synonyms: list[list[str]], subclass: type) -> None:
-    """Point all names of each member at the name under which the subclass, or one of its mixins, overrides it."""
+    """Make an override in a subclass, or in one of its mixins, apply under all names of the member.
+
+    Each list in `synonyms` holds the current name and the old names of one member.
+    """
     for names in synonyms:
         for base in subclass.__mro__:
             if implemented := next((name for name in names if defines(base, name)), None):

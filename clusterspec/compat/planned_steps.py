@@ -1,4 +1,12 @@
-"""Former steps of planned scenarios, from before those scenarios tested behaviour."""
+"""Backward compatibility: removed step functions of the scenarios for planned platform features.
+
+Those scenarios now test behaviour with other steps, but users' code may still call these functions.
+
+`record` saves an observed value for the report and returns the value. ``with blaming(rule, object)`` reports a
+failed assertion as a finding of that rule about that object. A `Vantage` is a machine or pod from which requests
+are sent. `inventory` describes the cluster, and `names` queries its DNS zone. The VPS is the public server in front
+of the cluster, and runs the secondary name server.
+"""
 
 # ruff: noqa: S101 - steps assert
 
@@ -44,13 +52,14 @@ from clusterspec.steps.vocabulary.subjects import CLUSTER, first, first_named
 from clusterspec.steps.wiring import At, InPod
 
 OK = 200
+# The source that the report shows for values read from the Git repository.
 FROM = "the repository"
 REPOSITORY = Ref("Repository", "", "")
 FILE = "/shared/file"
 
 
 def vps_accepts_updates(pod_on: At, inventory: Planned, record: Recorder) -> None:
-    """From a pod the API of the VPS' name server is reachable at its tailnet address."""
+    """Assert that a pod can reach the PowerDNS API of the VPS at its tailnet (VPN) address."""
     pod, address = pod_on(inventory.workers[0].name), inventory.address_of("vps", "tailnet_address")
     outcome = record("the API of the VPS' name server", tcp.connect(pod, address, API_PORT, timeout=3.0), pod)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
@@ -60,7 +69,7 @@ def vps_accepts_updates(pod_on: At, inventory: Planned, record: Recorder) -> Non
 def parent_zone_has_the_address(
     internet: Vantage, inventory: Planned, names: Names, record: Recorder
 ) -> None:
-    """From the public internet the parent zone has the test website's address."""
+    """Assert that the parent zone's name server resolves the test website to the address of the VPS."""
     server, host = _parent(inventory), inventory.services["test-app"].host or names.domain
     answer = record(
         f"{host} at the parent zone", dns.query(internet, server, host, "A", recurse=False), internet
@@ -70,21 +79,21 @@ def parent_zone_has_the_address(
 
 
 def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> None:
-    """The SOA at the VPS has a refresh of {least:d} to {most:d} minutes."""
+    """Assert that the SOA refresh interval on the VPS is between `least` and `most` minutes."""
     soa = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
     with blaming(NOT_YET_BUILT, names.zone):
         assert least * 60 <= soa.refresh <= most * 60, str(soa)
 
 
 def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
-    """One of the running pods is behind the DNS VIP."""
+    """Assert that one of the `running` pods is the primary name server behind the DNS VIP."""
     pod = record("the pod behind the DNS VIP", powerdns.pod(api, running[0].namespace, names.primary))
     with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
         assert pod.name in {pod.name for pod in running}, str(pod)
 
 
 def serials_agree(names: Names, record: Recorder) -> None:
-    """The VPS has the primary's serial."""
+    """Assert that the VPS and the primary name server report the same SOA serial."""
     serials = record("the serials", [names.soa(names.at_primary).serial, names.soa(names.at_vps).serial])
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         assert serials[0] == serials[1]
@@ -102,7 +111,7 @@ def _parent(inventory: Planned) -> str:
 def has_extension(
     workstation: Vantage, inventory: Planned, talosconfig: Path | None, record: Recorder, extension: str
 ) -> None:
-    """Every worker has the extension {extension}."""
+    """Assert that every worker node has the given Talos system extension."""
     with blaming(NOT_YET_BUILT, CLUSTER):
         assert inventory.node.services == "talos", "the nodes do not run Talos"
     extensions_by_node = {
@@ -122,7 +131,7 @@ def has_extension(
 
 
 def runs_headscale(vps: Vantage, record: Recorder) -> None:
-    """The VPS runs Headscale."""
+    """Assert that Headscale is running on the VPS."""
     with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
         assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
             "the VPS runs no Headscale"
@@ -130,7 +139,7 @@ def runs_headscale(vps: Vantage, record: Recorder) -> None:
 
 
 def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
-    """Of the ports on which the VPS listens, only 443 offers TLS to the public internet."""
+    """Assert that 443 is the only port on which the VPS offers TLS to the internet."""
     address, ports = inventory.address_of("vps"), record("the listening ports", listening.ports(vps), vps)
     handshakes = {port: tls.handshake(internet, address, port, inventory.dns.parent) for port in ports}
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
@@ -144,7 +153,7 @@ def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Re
 def registry_serves(
     workstation: Vantage, inventory: Planned, acme: Acme, record: Recorder, image: str, project: str
 ) -> None:
-    """From the operator's workstation the registry serves {image} of {project}."""
+    """Assert that the operator's workstation can list the tags of an image in a Harbor project."""
     url = f"https://{inventory.host_of('harbor')}/v2/{project}/{image}/tags/list"
     answer = record(url, http.get(workstation, url, verify=acme.chosen.roots), workstation)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
@@ -152,17 +161,17 @@ def registry_serves(
 
 
 def _listed(answer: Response | NetworkFailure) -> str | None:
-    """Return the name of the image whose tags a registry lists; None if it lists none."""
+    """Return the image name from a registry's tag list response, or None if the request failed."""
     return answer.json().get("name") if isinstance(answer, Response) and answer.status == OK else None
 
 
 def folders_that_declare(checkout: Repository, record: Recorder, resource: str) -> tuple[str, ...]:
-    """The folders of the repository that declare a {resource}."""
+    """Return the directories that declare a Terraform resource of this type. At least one must exist."""
     return existing(resource, record("the folders", automation.declaring(checkout, resource), FROM))
 
 
 def folders_are_applied(api: Api, record: Recorder, folders: tuple[str, ...]) -> None:
-    """A Terraform object of the cluster applies each of them, and is Ready."""
+    """Assert that each directory in `folders` is applied by a Ready Terraform object in the cluster."""
     applied = record("the folders of Terraform objects that are Ready", automation.applied_folders(api))
     unapplied = [folder for folder in folders if folder not in applied]
     with blaming(NOT_YET_BUILT, Ref("Folder", "", next(iter(unapplied), ""))):
@@ -170,14 +179,14 @@ def folders_are_applied(api: Api, record: Recorder, folders: tuple[str, ...]) ->
 
 
 def tls_is_generated(checkout: Repository, record: Recorder) -> None:
-    """The repository has an Ingress that is written without TLS and rendered with it."""
+    """Assert that rendering the repository adds TLS settings to at least one Ingress."""
     ingresses = record("the Ingresses that get their TLS", automation.given_tls(checkout), FROM)
     with blaming(NOT_YET_BUILT, REPOSITORY):
         assert ingresses, "no Ingress gets its TLS settings when it is rendered"
 
 
 def ownership_is_checked(checkout: Repository, record: Recorder) -> None:
-    """A pre-commit hook of the repository checks ownership."""
+    """Assert that the repository has a pre-commit hook that checks for objects with two owners."""
     hooks = record("the hooks that check ownership", automation.ownership_hooks(checkout), FROM)
     with blaming(NOT_YET_BUILT, REPOSITORY):
         assert hooks, "no hook is clusterspec-decisions, or has “owner” in its id or name"
@@ -186,7 +195,7 @@ def ownership_is_checked(checkout: Repository, record: Recorder) -> None:
 def own_website_is_in_cluster(
     workstation: Vantage, internet: Vantage, inventory: Planned, acme: Acme, record: Recorder
 ) -> None:
-    """The public internet gets the ingress controller's certificate for the parent domain."""
+    """Assert that the parent domain presents the same certificate publicly as at the ingress VIP."""
     host, roots = inventory.dns.parent, acme.chosen.roots
     handshakes = {
         "at the ingress VIP": tls.handshake(workstation, str(inventory.vips.ingress), PORT, host, roots),
@@ -199,13 +208,14 @@ def own_website_is_in_cluster(
 
 
 def _same(inside: object, outside: object) -> bool:
+    """Return whether both TLS handshakes returned the same certificate, and `inside` verified it."""
     if not isinstance(inside, Handshake) or not isinstance(outside, Handshake):
         return False
     return inside.verified and inside.fingerprints[0] == outside.fingerprints[0]
 
 
 def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
-    """An NFS StorageClass."""
+    """Return the first StorageClass with an NFS provisioner, and fail if there is none."""
     storage_classes = record("the StorageClasses", storage.classes(api))
     with blaming(
         NONE_EXISTS, Ref("StorageClass", "", ""), "Install an NFS provisioner, with a StorageClass."
@@ -217,7 +227,7 @@ def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
 
 
 def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) -> None:
-    """The pod on the first worker writes a file."""
+    """Write a file to the shared volume from the first worker's pod. `sharers` maps node names to pods."""
     pod = sharers[inventory.workers[0].name]
     process = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {pod.namespace} > {FILE}"])
     with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
@@ -225,7 +235,7 @@ def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) ->
 
 
 def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], record: Recorder) -> None:
-    """The pod on the second worker reads the same content."""
+    """Assert that the second worker's pod reads the content that `write_file` wrote."""
     pod = sharers[inventory.workers[1].name]
     process = record(
         "the file", in_pod(pod.namespace, pod.name).run(["cat", FILE]), "a pod on the second worker"
@@ -235,21 +245,21 @@ def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], rec
 
 
 def has_graphics(running: tuple[Running, ...]) -> None:
-    """Each running pod has a GPU."""
+    """Assert that each running pod has a GPU."""
     lacking = [pod for pod in running if not pod.graphics]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
         assert [str(pod) for pod in lacking] == []
 
 
 def also_runs(running: tuple[Running, ...], product: str) -> None:
-    """Each running pod also runs {product}."""
+    """Assert that each running pod also runs the application `product`."""
     lacking = [pod for pod in running if not pod.runs(product)]
     with blaming(NOT_YET_BUILT, first("Pod", lacking)):
         assert [str(pod) for pod in lacking] == []
 
 
 def objects_are_ready(api: Api, record: Recorder, kind: str) -> None:
-    """An object of the kind {kind} exists, and all of them are Ready."""
+    """Assert that at least one object of this kind exists, and that all such objects are Ready."""
     instances = existing(kind, record(f"the objects of the kind {kind}", resources.list_resources(api, kind)))
     unready = [resource for resource in instances if not resource.meets("Ready")]
     with blaming(CONDITION_NOT_MET, first_named(kind, (resource.name for resource in unready))):

@@ -1,4 +1,4 @@
-"""Former functions of the modules that read Flux and rollouts."""
+"""Backward compatibility: removed helpers that parse Flux objects, object references and rollout status."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 
 def applied(entry: str) -> tuple[str, str, str, str]:
-    """Return the kind, group, namespace and name in a Flux inventory entry."""
+    """Parse an id from a Flux Kustomization's ``status.inventory`` into kind, group, namespace and name."""
     parsed_entry = flux.inventory_entry(entry)
     return parsed_entry.kind, parsed_entry.group, parsed_entry.namespace, parsed_entry.name
 
@@ -25,5 +25,5 @@ def source_of(kustomization: JsonObject) -> Ref:
 
 
 def ready_pods(item: JsonObject) -> int:
-    """Return how many pods of a workload are ready; 0 for another object."""
+    """Return the number of ready pods of a workload, or 0 if the object is not a workload."""
     return RolloutStatus("Deployment", item).ready or RolloutStatus("DaemonSet", item).ready

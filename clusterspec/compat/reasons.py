@@ -1,4 +1,8 @@
-"""Adapters for functions and classes that took a reason string and now take a `Rule`."""
+"""Adapters for functions and classes that took a reason string and now take a `Rule`.
+
+A `Rule` defines one type of problem, and its reason is its CamelCase name. Snapshot rules are the rules that are
+checked against a snapshot of the cluster's objects. ``former.toml`` installs these adapters for older callers.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +14,7 @@ from typing import Any
 from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
 
+# The `reason` attribute of classes that now store a `rule` instead.
 reason = property(lambda self: self.rule.reason)
 
 
@@ -18,9 +23,9 @@ def by_reason(function: Callable[..., Any]) -> Callable[..., Any]:
 
     @functools.wraps(function)
     def call(*given: Any, **named: Any) -> Any:
-        place = _place(function)
-        if place < len(given):
-            given = (*given[:place], _rule(given[place]), *given[place + 1 :])
+        rule_index = _place(function)
+        if rule_index < len(given):
+            given = (*given[:rule_index], _rule(given[rule_index]), *given[rule_index + 1 :])
         named.update({key: _rule(named[key]) for key in ("rule", "reason") if key in named})
         return function(*given, **named)
 
@@ -29,10 +34,12 @@ def by_reason(function: Callable[..., Any]) -> Callable[..., Any]:
 
 @functools.cache
 def _place(function: Callable[..., Any]) -> int:
+    """Return the position of the function's ``rule`` parameter."""
     return list(inspect.signature(function).parameters).index("rule")
 
 
 def _rule(given: Rule | str) -> Rule:
+    """Convert a reason string to the catalogue's rule of that exact name, or else to a new, empty rule."""
     if isinstance(given, Rule):
         return given
     declared_rule = catalogue.rule_of(given)

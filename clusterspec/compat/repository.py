@@ -1,4 +1,7 @@
-"""Classes and constants that were removed from the `repository` package."""
+"""Backward compatibility: classes and constants that were removed from the `repository` package.
+
+That package reads a GitOps repository and renders its manifests with Kustomize.
+"""
 
 from __future__ import annotations
 
@@ -16,13 +19,26 @@ from clusterspec.repository.reading.sources import Sources, path_of
 from clusterspec.repository.reading.substitution import Variables
 from clusterspec.repository.values import Document, Object, Place, Unread
 
+# The timeout for rendering, in seconds.
 PATIENCE = float(limits.RENDER_SECONDS)
+# A function that returns the Flux Kustomizations that a given Kustomization creates.
 Children = Callable[[Object], Iterable[Object]]
 
 
 @dataclass(slots=True)
 class Building:
-    """The steps of ``read``, for a program that takes them one by one. It adds to ``unread`` and ``renders``."""
+    """The stages of rendering a repository, for programs that call each stage separately.
+
+    Attributes:
+        renderer: Runs Kustomize.
+        known: The repository's kustomization files.
+        folders: The repository's directories.
+        written: The Kubernetes objects as they appear in the source files, before rendering.
+        sources: The parsed source documents. No method uses this field any more.
+        scopes: Tells which kinds are namespaced and which are cluster-scoped.
+        unread: The inputs that could not be read or rendered. The methods append to this list.
+        renders: A record of each Kustomize build. The methods append to this list.
+    """
 
     renderer: Renderer
     known: Kustomizations
@@ -39,27 +55,30 @@ class Building:
         return rendering
 
     def ask_ahead(self) -> None:
-        """Start the renders of the folders that no other one refers to."""
+        """Start rendering, in the background, the directories that no other kustomization includes."""
         for folder in self.known.tops():
             self.renderer.start_render(folder)
 
     def children(self, one: Object) -> Iterator[Object]:
-        """The Flux Kustomizations among the rendered objects of a Kustomization."""
+        """Render the Flux Kustomization `one`, and return the Flux Kustomizations in the output."""
         rendered = self.renderer.start_render(path_of(one), one.get("spec", default={})).result()
         return filter(flux.is_kustomization, self.objects(rendered, str(one), None))
 
     def clusters(self, found: Iterable[FluxKustomization]) -> Iterator[Cluster]:
-        """The cluster of each root."""
+        """Build one `Cluster` from each root Flux Kustomization in `found`."""
         building = Clusters(self._rendering(), self.written, Sources(self.written, self.folders))
         return (building.cluster(Root(kustomization)) for kustomization in found)
 
     def objects(self, rendered: Rendered, renderer: str, variables: Variables | None) -> tuple[Object, ...]:
-        """The objects of a render, with variables substituted."""
+        """Substitute the variables in Kustomize output, and parse the result into objects."""
         text = variables.substitute(rendered.text) if variables else rendered.text
         return self._rendering().objects(text, renderer, Place(renderer))
 
     def standalone(self, covered: frozenset[str], *, tell: bool) -> None:
-        """Render the folders outside of Flux; with ``tell``, report failed renders as unread."""
+        """Render the top-level directories that are not in `covered`, the set that Flux applies.
+
+        If `tell` is true, rendering failures are added to `unread`.
+        """
         self._rendering().standalone(
             [folder for folder in self.known.tops() if folder not in covered], tell=tell
         )

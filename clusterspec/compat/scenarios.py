@@ -1,4 +1,9 @@
-"""The former ids of scenarios, which pins, inventories and roadmaps may still have: ``former_scenarios.toml``."""
+"""Translates the scenario ids of earlier releases to current ids, using ``former_scenarios.toml``.
+
+Users' inventories, roadmaps and pins files (the expected result of each scenario) may still contain old ids. An id
+may select a row of a Gherkin Examples table in brackets, as in ``planned-service[Syncthing, *]``, where "*" matches
+any text.
+"""
 
 from __future__ import annotations
 
@@ -14,12 +19,15 @@ T = TypeVar("T")
 
 @cache
 def table() -> dict[str, str]:
-    """Return the present id of each former one; "" if there is none."""
+    """Map each old scenario id to its current id, or to "" if the scenario has no replacement."""
     return tomllib.loads(Path(__file__).with_name("former_scenarios.toml").read_text(encoding="utf-8"))
 
 
 def successors(word: str) -> list[str]:
-    """Return the current ids for a former scenario selector; "" for a scenario without a replacement."""
+    """Return the current ids that replace the old id `word`, or an empty list if it is not an old id.
+
+    The list contains "" for a scenario that was removed without a replacement.
+    """
     name, bracket, row = word.partition("[")
     current_ids: list[str] = []
     for old, new in table().items():
@@ -31,10 +39,14 @@ def successors(word: str) -> list[str]:
 
 
 def renamed(pins: Mapping[str, T]) -> dict[str, T]:
-    """Re-key pins by current scenario id and drop removed scenarios. A pin under a current id wins."""
+    """Return the expected results in `pins` keyed by current scenario id, without removed scenarios.
+
+    If a scenario is listed under both ids, the entry under the current id takes precedence.
+    """
     former = {new: pin for name, pin in pins.items() for new in successors(name) if new and "*" not in new}
     return former | {name: pin for name, pin in pins.items() if not successors(name)}
 
 
 def _overlap(one: str, other: str) -> bool:
+    """Return whether either row selector, read as a glob pattern, matches the other."""
     return fnmatchcase(one, other) or fnmatchcase(other, one)

@@ -1,4 +1,9 @@
-"""Lets step functions and constructors be called with the parameter lists of earlier releases."""
+"""Lets step functions and constructors be called with the parameter lists of earlier releases.
+
+The ``[signatures]`` section of ``former.toml`` holds the old lists. A wrapper matches each call against the current
+list and the old ones. If several fit, it picks the list for which it recognizes the most argument values, and
+prefers the current list in a tie. Arguments that an old call lacks usually come from pytest fixtures.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +21,13 @@ active_requests: list[Any] = []
 
 
 class _Signature(NamedTuple):
-    """implementation: the "module:function" that handles these parameters; "" for the present function."""
+    """One current or old parameter list of a function.
+
+    Attributes:
+        parameters: The parameter names, in order.
+        required: The parameters that have no default.
+        implementation: The "module:function" that handles such calls, or "" if the current function does.
+    """
 
     parameters: list[str]
     required: set[str]
@@ -30,7 +41,11 @@ class _Signature(NamedTuple):
 
 
 def accept_signatures(function: Any, entries: Sequence[str], load_target: Callable[[str], Any]) -> Any:
-    """Wrap a function so that it also accepts the parameter lists in its ``[signatures]`` entry."""
+    """Wrap a function so that it also accepts the parameter lists in its ``[signatures]`` entry.
+
+    Each of `entries` is a comma-separated parameter list, in which a trailing "=" marks an optional parameter. The
+    list may be followed by " -> module:function", a separate implementation that `load_target` imports.
+    """
 
     def rename(keyword: str) -> str:
         return keywords.resolve_keyword(function, getattr(function, "former_names", {}), keyword)
@@ -106,11 +121,11 @@ _RECOGNIZERS: dict[str, Callable[[Any], bool]] = {
     "person": lambda value: hasattr(value, "username"),
     "late": lambda value: not hasattr(value, "answers"),
 }
-"""Tests for the parameters that distinguish two lists of equal length, and whose values need not be fixtures."""
+"""Tells by parameter name whether a non-fixture value fits. Used to choose between signatures of equal length."""
 
 
 def _count_recognized(arguments: Mapping[str, Any], rename: Callable[[str], str]) -> int:
-    """Count the arguments that evidently belong to their parameter: its fixture, or a value of its type."""
+    """Count the arguments that pass their `_RECOGNIZERS` test or are the fixture of the same name."""
     recognized = {
         rename(name)
         for name, recognizes in _RECOGNIZERS.items()
@@ -140,6 +155,7 @@ def _complete_arguments(
 def _supply_argument(
     function: Any, name: str, arguments: Mapping[str, Any], load_target: Callable[[str], Any]
 ) -> Any:
+    """Return a value for the new parameter `name`, derived from the old arguments or taken from a fixture."""
     if name == "api" and "listing" in arguments:
         return arguments["listing"].api
     if name == "timeouts" and arguments.keys() & {"seconds", "minutes"}:

@@ -1,4 +1,8 @@
-"""The checks of a file's version from before each file had a `Format`."""
+"""Backward compatibility: old helpers that write stored files and check their format version.
+
+Callers used to pass the newest supported version as a number. The current code describes each type of file with a
+`Format` object, so these helpers build a `Format` from that number.
+"""
 
 from __future__ import annotations
 
@@ -11,6 +15,7 @@ from clusterspec.state.formats import Format
 
 
 def _format(newest: int) -> Format:
+    """Return a `Format` that accepts versions 1 to `newest`, with migrations that change nothing."""
     return Format("file", newest, migrations=dict.fromkeys(range(1, newest), dict))
 
 
@@ -20,7 +25,7 @@ def require(document: Mapping[str, Any], newest: int) -> None:
 
 
 def readable(file: Path, document: Mapping[str, Any], newest: int) -> None:
-    """Raise UserError if what a file contains has a newer version than this release knows."""
+    """Raise `UserError` if `document`, the parsed content of `file`, has a version later than `newest`."""
     from clusterspec.inventory.problem import refusing_unreadable  # noqa: PLC0415 - `repository` needs no inventory
 
     with refusing_unreadable():

@@ -1,4 +1,9 @@
-"""Lets functions that now take findings and links also accept stored causes and hops."""
+"""Backward compatibility: converts the record types of saved reports for functions that used to take them.
+
+A `Cause` is the saved form of a `Finding`, which describes one problem. A `Hop` is the saved form of a `Link`, one
+component on the path of a request. ``former.toml`` applies these decorators to functions that now take `Finding`
+and `Link` objects.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +15,7 @@ from clusterspec.reports.model import Cause, Hop
 
 
 def _typed(value: Any) -> Any:
+    """Convert a `Cause` to a `Finding` and a `Hop` to a `Link`. Return other values unchanged."""
     return (
         finding_of(value) if isinstance(value, Cause) else link_of(value) if isinstance(value, Hop) else value
     )

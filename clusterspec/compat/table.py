@@ -1,7 +1,9 @@
-"""The entries of ``former.toml``, and the names by which saved runs know a module.
+"""Parses ``former.toml``, which maps the Python names of earlier releases to their current names.
 
-Every command imports this module, and `tomllib` is too slow for thousands of entries. The file therefore has one entry
-per line, and a module's lines are parsed when they are first needed. A test compares the result with `tomllib`'s.
+This module also translates between a module's current name and its original name, which saved test runs use.
+
+Every command imports this module, and `tomllib` is too slow for thousands of entries. The file therefore has one
+entry per line, and a module's lines are parsed on first use. A test checks that `tomllib` gives the same result.
 """
 
 from __future__ import annotations
@@ -16,7 +18,7 @@ PACKAGES = (
     *("applications", "diagnosis", "discovery", "faults", "fixtures", "inventory", "nightly", "preflight"),
     *("probes", "provisioning", "reports", "repository", "steps", "workbench"),
 )
-"""The packages that were at the top of a checkout."""
+"""The packages that were top-level directories of the repository before they moved into `clusterspec`."""
 _ENTRY = re.compile(r'(?m)^"(?:[^":]+:)?([^"]+)" *= *([^#\n]+)')
 _LINES_OF_ONE_MODULE = re.compile(r'\n"([^":]+):.*(?:\n"\1:.*)*')
 _KEYWORD = re.compile(r'(\w+)"? *= *"(\w+)"')
@@ -43,10 +45,11 @@ def _parse_entries(lines: str) -> dict[str, Any]:
 _SECTIONS = _read_sections()
 _MODULES = _parse_entries(_SECTIONS["modules"])
 MOVED: Mapping[str, str] = {old: new for old, new in _MODULES.items() if isinstance(new, str)}
-"""Former name and later name, both without the prefix."""
+"""Maps the old name of each moved module to its next name. Both omit the "clusterspec." prefix."""
 
 
 def _latest(short: str) -> str:
+    """Follow a module's renames to its current name. Both names omit the "clusterspec." prefix."""
     while short in MOVED:
         short = MOVED[short]
     return short
@@ -75,7 +78,7 @@ class _Section(Mapping[str, Mapping[str, Any]]):
 
 
 SPLIT: Mapping[str, list[str]] = {old: new for old, new in _MODULES.items() if old not in MOVED}
-"""The modules that have taken over names of a module."""
+"""Maps each module that was split up to the modules that now contain its definitions."""
 NAMES = _Section(_SECTIONS["names"])
 KEYWORDS = _Section(_SECTIONS["keywords"])
 SIGNATURES = _Section(_SECTIONS["signatures"])
@@ -84,15 +87,15 @@ _EARLIER = {new: old for old, new in reversed(list(MOVED.items()))}
 
 
 def current(name: str) -> str:
-    """Return the importable name of a module that had this name, or has it in a saved run."""
+    """Return the full current import name of a module, given any name that the module has had."""
     return PREFIX + _latest(name.removeprefix(PREFIX))
 
 
 def stored(module: str) -> str:
-    """Return the name by which saved runs know a module. It does not change when the module moves."""
+    """Return a module's original name, which saved runs use because it stays the same when the module moves."""
     if not module.startswith(PREFIX):
         return module
-    short = module.removeprefix(PREFIX)
-    while short in _EARLIER:
-        short = _EARLIER[short]
-    return short
+    unprefixed_name = module.removeprefix(PREFIX)
+    while unprefixed_name in _EARLIER:
+        unprefixed_name = _EARLIER[unprefixed_name]
+    return unprefixed_name

@@ -1,4 +1,4 @@
-"""Former plain-text table formatters of the commands."""
+"""Backward compatibility: the old plain-text formatters for the backup and preflight tables."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from clusterspec.reports.console import Style
 
 
 def of_backups(rows: Sequence[Row], now: datetime) -> list[str]:
-    """Return the table of backups as text, after an empty line."""
+    """Return an empty line followed by the lines of the backup table, or no lines if there are no rows."""
     return ["", *backups_table.format_table(rows, now, Style())] if rows else []
 
 
 def of_preflight(table: Iterable[preflight.Row], works: Iterable[str] = ()) -> str:
-    """Format the passed preflight checks and the table of failed ones."""
+    """Format the preflight checks that passed (`works`) and those that failed (`table`) as text."""
     return "\n".join(preflight.format_table(table, works, Style()))

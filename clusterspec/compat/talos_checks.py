@@ -1,4 +1,7 @@
-"""``talos_health.CHECKS``, which had the reason and the remediation of each check."""
+"""Backward compatibility: the removed constant ``talos_health.CHECKS``.
+
+It maps each Talos health check to the rule name (reason) and the remediation advice that a failure reports.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The former stash key for the request paths of website findings. Each finding now holds its own path."""
+"""Backward compatibility: the removed pytest stash key ``fixtures.tracing.WAYS``.
+
+The key stored the network path that each failed website request took. That path is now in `Finding.path`, and the
+key exists only so that old imports keep working.
+"""
 
 import pytest
 
