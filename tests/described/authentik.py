@@ -20,7 +20,7 @@ from tests.recorded import Answer, answers
 MARK = r"/api/v3(?!/repos)|/if/flow/|provider\.listed\("
 MODULES = {
     administration: (),
-    login: ("_FLOW =",),
+    login: ("_FLOW_PATH =",),
     pages: ("_FLOWS =", "base = issuer.partition"),
     products: (),
     settings: ("def of_keycloak", "def _read_users", "def ends_in_keycloak"),

@@ -8,7 +8,11 @@ from tests.unit.probes.monitors import loki
 
 MARK = r"/loki/api/|\.logs\(\)\."
 MODULES = {
-    grafana: ("def ", "class ", "_THROUGH ="),  # through Grafana: the test of that is in test_described.py
+    grafana: (
+        "def ",
+        "class ",
+        "_PROXY_HEALTH_PATHS =",
+    ),  # through Grafana: the test of that is in test_described.py
     logs: ("class VictoriaLogs",),
     strangers: ("QUESTIONS:", "def entrances"),
 }

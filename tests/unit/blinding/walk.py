@@ -112,7 +112,7 @@ ARGUMENTS: Mapping[str, object] = {
     "party": RelyingParty("app", URL, URL, ("openid",), "email", role="people"),
     "password": "pw",
     "product": "prometheus",
-    "places": {"one": "192.0.2.1"},
+    "addresses_by_name": {"one": "192.0.2.1"},
     "port": 443,
     "question": dns.message.make_query(HOST, "A"),
     "questions": ((HOST, "A"),),

@@ -50,7 +50,7 @@ def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
         "three": lambda _: never.wait(),
     }
     found = snapshot._collect_snapshots(
-        context.build_context(target()), {"a": (Snapshot, collectors)}, within=0.2
+        context.build_context(target()), {"a": (Snapshot, collectors)}, timeout_seconds=0.2
     )
     never.set()
     assert found["a"] == Snapshot(

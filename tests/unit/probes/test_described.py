@@ -93,7 +93,7 @@ def test_what_grafana_passes_on_to_loki_is_a_request_of_loki():
             "no conversation causes",
         ),
         ("loki", logs, 'direction="forward"', 'direction="forward", page=2', "query.page is not described"),
-        ("loki", logs, "_PAGE = 5000", "_PAGE = 9000", "is 9000, not integer min=1 max=5000"),
+        ("loki", logs, "_PAGE_SIZE = 5000", "_PAGE_SIZE = 9000", "is 9000, not integer min=1 max=5000"),
         ("loki", logs, "start=int(start * _NANO)", "start=int(start)", "query.start is 1799913600"),
         ("loki", logs, "X-Scope-OrgID", "X-Tenant", "header.X-Tenant is not described"),
     ],

@@ -177,7 +177,11 @@ def test_it_is_written_again_without_an_event_and_the_others_after_one(
     page: LivePage, recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(unfinished, "EVERY", 0.01)
-    for name, value in {"_MAX_INTERVAL_SECONDS": 0.01, "_OTHERS_EVERY": 0.0, "_OTHERS_SHARE": 1.0}.items():
+    for name, value in {
+        "_MAX_INTERVAL_SECONDS": 0.01,
+        "_OTHER_FILES_INTERVAL_SECONDS": 0.0,
+        "_OTHER_FILES_CPU_SHARE": 1.0,
+    }.items():
         monkeypatch.setattr(live, name, value)
     page.start()
     first = (tmp_path / "index.html").read_text()
