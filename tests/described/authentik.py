@@ -21,7 +21,7 @@ MARK = r"/api/v3(?!/repos)|/if/flow/|provider\.listed\("
 MODULES = {
     administration: (),
     login: ("_FLOW_PATH =",),
-    pages: ("_FLOWS =", "base = issuer.partition"),
+    pages: ("_FLOW_PATHS =", "base = issuer.partition"),
     products: (),
     settings: ("def of_keycloak", "def _read_users", "def ends_in_keycloak"),
     # The page of the setup is no part of the API.
