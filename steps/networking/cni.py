@@ -1,4 +1,4 @@
-"""Steps that check pod-to-pod traffic, Service routing and cluster DNS on every node.
+"""Steps that check traffic between pods, Service routing and cluster DNS on every node.
 
 A "greeter", or echo pod, is a test pod that responds to HTTP requests with its own name. Its response is a
 `Greeting`. `Balanced` summarizes repeated requests to a Service: the pods that responded, and the first failure. A

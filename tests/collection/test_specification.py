@@ -113,7 +113,7 @@ FAULTY = {
     "id_missing": Faulty("“It is hot” needs one tag @id:words-with-hyphens; it has none", place=4),
     "id_twice": Faulty("it has @id:a and @id:b", tag("@id:a @id:b"), place=5),
     "id_of_another": Faulty(
-        "“It is hot” has the id defined-twice-3 of features/lies/defined_twice.feature:4",
+        "“It is hot” has the id defined-twice-3, which is already used at features/lies/defined_twice.feature:4",
         tag("@id:defined-twice-3"),
         place=5,
     ),

@@ -50,7 +50,7 @@ def test_documents_comments_and_other_tests_select_nothing(placing):
         Change("platform/k8s/README.md", "", "new"),
         Change("requirements.lock", "", "new"),
         Change("clusterspec/probes/waiting.py", "def (", ""),
-        Change("clusterspec/faults/injection.py", "SHOWS = 1", "SHOWS = 2"),
+        Change("clusterspec/faults/injection.py", "SYMPTOM_TIMEOUTS = 1", "SYMPTOM_TIMEOUTS = 2"),
         Change("tests/proof/choosing.py", "LONGEST = 1", "LONGEST = 2"),
         Change("provisioning/lab/units/layer_01_infrastructure/backup_store.py", "UNIT = 1", ""),
         Change("fixtures/gone.py", "def pytest_configure(): ...", None),

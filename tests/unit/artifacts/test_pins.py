@@ -63,7 +63,8 @@ def test_the_inventory_chooses_among_the_versions_of_kubernetes():
 def test_a_lab_of_another_version_is_refused_with_those_that_exist():
     lab = load_inventory(LAB_INVENTORY)
     with pytest.raises(
-        UserError, match=r"no Kubernetes v1\.36\.3\n.*cluster\.kubernetes_version.*v1\.34\.3.*v1\.30\.3"
+        UserError,
+        match=r"does not support Kubernetes v1\.36\.3\n.*cluster\.kubernetes_version.*v1\.34\.3.*v1\.30\.3",
     ):
         fixed_settings.check(replace(lab, cluster=replace(lab.cluster, kubernetes_version="v1.36.3")))
 

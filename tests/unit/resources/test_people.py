@@ -136,7 +136,7 @@ def test_people_go_with_their_accounts_and_what_stays_there_is_said(
     own.remove()
     assert provider.known == {}
     assert everywhere.removed == [names], "once, however often the provider is asked"
-    assert said == ["left for the next run: the account at Gitea: away"]
+    assert said == ["cleanup is left for the next run: the account at Gitea: away"]
 
 
 def test_a_person_who_is_half_made_goes_too_and_a_provider_that_is_away_is_asked_once(
