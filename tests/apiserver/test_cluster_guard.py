@@ -215,7 +215,7 @@ def test_a_resume_recovers_the_kubeconfig_of_a_killed_run(owner):
 @pytest.mark.usefixtures("owner")
 def test_verify_runs_its_command_only_on_the_verified_cluster(servers):
     access, create = kubeconfig.find("config"), ["kubectl", "create", "configmap", "by-verify"]
-    with pytest.raises(UserError, match="leads kubectl to the context office"):
+    with pytest.raises(UserError, match="points kubectl to the context office"):
         command.run([*create, "--context=office"], access)
     with pytest.raises(UserError, match="the context office leads to the cluster"):
         command.run(create, kubeconfig.find("config", "office"), get_identity(servers["home"]))

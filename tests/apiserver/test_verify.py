@@ -121,7 +121,7 @@ def test_the_command_changes_the_cluster_that_is_verified(way, verify, server, t
 
 def test_a_command_for_another_cluster_is_not_run(verify, two_clusters, tmp_path):
     answer = verify("--context=loopback", *kubectl("--context", "other", "create", "configmap", "never"))
-    assert (answer["exit_status"], "leads kubectl to the context other" in answer["error"]) == (4, True)
+    assert (answer["exit_status"], "points kubectl to the context other" in answer["error"]) == (4, True)
     (tmp_path / "home.toml").rename(tmp_path / "inventory.toml")
     answer = verify("--", "touch", "ran")
     assert (answer["exit_status"], "in the current context other" in answer["error"]) == (4, True)
