@@ -138,7 +138,7 @@ def test_a_plan_observes_and_a_saved_plan_deletes(operations: Operations) -> Non
     operations.lab.root("worker1").rmdir()
     assert tofu(operations, SECOND, "plan", "-detailed-exitcode", only) == 2
     assert tofu(operations, SECOND, "plan", "-destroy", "-refresh=false", "-out=saved") == 0
-    with pytest.raises(UserError, match="no longer another"):
+    with pytest.raises(UserError, match="but the plan expects another"):
         operations.delete("volume", "worker0", "another")
     assert disk.exists()
     assert tofu(operations, SECOND, "apply", "saved") == 0
