@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import secrets
-
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import parts
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.target import Target
-from clusterspec.resources import objects
+from clusterspec.resources import cron_jobs
 from clusterspec.resources.drills import Drill
 from clusterspec.resources.run import Run
 
@@ -30,18 +28,7 @@ class BackupRuns(Drill):
         """
         path = f"/apis/batch/v1/namespaces/{self.namespace}/cronjobs/{self.cron_job}"
         cron_job = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
-        name = f"{self.cron_job}-{secrets.token_hex(3)}"
-        owner = {"apiVersion": "batch/v1", "kind": "CronJob", "controller": True}
-        owner |= {"name": self.cron_job, "uid": cron_job["metadata"]["uid"]}
-        metadata = {
-            "name": name,
-            "annotations": {"cronjob.kubernetes.io/instantiate": "manual"},
-            "ownerReferences": [owner],
-        }
-        spec = part(cron_job, "spec", "jobTemplate", "spec")
-        job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
-        objects.send(self._api, "POST", self._jobs, f"the Job {name}", job)
-        return name
+        return cron_jobs.start_job(self._api, cron_job)
 
     def variable(self, name: str) -> str:
         """Return the value of an environment variable in the CronJob's containers. Raises CannotObserve."""
