@@ -31,7 +31,7 @@ def modules(*folders: str) -> tuple[str, ...]:
 
 MACHINERY = modules("fixtures", "runner")
 """The modules of the core plugins: the fixtures and the scenario runner."""
-SHARED_STEPS = modules("steps/vocabulary")
+SHARED_STEPS = modules("steps/vocabulary", "steps/vocabulary/library")
 
 
 def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) -> None:

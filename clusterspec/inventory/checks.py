@@ -18,6 +18,7 @@ from clusterspec.inventory import (
     checks_public,
     checks_rebuild,
     checks_roadmap,
+    users,
 )
 from clusterspec.inventory.mistake import Mistake
 
@@ -30,6 +31,7 @@ CHECKS = (
     *checks_rebuild.CHECKS,
     *checks_extra.CHECKS,
     *checks_roadmap.CHECKS,
+    *users.CHECKS,
 )
 
 

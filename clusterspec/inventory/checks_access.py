@@ -90,7 +90,11 @@ def _check_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -
 
 def _check_credential_sources(credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
     for name, credential in credentials.items():
-        sources = [source for source in credential.__slots__ if getattr(credential, source) is not None]
+        sources = [
+            source
+            for source in credential.__slots__
+            if source != "hosts" and getattr(credential, source) is not None
+        ]
         if len(sources) != 1:
             yield Mistake(
                 f"credentials.{name}",

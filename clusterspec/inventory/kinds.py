@@ -106,6 +106,11 @@ def _validate_url(text: str, schemes: tuple[str, ...] = ("https",)) -> str:
     return text.replace(parts.netloc, parts.netloc.lower(), 1)
 
 
+def _validate_secret_host(text: str) -> str:
+    _validate_url(text if "//" in text else f"https://{text}", ("http", "https"))
+    return text
+
+
 def _validate_uuid(text: str) -> str:
     parsed = str(uuid.UUID(text))
     if parsed != text:
@@ -288,6 +293,15 @@ WebUrl = Annotated[
     Text,
     AfterValidator(lambda text: _validate_url(text, ("http", "https"))),
     Field(description='an "http://" or "https://" URL without a user name'),
+]
+SecretHost = Annotated[
+    str,
+    Field(
+        strict=True,
+        pattern=r"^(https?://)?([A-Za-z0-9_.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]+)?/?$",
+        description='"HOST" or "HOST:PORT" for HTTPS, or "http://HOST" to allow plain HTTP too',
+    ),
+    AfterValidator(_validate_secret_host),
 ]
 _UUID_HELP = "a UUID, as `kubectl get namespace kube-system` shows it"
 Uuid = Annotated[Text, AfterValidator(_validate_uuid), Field(description=_UUID_HELP)]

@@ -66,6 +66,7 @@ from clusterspec.inventory.services import (
 from clusterspec.inventory.signin import SignIn
 from clusterspec.inventory.tailnet import Tailnet
 from clusterspec.inventory.talos import Talos
+from clusterspec.inventory.users import User
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,6 +183,8 @@ class Inventory(Table):
     """restore tests"""
     rotation: Rotation | None = None
     """a password that a scenario may change"""
+    users: Mapping[str, User] = field(default_factory=dict[str, User])
+    """the accounts that [your own scenarios](../docs/your-scenarios.md) sign in with"""
 
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:
@@ -189,7 +192,7 @@ class Inventory(Table):
         # Bypass attribute hooks: the `Strict` subclass raises LeftOut when an omitted section is read.
         dns = object.__getattribute__(self, "dns")
         object.__setattr__(self, "patience", {**timeouts.defaults(dns), **self.patience})
-        for section in ("vantages", "relying_parties", "services", "credentials", "extra"):
+        for section in ("vantages", "relying_parties", "services", "credentials", "extra", "users"):
             object.__setattr__(self, section, Tables(section, getattr(self, section)))
 
     @property

@@ -382,3 +382,5 @@ class Credential(Table):
     command: kinds.Command | None = None
     """a command that prints the secret (for a kubeconfig: the kubeconfig), such as `["pass", "show", "cluster/gitea"]`.
     It runs on this machine whenever the secret is needed"""
+    hosts: tuple[kinds.SecretHost, ...] | None = None
+    """the only hosts to which your own scenarios may send the secret as `{credentials.NAME}`; default: none"""

@@ -1,0 +1,106 @@
+"""The comparisons that library steps share, such as `is "ok"`, `contains "admin"` and `is at least 3`."""
+
+from __future__ import annotations
+
+import json
+import operator
+import re
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import cast
+
+from clusterspec.steps.vocabulary.library.declaration import QUOTED_TEXT, unescape_quotes
+from clusterspec.steps.vocabulary.library.placeholders import Lookup, expand_text, format_value
+
+_BOUNDS: Mapping[str, Callable[[Decimal, Decimal], bool]] = {
+    "is at least": operator.ge,
+    "is at most": operator.le,
+    "is more than": operator.gt,
+    "is less than": operator.lt,
+}
+_NEGATIONS = {
+    "is not": "is",
+    "does not contain": "contains",
+    "does not match": "matches",
+    "is not empty": "is empty",
+}
+_BINARY = "|".join((*_BOUNDS, "is not", "is", "contains", "does not contain", "matches", "does not match"))
+_NUMBER = r"-?\d+(?:\.\d+)?(?:[eE][-+]?\d{1,3})?"
+_OPERAND = rf'"{QUOTED_TEXT}"|{_NUMBER}|true|false'
+COMPARISON = rf"(?P<comparison>(?:{_BINARY}) (?:{_OPERAND})|exists|does not exist|is empty|is not empty)"
+"""Captures a comparison in the group `comparison`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """A condition on a value. A quoted operand is compared as text, so "1.10" differs from "1.1"."""
+
+    verb: str
+    operand: str | None = None
+    is_quoted: bool = False
+
+    def holds(self, actual: object) -> bool:
+        """Return whether a value meets the condition.
+
+        None is a missing value. It only meets `does not exist`, so that a mistyped field does not pass `is not`.
+        """
+        if actual is None or self.verb in {"exists", "does not exist"}:
+            return (actual is None) == (self.verb == "does not exist")
+        if self.verb in _BOUNDS:
+            number = _parse_number(actual)
+            return number is not None and _BOUNDS[self.verb](number, Decimal(self.operand or ""))
+        return self._test(_NEGATIONS.get(self.verb, self.verb), actual) != (self.verb in _NEGATIONS)
+
+    def _test(self, verb: str, actual: object) -> bool:
+        text, operand = format_value(actual), self.operand or ""
+        if verb == "is empty":
+            return actual in ("", [], (), {})
+        if verb == "is":
+            return self._equals(actual)
+        if verb == "matches":
+            return re.search(operand, text) is not None
+        if isinstance(actual, list | tuple | dict):
+            return any(map(self._equals, cast("Collection[object]", actual)))
+        return operand in text
+
+    def _equals(self, actual: object) -> bool:
+        if not self.is_quoted and (number := _parse_number(self.operand)) is not None:
+            return _parse_number(actual) == number
+        text = format_value(actual)
+        if isinstance(actual, list | tuple | dict):
+            try:
+                return json.loads(text) == json.loads(self.operand or "")
+            except ValueError:
+                return False
+        return (text if self.is_quoted else text.lower()) == self.operand
+
+    def __str__(self) -> str:
+        if self.operand is None:
+            return self.verb
+        return f'{self.verb} "{self.operand}"' if self.is_quoted else f"{self.verb} {self.operand}"
+
+
+def _parse_number(value: object) -> Decimal | None:
+    text = format_value(value).strip()
+    return Decimal(text) if re.fullmatch(_NUMBER, text) else None
+
+
+def parse_comparison(written: str, lookup: Lookup) -> Comparison:
+    """Parse the text that `COMPARISON` captured. Raises ValueError for an operand that does not suit the verb."""
+    if not (match := re.fullmatch(rf"({_BINARY}) ({_OPERAND})", written)):
+        return Comparison(written)
+    verb, operand = match.groups()
+    is_pattern = verb in {"matches", "does not match"}
+    if is_quoted := operand.startswith('"'):
+        operand = expand_text(unescape_quotes(operand[1:-1]), lookup, re.escape if is_pattern else str)
+    if verb in _BOUNDS and _parse_number(operand) is None:
+        raise ValueError(f'`{verb}` needs a number, not "{operand}"')
+    if not operand and verb not in {"is", "is not"}:
+        raise ValueError(f"`{verb}` needs a text that is not empty")
+    if is_pattern:
+        try:
+            re.compile(operand)
+        except re.error as error:
+            raise ValueError(f'"{operand}" is not a regular expression: {error}') from None
+    return Comparison(verb, operand, is_quoted)

@@ -1,0 +1,177 @@
+"""The state that the library steps of one scenario share: values, the current user, sessions and clean-up."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any, cast
+from urllib.parse import urlsplit
+
+import pytest
+
+from clusterspec.inventory.users import get_origin, is_allowed
+from clusterspec.provisioning.secret import Secret
+from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library.comparisons import Comparison, parse_comparison
+from clusterspec.steps.vocabulary.sentences import Sentence
+
+JOURNEY = pytest.StashKey["Journey"]()
+
+
+@dataclass(frozen=True, slots=True)
+class Account:
+    """A user from the inventory's `[users]`, with the secrets loaded."""
+
+    name: str
+    username: str
+    password: Secret
+    totp_seed: Secret | None
+    hosts: tuple[str, ...]
+
+    def allows(self, url: str) -> bool:
+        """Return whether the password and one-time codes may be sent to a URL."""
+        return is_allowed(url, self.hosts)
+
+
+@dataclass(slots=True)
+class Actor:
+    """One user's state in a scenario.
+
+    Attributes:
+        name: The name in `[users]`, or "" for the anonymous user.
+        base_url: The URL to which paths are appended.
+        get_cookie_header: Takes a URL, and returns the Cookie header that the user's browser would send, or "".
+
+    """
+
+    name: str
+    base_url: str = ""
+    get_cookie_header: Callable[[str], str] | None = field(default=None, repr=False)
+
+
+def get_credential_name(placeholder: str) -> str:
+    """Return NAME for the placeholder `credentials.NAME`, and "" for any other."""
+    table, _, name = placeholder.partition(".")
+    return name if table == "credentials" and "." not in name else ""
+
+
+class Journey:
+    """Resolves the arguments of library steps, and holds what one step leaves for the next."""
+
+    def __init__(self, sentence: Sentence, read_credential: Callable[[str], str]) -> None:
+        self.sentence = sentence
+        self.current = Actor("")
+        self.cleanups: list[tuple[str, Callable[[], object]]] = []
+        self._read_credential = read_credential
+        self._actors = {"": self.current}
+        # The first character is a letter, so the value is valid as a DNS label and as an identifier.
+        self._values: dict[str, object] = {"unique": f"u{secrets.token_hex(5)}"}
+        self._secret_hosts: dict[str, Sequence[str]] = {}
+        self._credentials: dict[str, Secret] = {}
+
+    def act_as(self, user: str | None) -> Actor:
+        """Make a user the current one, and return their state. None keeps the current user."""
+        if user is not None:
+            self.current = self._actors.setdefault(user, Actor(user, self.current.base_url))
+        return self.current
+
+    def load_account(self, user: str) -> Account:
+        """Load a user's secrets. Raises LeftOut if the inventory has no such user."""
+        table = self.sentence.inventory.users[user]
+        seed = self._load_credential(table.totp_credential) if table.totp_credential else None
+        password = self._load_credential(table.password_credential)
+        return Account(user, table.username or user, password, seed, table.hosts)
+
+    def _load_credential(self, name: str) -> Secret:
+        if name not in self._credentials:
+            if not (value := self._read_credential(name).rstrip("\r\n")):
+                raise ValueError(f"the credential {name} is empty")
+            self._credentials[name] = Secret(name, value)
+        return self._credentials[name]
+
+    def save(self, name: str, value: object, *, secret_for: Sequence[str] | None = None) -> None:
+        """Save a value as `{name}`. With `secret_for`, it is redacted and may only be sent to those hosts."""
+        self._values[name] = value
+        self._secret_hosts.pop(name, None)
+        if secret_for is not None:
+            Secret(name, placeholders.format_value(value))  # Creating it registers it with the redactor.
+            self._secret_hosts[name] = secret_for
+
+    def has_value(self, name: str) -> bool:
+        """Return whether a value has been saved under this name."""
+        return name in self._values
+
+    def get_value(self, name: str, destination: str = "") -> object:
+        """Return a placeholder's value. A secret needs a `destination` URL that may receive it."""
+        if credential := get_credential_name(name):
+            hosts = self.sentence.inventory.credentials[credential].hosts or ()
+            require_allowed(f"{{{name}}}", destination, hosts, f"{name}.hosts")
+            return self._load_credential(credential).reveal()
+        if "." in name:
+            return self.sentence.text(f"{{{name}}}")
+        if name not in self._values:
+            raise LookupError(f"no earlier step has saved {{{name}}}")
+        if name in self._secret_hosts:
+            require_allowed(f"{{{name}}}", destination, self._secret_hosts[name], "the step that saved it")
+        return self._values[name]
+
+    def expand_text(self, written: str, *, escape: Callable[[str], str] = str, destination: str = "") -> str:
+        """Substitute placeholders. Secrets are only available if `destination` is a URL that may receive them."""
+        return placeholders.expand_text(written, partial(self.get_value, destination=destination), escape)
+
+    def expand_url(self, written: str) -> str:
+        """Substitute placeholders in a URL. A path is appended to the current user's base URL."""
+        url = placeholders.expand_url(written, self.get_value)
+        if url.startswith("/"):
+            if not self.current.base_url:
+                raise ValueError(
+                    f"{url} is a path, but no earlier step has set a base URL; write the whole URL"
+                )
+            url = self.current.base_url.rstrip("/") + url
+        parts = urlsplit(url)
+        if "@" in parts.netloc or "\\" in parts.netloc:
+            raise ValueError("a URL must not contain a user name or a password; use [users] or [credentials]")
+        if parts.scheme not in {"http", "https"} or not parts.hostname:
+            raise ValueError(f"{url} is not a URL: it must begin with http://, https:// or /")
+        return url
+
+    def expand_argv(self, written: str) -> list[str]:
+        """Split a command into arguments, and substitute placeholders in each."""
+        return placeholders.expand_argv(written, self.get_value)
+
+    def parse_comparison(self, written: str) -> Comparison:
+        """Parse the text that `COMPARISON` captured, and substitute placeholders in its operand."""
+        return parse_comparison(written, self.get_value)
+
+    def add_cleanup(self, description: str, action: Callable[[], object]) -> None:
+        """Run `action` after the last step, even after a failure. The action added last runs first."""
+        self.cleanups.append((description, action))
+
+
+def require_allowed(secret_name: str, url: str, hosts: Sequence[str], setting: str) -> None:
+    """Raise ValueError unless a secret may be sent to a URL. `setting` says where `hosts` is configured."""
+    if not url:
+        raise ValueError(
+            f"{secret_name} is a secret; use it only in a header, a request body or a form field"
+        )
+    if not is_allowed(url, hosts):
+        raise ValueError(
+            f"{secret_name} was not sent to {get_origin(url)}: {setting} allows {', '.join(hosts) or 'no host'}"
+        )
+
+
+@pytest.fixture
+def journey(request: pytest.FixtureRequest, sentence: Sentence) -> Journey:
+    """Return the state that the library steps of this scenario share."""
+    state = Journey(
+        sentence, lambda name: request.getfixturevalue("credential")(name).read_text(encoding="utf-8")
+    )
+    get_item(request).stash[JOURNEY] = state
+    return state
+
+
+def get_item(request: pytest.FixtureRequest) -> pytest.Item:
+    """Return the test that requested a fixture."""
+    return cast("Any", request).node
