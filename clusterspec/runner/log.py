@@ -134,6 +134,10 @@ class Log:
         self._step_started_at = time.monotonic()
         self._update_step(verdict=Verdict.UNKNOWN)
 
+    def drop_next_steps(self, count: int) -> None:
+        """Remove the steps after the current one from the record, because they do not apply to this run."""
+        del self._steps[self._step_index + 1 : self._step_index + 1 + count]
+
     def step_ends(self, error: BaseException | None = None, compared: tuple[str, str] | None = None) -> None:
         """Record the outcome of the step. ``compared`` has a failed assertion's observed and expected values."""
         self._update_step(seconds=time.monotonic() - self._step_started_at)

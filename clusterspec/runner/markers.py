@@ -11,6 +11,7 @@ import pytest
 MARKERS = (
     "bootstrap: builds or destroys the platform; runs first",
     "browser: drives a browser",
+    "canary: creates data once, and requires that data in every later run",
     "conformance: only observes, or changes only objects that it created; runs in parallel",
     "decision: checks the owner's repository against an architecture decision; needs no cluster",
     "destroys: a bootstrap scenario that destroys the platform, and builds it a second time",
