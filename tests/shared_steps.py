@@ -1,11 +1,11 @@
-"""Finds the definitions of the steps that `clusterspec explain --steps` lists."""
+"""Finds the definitions of the shared steps outside the step library."""
 
 from pytest_bdd.steps import step_function_context_registry
 
-from clusterspec.cli import explanations
+from clusterspec.cli import step_reference
 
 # This also imports the modules that define the steps.
-EXAMPLES = [line.partition(" ")[2] for line in explanations.list_shared_steps().data["examples"]]
+EXAMPLES = [line.partition(" ")[2] for line in step_reference.list_docstring_examples()]
 
 
 def find_step(text):

@@ -7,7 +7,6 @@ lists the expected result of each scenario.
 
 from __future__ import annotations
 
-import inspect
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -170,27 +169,28 @@ def _read_pins(inventory: Path | None, scenario_id: str) -> Iterator[str]:
 
 
 def list_shared_steps() -> CommandResult:
-    """List examples of the shared steps, taken from their docstrings."""
-    from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
+    """List examples of the shared steps, by area."""
+    from clusterspec.cli import step_reference
+    from clusterspec.steps.vocabulary import sentences
 
-    modules = (any_object, any_website, sentences, restores)
-    values = (member for module in modules for member in vars(module).values())
-    lines = (
-        line.strip()
-        for member in values
-        if inspect.isfunction(member) and inspect.getmodule(member) in modules
-        for line in (member.__doc__ or "").splitlines()
-    )
-    examples = [line.removesuffix(".") for line in lines if line.startswith(("Given ", "When ", "Then "))]
+    sections = {
+        area: [example for declaration in declarations for example in declaration.examples]
+        for area, declarations in step_reference.group_declarations().items()
+    } | {step_reference.OTHER_STEPS_TITLE: step_reference.list_docstring_examples()}
+    examples = [example.splitlines()[0] for section in sections.values() for example in section]
+    blocks = [
+        f"# {title}\n{step_reference.format_examples(section)}\n" for title, section in sections.items()
+    ]
     notes = (
-        "Every Then step, except in a restore test, may end in `within 30 seconds` or `within 5 minutes`.",
+        "Most Then steps may end in `within 30 seconds` or `within 5 minutes`.",
         (
             "Before `within`, a step about a URL, hostname or certificate may add `from` and one of: "
             f"{', '.join(sentences.PLACES)}."
         ),
         "In quotation marks, {KEY} is replaced with an inventory value: {cluster.domain}, {extra.wiki.host}.",
+        "Comparisons: is, is not, contains, matches, is at least, is at most, is empty, exists; see docs/steps.md.",
     )
-    return CommandResult("\n".join([*examples, "", *notes]), {"examples": examples, "notes": notes})
+    return CommandResult("\n".join([*blocks, *notes]), {"examples": examples, "notes": notes})
 
 
 def build_explainers() -> dict[str, Callable[[], CommandResult]]:

@@ -126,4 +126,7 @@ def _format_row(rule: Rule) -> str:
 
 
 if __name__ == "__main__":
+    from clusterspec.cli import step_reference
+
+    step_reference.PAGE.write_text(step_reference.render_page(), encoding="utf-8")
     PAGE.write_text(render_page(), encoding="utf-8")

@@ -21,6 +21,7 @@ from pytest_bdd.steps import StepFunctionContext, StepNamePrefix, step_function_
 from pytest_bdd.utils import get_required_args
 
 from clusterspec.runner.step_analysis import can_fail
+from clusterspec.steps.vocabulary.library.declaration import LibraryParser
 
 _RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
 
@@ -44,8 +45,20 @@ class Definition:
         return f'{display_path}:{code.co_firstlineno} "{self.context.parser.name}"'
 
     @property
+    def is_library_step(self) -> bool:
+        """Whether the step belongs to the step library."""
+        return isinstance(self.context.parser, LibraryParser)
+
+    @property
+    def is_shared_step(self) -> bool:
+        """Whether clusterspec defines the step for all features."""
+        return self.function.__module__.startswith("clusterspec.steps.vocabulary.")
+
+    @property
     def has_assertion(self) -> bool:
         """Whether the step function contains an assertion or a wait that can fail."""
+        if self.is_library_step:  # An action, such as a click or a clean-up, may follow a Then step.
+            return True
         code = inspect.unwrap(self.function).__code__
         body = _parse_functions(code.co_filename).get(code.co_firstlineno)
         return body is not None and can_fail(body)
@@ -66,7 +79,11 @@ class Definitions:
         key = (item.parent, step.type, step.name)
         if key not in self._matching:
             reachable = self._get_visible(item)
-            self._matching[key] = tuple(definition for definition in reachable if definition.matches(step))
+            matching = [definition for definition in reachable if definition.matches(step)]
+            # A suite's own step takes precedence, so that a new library step cannot break the suite.
+            if not all(definition.is_shared_step for definition in matching):
+                matching = [definition for definition in matching if not definition.is_library_step]
+            self._matching[key] = tuple(matching)
         return self._matching[key]
 
     def visible(self, item: pytest.Item) -> list[StepFunctionContext]:

@@ -6,20 +6,24 @@ import contextlib
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from functools import cache
 from urllib.parse import urlsplit
 
 import pytest
 from pytest_bdd.parser import Step
-from pytest_bdd.steps import step_function_context_registry
 
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.planned import as_written
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.runner import scenarios
-from clusterspec.steps.vocabulary.library.declaration import Arguments, Declaration, Effect, LibraryParser
-from clusterspec.steps.vocabulary.library.placeholders import expand_text
+from clusterspec.steps.vocabulary.library.declaration import (
+    AFTERWARDS,
+    LIBRARY,
+    Arguments,
+    Declaration,
+    Effect,
+)
+from clusterspec.steps.vocabulary.library.placeholders import expand_text, list_names
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,20 +40,30 @@ class LibraryCall:
         effect = self.declaration.effect
         return effect if isinstance(effect, Effect) else effect(self.arguments)
 
+    @property
+    def is_deferred(self) -> bool:
+        """Whether the step runs during the clean-up."""
+        return re.match(AFTERWARDS, self.step.name) is not None
 
-@cache
-def _list_parsers() -> tuple[LibraryParser, ...]:
-    parsers = (context.parser for context in step_function_context_registry.values())
-    return tuple(parser for parser in parsers if isinstance(parser, LibraryParser))
+    @property
+    def placeholders(self) -> list[str]:
+        """The names of the placeholders in the step's arguments."""
+        texts = (text for group, text in self.arguments.items() if group not in self.declaration.literal)
+        return [name for text in texts for name in list_names(text)]
 
 
 def find_calls(steps: Iterable[Step]) -> Iterator[LibraryCall]:
     """Yield the library steps among these steps."""
     for step in steps:
-        for parser in _list_parsers():
-            if (groups := parser.parse_arguments(re.sub(r"^afterwards,? ", "", step.name))) is not None:
-                arguments = {name: text or "" for name, text in groups.items()}
-                yield LibraryCall(step, parser.declaration, arguments | {"docstring": step.docstring or ""})
+        text = re.sub(f"^{AFTERWARDS}", "", step.name)
+        for parser in LIBRARY:
+            if (groups := parser.parse_arguments(text)) is not None and "deferred_step" not in groups:
+                rows = step.datatable.raw() if step.datatable else ()
+                table = "\n".join("\t".join(re.sub(r"\s", " ", str(cell)) for cell in row) for row in rows)
+                arguments = {**groups, "docstring": step.docstring, "datatable": table}
+                yield LibraryCall(
+                    step, parser.declaration, {name: value or "" for name, value in arguments.items()}
+                )
 
 
 def get_effect(item: pytest.Item) -> Effect:

@@ -5,16 +5,19 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Iterator, Sequence
+from http import HTTPMethod
 
 from pytest_bdd.parser import Step
 from pytest_bdd.steps import StepFunctionContext
 
 from clusterspec.runner.descriptions import normalize_text
+from clusterspec.steps.vocabulary.library.declaration import LibraryParser
 
 _TO_STRAIGHT_QUOTES = str.maketrans("“”„‟«»‘’", '""""""\'\'')  # noqa: RUF001 - curly quotes
 _QUOTED_OR_WORD = re.compile(r'"[^"]*"|(?P<word>[A-Za-z]{2,})')
 _PARAMETER = re.compile(r"\(\?P<(\w+)>(?:[^()]|\([^()]*\))*\)|\{(\w+)(?::[^}]*)?\}")
 """Matches a parameter in a step pattern, such as "(?P<name>[^"]+)" or "{count:d}"."""
+_UPPER_CASE_WORDS = frozenset({"URL", "JSON", *HTTPMethod})
 _OPTIONAL = re.compile(r"\(\?:[^()]*\)\?")
 _GROUP = re.compile(r"\(\?:([^()]*)\)")
 
@@ -52,18 +55,34 @@ def _generate_variants(step_text: str, vocabulary: Sequence[str]) -> Iterator[st
     for match in _QUOTED_OR_WORD.finditer(step_text):
         if word := match["word"]:
             for other in dict.fromkeys(
-                (word.capitalize(), word.lower(), *difflib.get_close_matches(word, vocabulary))
+                (
+                    word.capitalize(),
+                    word.lower(),
+                    *([word.upper()] if word.upper() in _UPPER_CASE_WORDS else []),
+                    *difflib.get_close_matches(word, vocabulary),
+                )
             ):
                 yield step_text[: match.start()] + other + step_text[match.end() :]
 
 
 def _nearest_pattern(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     patterns = [
-        _simplify_pattern(context.parser.name) for context in defined if context.type in {None, step.type}
+        pattern
+        for context in defined
+        if context.type in {None, step.type}
+        for pattern in _list_forms(context)
     ]
     step_text = re.sub(r'"[^"]*"', '"<name>"', normalize_text(step.name).translate(_TO_STRAIGHT_QUOTES))
     near = difflib.get_close_matches(step_text, patterns, n=1)
     return f"{step.type.capitalize()} {near[0]}" if near else ""
+
+
+def _list_forms(context: StepFunctionContext) -> list[str]:
+    """Return a step's readable forms. A library step's pattern has too many alternatives, so use its examples."""
+    if not isinstance(context.parser, LibraryParser):
+        return [_simplify_pattern(context.parser.name)]
+    texts = (example.splitlines()[0].partition(" ")[2] for example in context.parser.declaration.examples)
+    return [re.sub(r'"(?:[^"\\]|\\.)*"', '"<name>"', text) for text in texts]
 
 
 def _simplify_pattern(pattern: str) -> str:

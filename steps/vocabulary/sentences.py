@@ -9,19 +9,21 @@ from __future__ import annotations
 
 import difflib
 import re
-from dataclasses import dataclass
+from collections.abc import Callable
+from dataclasses import dataclass, field
 from pathlib import Path
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 import pytest
 from pytest_bdd import given, parsers
 
 from clusterspec import suites
-from clusterspec.inventory import LeftOut, Planned, needs
+from clusterspec.inventory import Inventory, LeftOut, Planned, needs
 from clusterspec.inventory.planned import as_written
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.wiring import Target
 
 PLACES = {
@@ -35,7 +37,7 @@ PLACES = {
 WITHIN = r"(?: within (?P<within>\d+ (?:second|minute)s?))?"
 FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?{WITHIN}"
 """Patterns for the optional "from …" and "within …" suffixes of a step."""
-_INVENTORY_REFERENCE = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
+INVENTORY_REFERENCE = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 _SECONDS_PER_MINUTE = 60
 
 
@@ -50,6 +52,8 @@ class Sentence:
 
     inventory: Planned
     target: Target
+    values: dict[str, object] = field(default_factory=dict[str, object], compare=False)
+    """The values that the scenario's library steps have saved, and `unique`. It contains no secrets."""
 
     def text(self, written: str) -> str:
         """Replace inventory keys in braces with their values, as in "https://wiki.{cluster.domain}/".
@@ -59,7 +63,21 @@ class Sentence:
             LookupError: The table under `[extra]` exists but lacks the key, which suggests a typo.
 
         """
-        return _INVENTORY_REFERENCE.sub(lambda match: self._get_value(match[1]), written)
+        return self._expand(written, lambda _position, name: placeholders.format_value(self.values[name]))
+
+    def _expand(self, written: str, format_saved: Callable[[int, str], str]) -> str:
+        def substitute(match: re.Match[str]) -> str:
+            if match[1]:
+                return get_inventory_value(self.inventory, match[1])
+            return format_saved(match.start(), match[2]) if match[2] in self.values else match[0]
+
+        return re.sub(
+            rf"{INVENTORY_REFERENCE.pattern}|\{{({placeholders.VALUE_NAME})\}}", substitute, written
+        )
+
+    def _format_for_url(self, position: int, name: str) -> str:
+        value = placeholders.format_value(self.values[name])
+        return quote(value, safe="") if position else value
 
     def expand_nonempty(self, written: str | None) -> str:
         """Expand an optional argument with `text()`, or return "" if the step omits it.
@@ -71,24 +89,9 @@ class Sentence:
             raise ValueError(f'the argument "{written}" is empty; the step needs a value')
         return text
 
-    def _get_value(self, key: str) -> str:
-        values, table = flatten_inventory(as_written(self.inventory)), key.rpartition(".")[0]
-        if key in values:
-            return values[key]
-        if not key.startswith("extra.") and (
-            missing := needs.explain_first_unmet(as_written(self.inventory), [key])
-        ):
-            raise LeftOut(missing.removeprefix("the inventory has no "))
-        if not (table_keys := [other for other in values if other.startswith(f"{table}.")]):
-            raise LeftOut(f"[{table}]")
-        suggestions = difflib.get_close_matches(key, table_keys, n=1)
-        raise LookupError(
-            f"the inventory has no key {key}{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
-        )
-
     def url(self, written: str) -> str:
         """Expand a URL like `text`. Raise ValueError if it is not an HTTP or HTTPS URL."""
-        url = self.text(written)
+        url = self._expand(written, self._format_for_url)
         if urlsplit(url).scheme not in {"http", "https"} or not urlsplit(url).hostname:
             raise ValueError(f"{url} is not a URL: it must begin with http:// or https:// and a host")
         return url.replace(urlsplit(url).netloc, _lowercase_host(urlsplit(url).netloc), 1)
@@ -122,6 +125,21 @@ class Sentence:
         return Timeouts(
             within=int(number) * (_SECONDS_PER_MINUTE if unit.startswith("minute") else 1), every=0.5
         )
+
+
+def get_inventory_value(inventory: Inventory, key: str) -> str:
+    """Return the value of a dotted key as text. Raises as `Sentence.text`."""
+    values, table = flatten_inventory(as_written(inventory)), key.rpartition(".")[0]
+    if key in values:
+        return values[key]
+    if not key.startswith("extra.") and (missing := needs.explain_first_unmet(as_written(inventory), [key])):
+        raise LeftOut(missing.removeprefix("the inventory has no "))
+    if not (table_keys := [other for other in values if other.startswith(f"{table}.")]):
+        raise LeftOut(f"[{table}]")
+    suggestions = difflib.get_close_matches(key, table_keys, n=1)
+    raise LookupError(
+        f"the inventory has no key {key}{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
+    )
 
 
 def _lowercase_host(authority: str) -> str:

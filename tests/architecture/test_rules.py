@@ -81,7 +81,7 @@ def test_every_feature_has_a_step_module_and_every_step_module_a_feature() -> No
         module.path.relative_to(ROOT / "steps").with_suffix("")
         for module in modules("steps")
         if module.path.name not in {"__init__.py", "rules.py", "wiring.py"}
-        and module.path.parent.name != "vocabulary"
+        and "vocabulary" not in module.path.relative_to(ROOT).parts
     }
     assert twins == steps
 

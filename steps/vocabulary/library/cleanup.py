@@ -1,14 +1,115 @@
-"""Runs a scenario's clean-up after its last step, while its fixtures, such as the browser, still exist."""
+"""Runs a scenario's clean-up after the evidence of a failure is collected, and before its fixtures end."""
 
 from __future__ import annotations
 
-import pytest
+import contextlib
+import inspect
+import sys
+from collections.abc import Generator, Sequence
+from dataclasses import dataclass, field
 
-from clusterspec.steps.vocabulary.library.journey import JOURNEY, get_item
+import pytest
+from pytest_bdd.parser import Step
+from pytest_bdd.utils import get_required_args
+
+from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, LIBRARY, Effect, library_step
+from clusterspec.steps.vocabulary.library.journey import JOURNEY, Actor, Journey, NotSaved, get_item
+
+_OPEN_BLOCK = pytest.StashKey["_Block | None"]()
+
+
+@dataclass(slots=True)
+class _Block:
+    """Consecutive `afterwards` steps, with the user, base URL and headers that applied where they were written."""
+
+    request: pytest.FixtureRequest
+    journey: Journey
+    actor: Actor
+    base_url: str
+    headers: dict[tuple[str, str], str]
+    steps: list[tuple[str, dict[str, object]]] = field(default_factory=list[tuple[str, dict[str, object]]])
+
+    def run(self) -> None:
+        self.journey.current = self.actor
+        self.actor.base_url = self.base_url or self.actor.base_url
+        self.journey.headers.update(self.headers)
+        try:
+            for text, attachments in self.steps:
+                _run_step(self.request, text, attachments)
+        except NotSaved as error:
+            self.request.getfixturevalue("record")("skipped clean-up", str(error))
+
+
+def _run_step(request: pytest.FixtureRequest, text: str, attachments: dict[str, object]) -> None:
+    parser, function = next(entry for entry in LIBRARY.items() if entry[0].is_matching(text))
+    offered = {**(parser.parse_arguments(text) or {}), **attachments}
+    arguments = {name: offered[name] for name in inspect.signature(function).parameters if name in offered}
+    fixtures = {
+        name: request.getfixturevalue(name) for name in get_required_args(function) if name not in offered
+    }
+    function(**arguments, **fixtures)
+
+
+@library_step(
+    rf"{AFTERWARDS}(?P<deferred_step>.+)",
+    area="Clean-up",
+    effect=Effect.READS,  # The deferred step has its own effect.
+    examples=['Given afterwards, "alice" sends DELETE to "/api/v1/repos/alice/test-{unique}"'],
+)
+def defer_step(
+    request: pytest.FixtureRequest,
+    journey: Journey,
+    deferred_step: str,
+    docstring: str = "",
+    datatable: Sequence[Sequence[str]] = (),
+) -> None:
+    """Run a step from the sections above when the scenario ends, even after a failure or Ctrl-C.
+
+    Write it before the step that creates the data: a clean-up that the scenario never reaches does not run. It may
+    use a value that is saved later, and is skipped if that value is missing. Consecutive `afterwards` steps run in
+    the written order, and the last such group runs first. A request fails on an error status other than 404 or 410.
+    A failed clean-up turns a pass into *unknown*.
+    """
+    stash = get_item(request).stash
+    if (block := stash.get(_OPEN_BLOCK, None)) is None:
+        block = _Block(request, journey, journey.current, journey.current.base_url, dict(journey.headers))
+        stash[_OPEN_BLOCK] = block
+        journey.add_cleanup(deferred_step, block.run)
+    attachments = (("docstring", docstring), ("datatable", datatable))
+    block.steps.append((deferred_step, {name: content for name, content in attachments if content}))
+
+
+def pytest_bdd_before_step(request: pytest.FixtureRequest, step: Step) -> None:
+    """End a group of `afterwards` steps at the first other step."""
+    if not step.name.startswith("afterwards"):
+        get_item(request).stash[_OPEN_BLOCK] = None
 
 
 def pytest_bdd_after_scenario(request: pytest.FixtureRequest) -> None:
-    """Run the registered clean-up actions."""
-    journey = get_item(request).stash.get(JOURNEY, None)
+    """Clean up after an interruption, for which pytest does not call its teardown hook."""
+    if isinstance(sys.exception(), KeyboardInterrupt):
+        with contextlib.suppress(AssertionError):
+            _run_cleanups(get_item(request))
+
+
+@pytest.hookimpl(wrapper=True, trylast=True)
+def pytest_runtest_teardown(item: pytest.Item) -> Generator[None]:
+    """Clean up while the scenario's fixtures, such as the browser, still exist."""
+    try:
+        _run_cleanups(item)
+    finally:
+        yield
+
+
+def _run_cleanups(item: pytest.Item) -> None:
+    journey = item.stash.get(JOURNEY, None)
+    failures: list[str] = []
     while journey and journey.cleanups:
-        journey.cleanups.pop()[1]()
+        journey.is_cleaning_up = True
+        description, action = journey.cleanups.pop()
+        try:
+            action()
+        except Exception as error:  # noqa: BLE001 - the remaining actions must still run
+            failures.append(f"{description}: {'; '.join(str(error).splitlines())}")
+    if failures:
+        raise AssertionError("\n".join(failures))

@@ -40,6 +40,11 @@ class Comparison:
     operand: str | None = None
     is_quoted: bool = False
 
+    @property
+    def is_negative(self) -> bool:
+        """Whether the comparison asserts an absence, which an error message would also meet."""
+        return self.verb in {"is not", "is empty"} or self.verb.startswith("does not")
+
     def holds(self, actual: object) -> bool:
         """Return whether a value meets the condition.
 

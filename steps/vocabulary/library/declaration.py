@@ -15,13 +15,17 @@ from clusterspec.findings.ref import Ref
 
 Function = TypeVar("Function", bound=Callable[..., object])
 Arguments: TypeAlias = Mapping[str, str]
-"""A step's named groups, and its doc string as "docstring". An omitted clause is ""."""
+"""A step's named groups, its "docstring", and its "datatable" as tab-separated lines. An omitted one is empty."""
 Area: TypeAlias = Literal[
     "Browser", "HTTP", "Network", "Kubernetes", "Nodes", "Vault and metrics", "Existing data", "Clean-up"
 ]
 
 ACTOR = r'(?:she|he|they|the user|the client|"(?P<user>[^"]+)")'
 """The subject of a step: a user's name, or a word that refers to the current user."""
+AFTERWARDS = "afterwards,? "
+"""The prefix that defers a step to the scenario's clean-up."""
+LIBRARY: dict[LibraryParser, Callable[..., object]] = {}
+"""The function of each library step whose module has been imported."""
 QUOTED_TEXT = r'(?:[^"\\]|\\.)*'
 """The text between two double quotes, in which a quote is escaped with a backslash."""
 
@@ -103,7 +107,8 @@ def library_step(
     def define(function: Function) -> Function:
         summary = inspect.getdoc(function) or ""
         declaration = Declaration(area, summary, examples, effect, subjects, validate, literal)
-        step(LibraryParser(pattern, declaration), stacklevel=2)(function)
+        parser = LibraryParser(pattern, declaration)
+        LIBRARY[parser] = step(parser, stacklevel=2)(function)
         return function
 
     return define

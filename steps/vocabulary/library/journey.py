@@ -12,12 +12,24 @@ from urllib.parse import urlsplit
 import pytest
 
 from clusterspec.inventory.users import get_origin, is_allowed
-from clusterspec.provisioning.secret import Secret
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.secret import Secret, redacted
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import Comparison, parse_comparison
 from clusterspec.steps.vocabulary.sentences import Sentence
 
 JOURNEY = pytest.StashKey["Journey"]()
+
+
+class NotSaved(LookupError):
+    """A placeholder names a value that no step has saved."""
+
+
+class SecretWithheld(CannotObserve):
+    """A step would have sent a secret to a host that is not configured for it."""
+
+    def __str__(self) -> str:
+        return self.because
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,11 +76,16 @@ class Journey:
         self.sentence = sentence
         self.current = Actor("")
         self.cleanups: list[tuple[str, Callable[[], object]]] = []
+        self.is_cleaning_up = False
+        self.headers: dict[tuple[str, str], str] = {}
+        """The request headers as written, by user ("" for all users) and lower-case name."""
         self._read_credential = read_credential
         self._actors = {"": self.current}
         # The first character is a letter, so the value is valid as a DNS label and as an identifier.
         self._values: dict[str, object] = {"unique": f"u{secrets.token_hex(5)}"}
+        sentence.values.update(self._values)
         self._secret_hosts: dict[str, Sequence[str]] = {}
+        self._saved_secrets: list[Secret] = []
         self._credentials: dict[str, Secret] = {}
 
     def act_as(self, user: str | None) -> Actor:
@@ -76,6 +93,11 @@ class Journey:
         if user is not None:
             self.current = self._actors.setdefault(user, Actor(user, self.current.base_url))
         return self.current
+
+    def set_base_url(self, url: str) -> None:
+        """Set the base URL of every user."""
+        for actor in self._actors.values():
+            actor.base_url = url
 
     def load_account(self, user: str) -> Account:
         """Load a user's secrets. Raises LeftOut if the inventory has no such user."""
@@ -95,13 +117,24 @@ class Journey:
         """Save a value as `{name}`. With `secret_for`, it is redacted and may only be sent to those hosts."""
         self._values[name] = value
         self._secret_hosts.pop(name, None)
-        if secret_for is not None:
-            Secret(name, placeholders.format_value(value))  # Creating it registers it with the redactor.
+        if secret_for is None:
+            self.sentence.values[name] = value
+        else:
+            self.sentence.values.pop(name, None)
+            self._saved_secrets.append(Secret(name, placeholders.format_value(value)))
             self._secret_hosts[name] = secret_for
 
     def has_value(self, name: str) -> bool:
         """Return whether a value has been saved under this name."""
         return name in self._values
+
+    def is_secret(self, name: str) -> bool:
+        """Return whether a placeholder stands for a credential or a saved secret."""
+        return name in self._secret_hosts or bool(get_credential_name(name))
+
+    def hide_secrets(self, text: str) -> str:
+        """Replace this scenario's secrets in a text that is about to be truncated."""
+        return redacted(text, (*self._credentials.values(), *self._saved_secrets))
 
     def get_value(self, name: str, destination: str = "") -> object:
         """Return a placeholder's value. A secret needs a `destination` URL that may receive it."""
@@ -112,7 +145,7 @@ class Journey:
         if "." in name:
             return self.sentence.text(f"{{{name}}}")
         if name not in self._values:
-            raise LookupError(f"no earlier step has saved {{{name}}}")
+            raise NotSaved(f"no earlier step has saved {{{name}}}")
         if name in self._secret_hosts:
             require_allowed(f"{{{name}}}", destination, self._secret_hosts[name], "the step that saved it")
         return self._values[name]
@@ -157,8 +190,10 @@ def require_allowed(secret_name: str, url: str, hosts: Sequence[str], setting: s
             f"{secret_name} is a secret; use it only in a header, a request body or a form field"
         )
     if not is_allowed(url, hosts):
-        raise ValueError(
-            f"{secret_name} was not sent to {get_origin(url)}: {setting} allows {', '.join(hosts) or 'no host'}"
+        raise SecretWithheld(
+            get_origin(url),
+            "this machine",
+            f"{secret_name} was not sent to {get_origin(url)}: {setting} allows {', '.join(hosts) or 'no host'}",
         )
 
 

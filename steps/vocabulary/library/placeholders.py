@@ -20,6 +20,7 @@ _NAME = rf"{VALUE_NAME}(?:\.[\w-]+)*"
 # "${HOME}" and "%{http_code}" belong to the shell and to curl.
 PLACEHOLDER = re.compile(rf"\{{(?P<escaped>\{{{_NAME}\}})\}}|(?<![$%])\{{(?P<name>{_NAME})\}}")
 _JSON_TOKEN = re.compile(rf'"(?:[^"\\]|\\.)*"|\{{(?P<name>{_NAME})\}}')
+_JMESPATH_TOKEN = re.compile(rf"'(?:[^'\\]|\\.)*'|`(?:[^`\\]|\\.)*`|{_JSON_TOKEN.pattern}")
 
 
 def list_names(written: str) -> list[str]:
@@ -76,6 +77,24 @@ def expand_json(written: str, lookup: Lookup) -> str:
     except json.JSONDecodeError as error:
         raise ValueError(f"the body is not valid JSON: {error.msg} in line {error.lineno}") from None
     return document
+
+
+def expand_jmespath(written: str, lookup: Lookup) -> str:
+    """Substitute values as JMESPath literals, or as a part of a quoted string or key."""
+
+    def substitute(match: re.Match[str]) -> str:
+        token = match[0]
+        if not PLACEHOLDER.search(token):
+            return token
+        if token.startswith('"'):
+            return expand_json(token, lookup)
+        if token.startswith("'"):
+            literal = json.dumps(expand_text(token[1:-1].replace("\\'", "'"), lookup))
+        else:
+            literal = expand_json(token.strip("`"), lookup)
+        return "`" + literal.replace("`", "\\u0060") + "`"
+
+    return _JMESPATH_TOKEN.sub(substitute, written)
 
 
 def expand_argv(written: str, lookup: Lookup) -> list[str]:

@@ -13,6 +13,7 @@ from clusterspec import paths, testing
 from clusterspec.cli import main, parser, parsing
 from clusterspec.cli.output import MEANINGS
 from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
+from clusterspec.steps.vocabulary.library.declaration import LIBRARY
 from tests.unit.cli.test_grammar import leaves
 
 PAGES = (
@@ -113,10 +114,13 @@ def test_each_example_of_a_shared_step_matches_it_alone_and_each_step_has_one(ca
         if each.step_func.__module__.startswith("clusterspec.")
     ]
     shared = {module.__name__ for module in (any_object, any_website, restores, sentences)}
+    shared |= {function.__module__ for function in LIBRARY.values()}
     matched = set()
     for keyword, text in examples:
         (one,) = {
-            each.step_func for each in known if each.type == keyword.lower() and each.parser.is_matching(text)
+            each.step_func
+            for each in known
+            if each.type in {None, keyword.lower()} and each.parser.is_matching(text)
         }
         matched.add(one)
     assert matched == {each.step_func for each in known if each.step_func.__module__ in shared}

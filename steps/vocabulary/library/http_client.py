@@ -1,0 +1,236 @@
+"""Sends a scenario's HTTP requests, and decides for each redirect which credentials it may carry."""
+
+from __future__ import annotations
+
+import re
+from base64 import b64encode
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from http import HTTPStatus
+from pathlib import Path
+from urllib.parse import urljoin, urlsplit
+from urllib.request import Request as CookieRequest
+
+import pytest
+from requests.cookies import RequestsCookieJar
+
+from clusterspec.inventory.users import get_origin
+from clusterspec.probes import refusals, sent
+from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import http
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library.journey import (
+    Account,
+    Actor,
+    Journey,
+    SecretWithheld,
+    require_allowed,
+)
+
+READING_METHODS = ("GET", "HEAD", "OPTIONS", "PROPFIND")
+_SECRET_NAME = re.compile(
+    r"(?i)(?:pass(?:word|wd|phrase)|(?<!page)(?<!page_)(?<!next)(?<!next_)token|secret|jwt|cookie|authorization"
+    r"|(?:private|api|access|secret)[-_]?key)\W*$"
+)
+_MAX_REDIRECTS = 10
+_TIMEOUT_SECONDS = 30.0
+_MIN_SESSION_COOKIE_LENGTH = 16
+"""Shorter cookies hold preferences such as "en-US", whose redaction would garble the report."""
+
+
+def is_secret_name(name: str) -> bool:
+    """Return whether the name of a header, field or saved value suggests a secret. A pagination token is none."""
+    return _SECRET_NAME.search(name) is not None
+
+
+@dataclass(frozen=True, slots=True)
+class Body:
+    """A request body. `passwords` holds the values of the inventory's credentials that it contains."""
+
+    content: bytes = field(repr=False)
+    content_type: str
+    passwords: tuple[str, ...] = field(repr=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """A request of a scenario. Without an `actor`, it carries no credential and no cookie."""
+
+    method: str
+    url: str
+    actor: Actor | None
+    vantage: Vantage
+    roots: Path | None
+    body: Body | None = None
+    follows_redirects: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.method} {self.url.partition('?')[0]}"
+
+
+@dataclass(slots=True)
+class Exchange:
+    """A request and its response. `final_url` is the URL that responded, after any redirects."""
+
+    request: Request
+    response: Response = field(repr=False)
+    final_url: str = field(repr=False)
+    is_status_checked: bool = False
+
+
+class HttpClient:
+    """The HTTP state of one scenario: each user's cookies and basic authentication, and the last response."""
+
+    def __init__(self, journey: Journey) -> None:
+        self.basic_accounts: dict[str, Account] = {}
+        self._journey = journey
+        self._last: Exchange | None = None
+        self._jars = defaultdict[tuple[str, bool], RequestsCookieJar](RequestsCookieJar)
+        self._header_origins: dict[tuple[str, str], str] = {}
+
+    @property
+    def last(self) -> Exchange:
+        """The last request that got a response."""
+        if self._last is None:
+            raise LookupError("no earlier step has sent a request")
+        return self._last
+
+    def send(self, request: Request) -> Exchange | NetworkFailure:
+        """Send a request once, and follow its redirects if it asks for that."""
+        hop, seconds = request, 0.0
+        for _ in range(_MAX_REDIRECTS + 1):
+            response = self._send_hop(hop, is_redirect=hop is not request)
+            if not isinstance(response, Response):
+                return response
+            seconds += response.seconds
+            if (next_hop := _build_redirect(hop, response)) is None:
+                self._last = Exchange(request, replace(response, seconds=seconds), hop.url)
+                return self._last
+            hop = next_hop
+        return Malformed(f"more than {_MAX_REDIRECTS} redirects")
+
+    def _send_hop(self, request: Request, *, is_redirect: bool) -> Response | NetworkFailure:
+        actor = request.actor
+        headers = {"content-type": request.body.content_type} if request.body else {}
+        headers |= self._expand_headers(request, is_redirect=is_redirect)
+        account = self.basic_accounts.get(actor.name) if actor else None
+        if account and (not is_redirect or account.allows(request.url)):
+            headers["authorization"] = _build_basic_header(account, request.url)
+        # Cookies from before a browser sign-in must not replace the new session.
+        jar = self._jars[actor.name, bool(actor.get_cookie_header)] if actor else RequestsCookieJar()
+        if actor and actor.get_cookie_header and (cookies := actor.get_cookie_header(request.url)):
+            headers.setdefault("cookie", _merge_cookies(cookies, jar, request.url))
+        response = _send_unless_refused(request, headers, jar)
+        for cookie in jar:
+            if cookie.value and len(cookie.value) >= _MIN_SESSION_COOKIE_LENGTH:
+                sent.announce(f"cookie {cookie.name}", cookie.value)
+        return response
+
+    def _expand_headers(self, request: Request, *, is_redirect: bool) -> Iterator[tuple[str, str]]:
+        journey, origin = self._journey, get_origin(request.url)
+        users = ("", request.actor.name if request.actor else "")
+        templates = {name: text for (user, name), text in sorted(journey.headers.items()) if user in users}
+        for name, written in templates.items():
+            has_secret = any(map(journey.is_secret, placeholders.list_names(written)))
+            if not written or (request.actor is None and (has_secret or is_secret_name(name))):
+                continue
+            try:
+                value = journey.expand_text(written, destination=request.url).strip()
+                if is_secret_name(name) and not has_secret:
+                    # No hosts are configured for this value, so it stays with the first that receives it.
+                    first_origin = self._header_origins.setdefault((name, value), origin)
+                    require_allowed(f"the header {name}", request.url, [first_origin], "its first use")
+                    sent.announce(name, value.rpartition(" ")[2])
+            except SecretWithheld:
+                if is_redirect:
+                    continue
+                raise
+            if not value.isprintable():
+                raise ValueError(
+                    f"the value of the header {name} contains a line break or a control character"
+                )
+            yield name, value.encode().decode("latin-1")  # http.client encodes headers as Latin-1.
+
+
+def _build_basic_header(account: Account, url: str) -> str:
+    require_allowed(f"the password of {account.name}", url, account.hosts, f"users.{account.name}.hosts")
+    encoded = b64encode(f"{account.username}:{account.password.reveal()}".encode()).decode()
+    sent.announce(account.password.name, encoded)
+    return f"Basic {encoded}"
+
+
+def _merge_cookies(browser_cookies: str, jar: RequestsCookieJar, url: str) -> str:
+    """Return the browser's Cookie header, updated with the cookies that HTTP steps have received."""
+    carrier = CookieRequest(url)  # noqa: S310 - never opened
+    jar.add_cookie_header(carrier)
+    pairs = f"{browser_cookies}; {carrier.get_header('Cookie', '')}".split("; ")
+    return "; ".join({pair.partition("=")[0]: pair for pair in pairs if pair}.values())
+
+
+def _send_unless_refused(
+    request: Request, headers: Mapping[str, str], jar: RequestsCookieJar
+) -> Response | NetworkFailure:
+    """Send a request. Raise CannotObserve if the server has already refused its credential in this run."""
+    not_sent = CannotObserve(str(request), request.vantage.name, refusals.NOT_SENT_AGAIN)
+
+    def send() -> Response | NetworkFailure:
+        response = http.request(
+            request.vantage,
+            request.method,
+            request.url,
+            verify=request.roots,
+            headers=headers,
+            body=request.body.content if request.body else None,
+            timeout=_TIMEOUT_SECONDS,
+            jar=jar,
+        )
+        # The probe replays an earlier refusal, which must not pass a check for the status 401.
+        if isinstance(response, Response) and refusals.NOT_SENT_AGAIN.encode() in response.body:
+            raise not_sent
+        return response
+
+    if not (request.body and request.body.passwords) or any(map(is_secret_name, headers)):
+        return send()
+    # The probe only recognizes credentials in headers, and this is a login with the password in its body.
+    with refusals.attempt(refusals.Credential(str(request), "\n".join(request.body.passwords))) as attempt:
+        if attempt.earlier:
+            raise not_sent
+        response = send()
+        if isinstance(response, Response) and response.status in {
+            HTTPStatus.UNAUTHORIZED,
+            HTTPStatus.FORBIDDEN,
+        }:
+            attempt.refusal = refusals.Refusal(response.status)
+        return response
+
+
+def _build_redirect(request: Request, response: Response) -> Request | None:
+    """Return the request that a redirect asks for, or None if the response is final."""
+    if not (
+        request.follows_redirects and response.status in http.REDIRECTS and "location" in response.headers
+    ):
+        return None
+    try:
+        url = urljoin(request.url, response.headers["location"])
+        is_same_origin = get_origin(url) == get_origin(request.url)
+    except ValueError:
+        return None
+    if urlsplit(url).scheme not in {"http", "https"} or re.search(r"[@\\]", urlsplit(url).netloc):
+        return None
+    if request.method in READING_METHODS and (is_same_origin or not request.body):
+        return replace(request, url=url)
+    if response.status == HTTPStatus.SEE_OTHER or (
+        request.method == "POST" and response.status in {HTTPStatus.MOVED_PERMANENTLY, HTTPStatus.FOUND}
+    ):
+        return replace(request, url=url, method="GET", body=None)
+    # Any other redirect would repeat a write, or take the body to another server.
+    return None
+
+
+@pytest.fixture
+def journey_http(journey: Journey) -> HttpClient:
+    """Return the HTTP client of this scenario's library steps."""
+    return HttpClient(journey)

@@ -1,0 +1,168 @@
+"""Library steps that prepare and send HTTP requests."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from contextlib import AbstractContextManager
+from http import HTTPStatus
+from pathlib import Path
+from urllib.parse import urlencode, urlsplit
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library.declaration import ACTOR, Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.http_client import (
+    READING_METHODS,
+    Body,
+    Exchange,
+    HttpClient,
+    Request,
+)
+from clusterspec.steps.vocabulary.library.journey import Journey, get_credential_name
+from clusterspec.steps.vocabulary.library.mismatch import Mismatch
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
+from clusterspec.steps.vocabulary.sentences import PLACES
+
+_METHOD_OVERRIDE_HEADERS = frozenset({"x-http-method-override", "x-http-method", "x-method-override"})
+_ALREADY_REMOVED = frozenset({HTTPStatus.NOT_FOUND, HTTPStatus.GONE})
+
+
+def blame_host(request: Request) -> AbstractContextManager[None]:
+    """Attribute a failure in the block to the host of a request."""
+    return blaming(UNEXPECTED_ANSWER, Ref("Host", "", urlsplit(request.url).hostname or ""))
+
+
+@library_step(
+    rf"the base URL is {quoted('url')}",
+    area="HTTP",
+    effect=Effect.READS,
+    examples=['Given the base URL is "{extra.git.url}"'],
+)
+def set_base_url(journey: Journey, url: str) -> None:
+    """Set the URL to which later steps append a path that begins with `/`. Signing in also sets it."""
+    journey.set_base_url(journey.expand_url(url))
+
+
+def _validate_header(arguments: Arguments) -> None:
+    if not re.fullmatch(r"[A-Za-z0-9_.-]+", arguments["header"]):
+        raise ValueError(f'"{arguments["header"]}" is not the name of a header')
+
+
+@library_step(
+    rf"the request header {quoted('header')} is {quoted('value')}(?: for {quoted('user')})?",
+    area="HTTP",
+    effect=lambda arguments: (
+        Effect.WRITES if arguments["header"].lower() in _METHOD_OVERRIDE_HEADERS else Effect.READS
+    ),
+    validate=_validate_header,
+    examples=[
+        'Given the request header "Authorization" is "token {credentials.git-token}"',
+        'Given the request header "Accept-Language" is "de" for "alice"',
+    ],
+)
+def set_header(journey: Journey, header: str, value: str, user: str | None) -> None:
+    """Add a header to all later requests, or only to one user's. An empty value removes the header."""
+    journey.headers[user or "", header.lower()] = value
+
+
+@library_step(
+    rf"{quoted('user')} uses basic authentication",
+    area="HTTP",
+    effect=Effect.READS,
+    examples=['Given "alice" uses basic authentication'],
+)
+def use_basic_authentication(journey: Journey, journey_http: HttpClient, user: str) -> None:
+    """Send the username and password from `[users]` with this user's later requests."""
+    journey_http.basic_accounts[journey.act_as(user).name] = journey.load_account(user)
+
+
+def _validate_body(arguments: Arguments) -> None:
+    body_format, docstring, table = arguments["body_format"], arguments["docstring"], arguments["datatable"]
+    if (body_format == "form") != bool(table) or any(row.count("\t") != 1 for row in table.splitlines()):
+        raise ValueError("a form needs `with the form:` and a table with two columns, name and value")
+    if (body_format in {"JSON", "text"}) != bool(docstring):
+        raise ValueError(
+            'a body needs `with the JSON:` or `with the text:`, and its content between lines of """'
+        )
+    if body_format == "JSON":
+        placeholders.expand_json(docstring, lambda _name: "")
+
+
+def _build_body(
+    journey: Journey, url: str, body_format: str, text: str, rows: Sequence[Sequence[str]]
+) -> Body:
+    passwords: list[str] = []
+
+    def lookup(name: str) -> object:
+        value = journey.get_value(name, url)
+        if get_credential_name(name):
+            passwords.append(str(value))
+        return value
+
+    if body_format == "JSON":
+        content, content_type = placeholders.expand_json(text, lookup), "application/json"
+    elif body_format == "form":
+        fields = [
+            (journey.expand_text(name), placeholders.expand_text(value, lookup)) for name, value in rows
+        ]
+        content, content_type = urlencode(fields), "application/x-www-form-urlencoded"
+    else:
+        content, content_type = placeholders.expand_text(text, lookup), "text/plain; charset=utf-8"
+    return Body(content.encode(), content_type, tuple(passwords))
+
+
+@library_step(
+    rf"(?:{ACTOR}|(?P<anonymous>an anonymous user)) sends? (?P<method>[A-Z]+) to {quoted('url')}"
+    rf"(?: from (?P<place>{'|'.join(PLACES)}))?(?P<follows> following redirects)?"
+    r"(?: with the (?P<body_format>JSON|text|form):?)?",
+    area="HTTP",
+    effect=lambda arguments: Effect.READS if arguments["method"] in READING_METHODS else Effect.WRITES,
+    validate=_validate_body,
+    examples=[
+        'When the client sends GET to "/api/v1/version"',
+        'When an anonymous user sends GET to "/explore" from the workstation following redirects',
+        'When "alice" sends POST to "/api/v1/user/repos" with the JSON:\n"""\n{"name": "test-{unique}"}\n"""',
+        'When she sends POST to "/api/v1/markdown/raw" with the text:\n"""\n# Notes\n"""',
+        'When she sends POST to "/api/v1/markdown" with the form:\n| text | Notes {unique} |',
+    ],
+)
+def send_request(
+    journey: Journey,
+    journey_http: HttpClient,
+    record: Recorder,
+    trusted_roots: Path | None,
+    user: str | None,
+    anonymous: str | None,
+    method: str,
+    url: str,
+    place: str | None,
+    follows: str | None,
+    body_format: str | None,
+    docstring: str = "",
+    datatable: Sequence[Sequence[str]] = (),
+) -> None:
+    """Send one request with the user's cookies and browser session. It fails without a response in 30 seconds.
+
+    Every method except GET, HEAD, OPTIONS and PROPFIND counts as a write. `an anonymous user` sends no cookie and no
+    credential. Redirects are only followed on request, and never if that would repeat a write.
+    """
+    if user:
+        _ = journey.sentence.inventory.users[
+            user
+        ]  # An unknown user must not pass as one who is denied access.
+    actor = None if anonymous else journey.act_as(user)
+    url, vantage = journey.expand_url(url), journey.sentence.vantage(place)
+    body = _build_body(journey, url, body_format, docstring, datatable) if body_format else None
+    request = Request(method, url, actor, vantage, trusted_roots, body, bool(follows))
+    exchange = journey_http.send(request)
+    with blame_host(request):
+        if not isinstance(exchange, Exchange):
+            raise Mismatch(f"{request} gets a response", record(str(request), exchange, vantage))
+        status = exchange.response.status
+        # The body is not recorded, because it may contain a token that no step has identified yet.
+        record(str(request), f"HTTP {status} in {exchange.response.seconds * 1000:.0f} ms", vantage)
+        if journey.is_cleaning_up and status >= HTTPStatus.BAD_REQUEST and status not in _ALREADY_REMOVED:
+            raise Mismatch(f"{request} succeeds", f"HTTP {status}")

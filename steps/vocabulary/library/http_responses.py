@@ -1,0 +1,270 @@
+"""Library steps that check the last HTTP response, or save a part of it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+from http import HTTPStatus
+
+import jmespath
+from jmespath.exceptions import JMESPathError, JMESPathTypeError
+
+from clusterspec.inventory.users import get_origin
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.web.http import Response
+from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.http_client import (
+    READING_METHODS,
+    Exchange,
+    HttpClient,
+    is_secret_name,
+)
+from clusterspec.steps.vocabulary.library.http_requests import blame_host
+from clusterspec.steps.vocabulary.library.journey import Journey
+from clusterspec.steps.vocabulary.library.mismatch import Mismatch
+from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.wiring import Wait
+
+NOT_REPEATED = "`within` would repeat a request that can write; send a GET and wait for its response instead"
+_PART = rf"the response (?P<response_part>status|body|header|field|text matching)(?: {quoted('selector')})?"
+_EXCERPT_LENGTH = 200
+_POSSIBLE_TOKEN = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}")
+_JSON_MEMBER = re.compile(r'("[\w-]+"\s*:\s*)"(?:[^"\\]|\\.)*"')
+_HIDDEN = "(not shown)"
+
+
+@dataclass(frozen=True, slots=True)
+class ResponseCheck:
+    """The result of a check, as it appears in the report. `response` has only the status."""
+
+    passed: bool
+    response: Response
+    detail: str = ""
+
+    def __str__(self) -> str:
+        return f"HTTP {self.response.status}{self.detail}"
+
+
+@dataclass(frozen=True, slots=True)
+class _Part:
+    """A part of a response. `selector` is a header name, a JMESPath expression or a regular expression."""
+
+    kind: str
+    selector: str
+
+    def read(self, response: Response) -> object:
+        """Return the value, or None if it is missing. Raises ValueError if the body has another format."""
+        if self.kind == "field":
+            try:
+                document = response.json()
+            except ValueError:
+                raise ValueError("a body that is not JSON") from None
+            try:
+                return jmespath.search(self.selector, document)
+            except (JMESPathTypeError, TypeError):
+                raise ValueError("JSON of another structure") from None
+        if self.kind == "text matching":
+            match = re.search(self.selector, _decode_body(response))
+            return match and match[1 if match.re.groups else 0]
+        if self.kind == "header":
+            return response.headers.get(self.selector.lower())
+        return response.status if self.kind == "status" else _decode_body(response)
+
+    def __str__(self) -> str:
+        return f'the {self.kind} "{self.selector}"' if self.selector else f"the {self.kind}"
+
+
+def _decode_body(response: Response) -> str:
+    charset = re.search(r'(?i)charset="?([\w-]+)', response.headers.get("content-type", ""))
+    try:
+        return response.body.decode(charset[1] if charset else "utf-8", errors="replace")
+    except LookupError:
+        return response.text
+
+
+def _parse_part(kind: str, selector: str | None, lookup: placeholders.Lookup) -> _Part:
+    if bool(selector) == (kind in {"status", "body"}):
+        raise ValueError(f"`the response {kind}` {'takes no' if selector else 'needs an'} argument in quotes")
+    if kind == "field":
+        return _Part(kind, placeholders.expand_jmespath(selector or "", lookup))
+    return _Part(
+        kind, placeholders.expand_text(selector or "", lookup, str if kind == "header" else re.escape)
+    )
+
+
+def _validate_part(arguments: Arguments) -> None:
+    part = _parse_part(arguments["response_part"], arguments["selector"], lambda _name: "x")
+    try:
+        if part.kind == "field":
+            jmespath.compile(part.selector)
+        elif part.kind == "text matching":
+            re.compile(part.selector)
+    except JMESPathError:
+        raise ValueError(
+            f'"{arguments["selector"]}" is not a JMESPath expression, such as items[0].name or data.\\"my-key\\"'
+        ) from None
+    except re.error as error:
+        raise ValueError(f'"{arguments["selector"]}" is not a regular expression: {error}') from None
+
+
+def _format_excerpt(journey: Journey, value: object) -> str:
+    """Shorten a value for the report. Secrets are hidden first, because a truncated one cannot be recognized."""
+    text = journey.hide_secrets(placeholders.format_value(value))[: 50 * _EXCERPT_LENGTH]
+    text = _JSON_MEMBER.sub(lambda match: match[1] + _HIDDEN if is_secret_name(match[1]) else match[0], text)
+    text = " ".join(_POSSIBLE_TOKEN.sub(_HIDDEN, text).split())
+    text = text if len(text) <= _EXCERPT_LENGTH else f"{text[:_EXCERPT_LENGTH]} …"
+    return f"“{text}”" if isinstance(value, str) else text
+
+
+def _describe_status(journey: Journey, response: Response) -> str:
+    if location := response.headers.get("location"):
+        return f" to {_format_excerpt(journey, re.split('[?#]', location)[0])}"
+    is_error = response.status >= HTTPStatus.BAD_REQUEST
+    return f": {_format_excerpt(journey, _decode_body(response))}" if is_error and response.body else ""
+
+
+def _is_intended(exchange: Exchange) -> bool:
+    """Return whether the response is a success, or has a status that the scenario expects."""
+    return exchange.is_status_checked or exchange.response.status < HTTPStatus.MULTIPLE_CHOICES
+
+
+def _evaluate(journey: Journey, exchange: Exchange, part: _Part, comparison: Comparison) -> ResponseCheck:
+    response, passed = exchange.response, False
+    status_only = Response(response.status)
+    try:
+        actual = part.read(response)
+    except ValueError as error:
+        return ResponseCheck(passed, status_only, f" with {error}: {_format_excerpt(journey, response.text)}")
+    if part.kind == "status":
+        # An outage must not pass `is not 200` or `is at least 400`.
+        is_outage = response.status >= HTTPStatus.INTERNAL_SERVER_ERROR and not (
+            comparison.verb == "matches"
+            or (not comparison.is_negative and str(comparison.operand).startswith("5"))
+        )
+        passed = exchange.is_status_checked = comparison.holds(actual) and not is_outage
+        detail = _describe_status(journey, response)
+    elif comparison.is_negative and not _is_intended(exchange):
+        detail = ", which does not prove an absence; if this status is intended, check it first"
+    elif actual is None:
+        passed, detail = comparison.holds(actual), f" without {part}"
+    else:
+        shown = _HIDDEN if is_secret_name(part.selector) else _format_excerpt(journey, actual)
+        passed, detail = comparison.holds(actual), f", and {part} is {shown}"
+    return ResponseCheck(passed, status_only, "" if passed else detail)
+
+
+def _resend(
+    client: HttpClient, evaluate: Callable[[Exchange], ResponseCheck]
+) -> ResponseCheck | NetworkFailure:
+    previous = client.last
+    if previous.request.method not in READING_METHODS:
+        raise ValueError(NOT_REPEATED)
+    exchange = client.send(previous.request)
+    if not isinstance(exchange, Exchange):
+        return exchange
+    exchange.is_status_checked = (
+        previous.is_status_checked and previous.response.status == exchange.response.status
+    )
+    return evaluate(exchange)
+
+
+@library_step(
+    rf"{_PART} {COMPARISON}{WITHIN}",
+    area="HTTP",
+    effect=Effect.READS,
+    validate=_validate_part,
+    examples=[
+        "Then the response status is 200",
+        'Then the response header "Content-Type" contains "json"',
+        'Then the response body does not contain "error"',
+        'Then the response field "owner.login" is "alice"',
+        'Then the response field "size" is at least 0 within 30 seconds',
+    ],
+)
+def check_response(
+    journey: Journey,
+    journey_http: HttpClient,
+    eventually: Wait,
+    response_part: str,
+    selector: str | None,
+    comparison: str,
+    within: str | None,
+) -> None:
+    """Check the last response. A field is a [JMESPath](https://jmespath.org/tutorial.html) expression.
+
+    `within` repeats the request until the check passes, and is refused after a write. A negative comparison needs a
+    2xx status, or an earlier check of the status, so that an error page does not pass it.
+    """
+    part, condition = (
+        _parse_part(response_part, selector, journey.get_value),
+        journey.parse_comparison(comparison),
+    )
+    request = journey_http.last.request
+    expected = f"{part} of {request} {condition}"
+    if (check := _evaluate(journey, journey_http.last, part, condition)).passed:
+        return
+    with blame_host(request):
+        if not within:
+            raise Mismatch(expected, check)
+        eventually(
+            lambda: _resend(journey_http, lambda exchange: _evaluate(journey, exchange, part, condition)),
+            lambda latest: isinstance(latest, ResponseCheck) and latest.passed,
+            expected=expected,
+            timeouts=journey.sentence.timeouts(within, "website_answers"),
+            vantage=request.vantage.name,
+        )
+
+
+@library_step(
+    r"the response (?P<response_part>time) is (?:at most|less than) (?P<limit>\d+(?:\.\d+)?) (?P<unit>ms|seconds?)",
+    area="HTTP",
+    effect=Effect.READS,
+    examples=["Then the response time is at most 30 seconds"],
+)
+def check_response_time(journey_http: HttpClient, limit: str, unit: str) -> None:
+    """Limit the time from connecting to the last byte, in `ms` or `seconds`. An unchecked error status fails."""
+    exchange = journey_http.last
+    milliseconds = exchange.response.seconds * 1000
+    with blame_host(exchange.request):
+        if milliseconds > float(limit) * (1 if unit == "ms" else 1000) or not _is_intended(exchange):
+            raise Mismatch(
+                f"{exchange.request} succeeds in at most {limit} {unit}",
+                f"HTTP {exchange.response.status} in {milliseconds:.0f} ms",
+            )
+
+
+@library_step(
+    rf"{_PART} is saved as (?P<secret>the secret )?{quoted('save_as')}(?: for {quoted('host')})?",
+    area="HTTP",
+    effect=Effect.READS,
+    validate=_validate_part,
+    examples=[
+        'Then the response field "id" is saved as "id"',
+        'Then the response text matching "test-(\\w+)" is saved as "suffix"',
+        'Then the response field "sha1" is saved as the secret "token" for "api.example.org"',
+    ],
+)
+def save_response_part(
+    journey: Journey,
+    journey_http: HttpClient,
+    response_part: str,
+    selector: str | None,
+    secret: str | None,
+    save_as: str,
+    host: str | None,
+) -> None:
+    """Save a field, a header, the body or the first group of a match as `{NAME}`. An empty value fails.
+
+    A secret is redacted, and is only sent to the server that issued it and to the host after `for`. A value is also
+    a secret if its name or its field ends in a word such as `token` or `password`.
+    """
+    part, exchange = _parse_part(response_part, selector, journey.get_value), journey_http.last
+    with blame_host(exchange.request):
+        if not (check := _evaluate(journey, exchange, part, Comparison("is not empty"))).passed:
+            raise Mismatch(f"{part} of {exchange.request} has a value", check)
+    is_secret = secret or host or is_secret_name(save_as) or is_secret_name(part.selector)
+    hosts = [get_origin(exchange.final_url), *([journey.sentence.text(host)] if host else [])]
+    journey.save(save_as, part.read(exchange.response), secret_for=hosts if is_secret else None)
