@@ -111,8 +111,9 @@ class Cluster(Table):
     ca_file: kinds.File | None = None
     """the PEM certificates of a private CA, which every command trusts in addition to the system's CAs"""
     canaries: Literal["manual", "automatic"] | None = None
-    """enables the built-in [canaries](../docs/canaries.md). `"manual"`: only `clusterspec run --create-canaries` creates
-    a canary, as for your own canaries without this key. `"automatic"`: any run creates a canary that has no record"""
+    """enables the built-in [canaries](../docs/canaries.md). `"manual"`: only `clusterspec run --create-canaries`
+    creates a canary, as for your own canaries without this key. `"automatic"`: any run creates a canary that has no
+    record"""
 
 
 @dataclass(frozen=True, slots=True)
