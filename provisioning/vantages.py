@@ -11,7 +11,7 @@ from contextlib import suppress
 
 from clusterspec.inventory import Inventory, Probe, VantageName, VantageSpec
 from clusterspec.inventory.problem import UserError
-from clusterspec.probes import kubernetes
+from clusterspec.probes import contacts, kubernetes
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -96,6 +96,7 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
     ``pod`` is a pod's name or another target of `kubectl exec`, such as ``daemonset/NAME``.
     """
     rights.need_exec(namespace)
+    contacts.record_exec(namespace, pod)
     container_args = ("-c", container) if container else ()
     kubectl = (
         "kubectl",

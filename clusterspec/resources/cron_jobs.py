@@ -14,6 +14,7 @@ from urllib.parse import quote
 
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.probes import contacts
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
@@ -120,6 +121,7 @@ def start_job(api: Api, cron_job: JsonObject, deadline_seconds: int | None = Non
     }
     job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
     objects.send(api, "POST", _build_path(source["namespace"], "jobs"), f"the Job {name}", job)
+    contacts.record_object(Ref("CronJob", source["namespace"], source["name"]))
     return name
 
 

@@ -1,4 +1,4 @@
-"""Selects the scenarios that ``clusterspec verify`` runs: fast scenarios that depend on a changed object.
+"""Selects the scenarios that ``clusterspec verify`` runs: those that depend on a changed object.
 
 ``verify`` passes these hidden pytest options. ``--touched`` is given twice and names the fingerprint files (summaries
 of the cluster's desired state) from before and after the change. ``--with-websites`` also selects the scenarios that
@@ -9,15 +9,19 @@ check all websites. ``--slow-from`` deselects scenarios expected to take longer 
 from __future__ import annotations
 
 import argparse
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 import pytest
 
-from clusterspec import changes, paths
+from clusterspec import changes
 from clusterspec.inventory.write import flatten_inventory
-from clusterspec.runner import durations, log, options, scenarios
-from clusterspec.runner.scenario_dependencies import ScenarioDependencies
+from clusterspec.provisioning.terminal import reference
+from clusterspec.reports.model import Scenario
+from clusterspec.runner import durations, options, scenarios
+from clusterspec.runner.scenario_dependencies import ScenarioDependencies, is_journey, is_restore_test
+from clusterspec.runner.scenario_links import make_linked_record, recall_contacts
 from clusterspec.state import atomic
 from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
 
@@ -38,11 +42,18 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Deselect scenarios that are unaffected by the change or too slow."""
-    selected = list(items)
-    if files := config.getoption("touched"):
-        selected = _select_affected(config, selected, files)
-    if seconds := config.getoption("slow_from"):
-        slow = [item for item in scenarios.filter_scenarios(selected) if _is_slow(item, seconds)]
+    files, seconds = config.getoption("touched"), config.getoption("slow_from")
+    if not (files or seconds):
+        return
+    records = {item: make_linked_record(item) for item in scenarios.filter_scenarios(items)}
+    selected = _select_affected(config, records, files) if files else list(items)
+    if seconds:
+        shipped_seconds = reference.load().scenarios
+        slow = [
+            item
+            for item, scenario in records.items()
+            if item in selected and _is_slow(config, scenario, shipped_seconds.get(scenario.id, 0), seconds)
+        ]
         selected = [item for item in selected if item not in slow]
         if file := config.getoption("slow_ones"):
             atomic.write(file, "".join(f"{scenarios.name(item)}\n" for item in slow).encode())
@@ -51,18 +62,23 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         items[:] = selected
 
 
-def _is_slow(item: pytest.Item, limit_seconds: float) -> bool:
-    """Return whether a scenario is too slow to run. Smoke scenarios and the user's own are exempt."""
-    is_built_in = (
-        Path(scenarios.render_scenario(item).feature.filename)
-        .resolve()
-        .is_relative_to(paths.FEATURES.resolve())
-    )
-    is_long = durations.estimate_seconds(item.config, str(scenarios.name(item))) > limit_seconds
-    return is_built_in and is_long and "smoke" not in scenarios.tags(item)
+def _is_slow(config: pytest.Config, scenario: Scenario, shipped_seconds: float, limit_seconds: float) -> bool:
+    """Return whether a scenario is too slow to run. Journeys and smoke scenarios are exempt.
+
+    The shipped duration must exceed the limit too, so that one run on a busy machine removes no scenario.
+    """
+    if is_journey(scenario) or "smoke" in scenario.tags:
+        return False
+    if is_restore_test(scenario):
+        return True  # It may also start the backup's CronJob, which needs the caller's consent.
+    if scenario.chapter == "platform" or scenarios.BROWSER in scenario.tags:
+        return False  # These are the built-in journeys, such as a login or a Git push.
+    return min(shipped_seconds, durations.estimate_seconds(config, scenario.id)) > limit_seconds
 
 
-def _select_affected(config: pytest.Config, items: list[pytest.Item], files: list[Path]) -> list[pytest.Item]:
+def _select_affected(
+    config: pytest.Config, records: dict[pytest.Item, Scenario], files: list[Path]
+) -> list[pytest.Item]:
     if len(files) != len(("before", "after")):
         raise pytest.UsageError(
             "give --touched twice: first the fingerprint from before the change, then the fingerprint from after it"
@@ -71,10 +87,13 @@ def _select_affected(config: pytest.Config, items: list[pytest.Item], files: lis
         before, after = map(changes.load, files)
     except changes.Unreadable as error:
         raise pytest.UsageError(str(error)) from None
-    records = {item: log.make_initial_record(item) for item in scenarios.filter_scenarios(items)}
-    dependencies = ScenarioDependencies(after, flatten_inventory(options.inventory(config)), before)
+    inventory = options.inventory(config)
+    custom_ids = {scenario.id for scenario in records.values() if scenario.is_custom}
+    contacts = recall_contacts(options.settings(config).out, inventory.cluster.name, custom_ids)
+    linked = (replace(scenario, contacted=contacts.get(scenario.id, ())) for scenario in records.values())
+    dependencies = ScenarioDependencies(after, flatten_inventory(inventory), before)
     changed = (difference.object for difference in changes.differences(before, after))
-    affected_node_ids = {scenario.node for scenario in dependencies.touched(records.values(), changed)}
+    affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
     always_selected_ids = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
     return [
         item

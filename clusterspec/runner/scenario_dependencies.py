@@ -2,7 +2,7 @@
 
 The sources are, from most to least relevant:
 
-1. hosts and objects mentioned in the scenario's steps or failure message,
+1. hosts and objects mentioned in the scenario's steps or failure message, or contacted by a user's scenario,
 2. services mentioned in its titles, and the inventory tables that it needs,
 3. workloads that it is named after, and the controllers of the custom resources that it requests,
 4. objects broken by the faults that are known to fail it,
@@ -15,9 +15,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from functools import cache
+from pathlib import PurePosixPath
 
 from clusterspec import rbac
-from clusterspec.changes import paths
 from clusterspec.changes.dependencies import CONTROLLING
 from clusterspec.changes.model import Fingerprint
 from clusterspec.changes.paths import Start
@@ -27,12 +27,15 @@ from clusterspec.faults import catalogue, fault
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import needs
 from clusterspec.reports.model import Scenario
+from clusterspec.runner.change_scope import ChangeScope
 from clusterspec.tracing.failed_step import Failure
 
 _NAMED, _NEEDED, _REQUESTED, _FAULT_TARGET, _INFRASTRUCTURE = 0, 1, 2, 3, 4
 """Initial distance of a starting object in the dependency graph, for each source."""
 _OBSERVER_TABLES = frozenset({"credentials", "nodes", "probe", "vantages"})
 """Inventory tables that configure how a scenario observes, not what it tests."""
+_PROVIDER_FEATURES = frozenset({"codes", "identity_provider"})
+"""Features that act as an application's OIDC client to test the identity provider."""
 _HEALTH_TAG = "health"
 _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")
 # Matches "namespace/name", such as monitoring/logs.
@@ -79,7 +82,9 @@ class ScenarioDependencies:
         if _HEALTH_TAG in scenario.tags:
             return []
         start_points = (
+            *(Start(Ref.read(name), _NAMED, is_subject=True) for name in scenario.subjects),
             *self._find_in_steps(scenario),
+            *(Start(Ref.read(name), _NEEDED) for name in scenario.contacted if is_journey(scenario)),
             *(Start(ref, _NAMED, is_subject=True) for ref in self._find_in_titles(scenario)),
             *(Start(ref, _NEEDED, is_subject=True) for ref in self._find_by_needs(scenario)),
             *(
@@ -93,24 +98,36 @@ class ScenarioDependencies:
 
     def touched(self, scenarios: Iterable[Scenario], changed: Iterable[Ref]) -> list[Scenario]:
         """Return the scenarios that depend on any of the changed objects."""
-        refs = set(changed)
+        scope = ChangeScope(self._fingerprints, changed)
 
-        @cache
-        def reaches(start: Start) -> bool:
-            return any(
-                not refs.isdisjoint(paths.distances(version, [start])) for version in self._fingerprints
+        def is_affected(scenario: Scenario) -> bool:
+            if scope.is_reached_from(self._find_tested(scenario), with_workers=is_journey(scenario)):
+                return True
+            # A scenario about all websites names a host only when it fails.
+            checks_all_websites = any(_ALL_WEBSITES.search(step.text) for step in scenario.steps)
+            return checks_all_websites and scope.affects_website_check(scenario)
+
+        return [*filter(is_affected, scenarios)]
+
+    def _find_tested(self, scenario: Scenario) -> set[Ref]:
+        """Return the starting objects, without the applications that a scenario only mentions."""
+        starts = self.starts(scenario)
+        refs = {start.ref for start in starts}
+        if is_journey(scenario):
+            return refs
+        if is_restore_test(scenario):
+            return {start.ref for start in starts if start.distance != _NAMED}
+        if scenario.chapter == "dns":
+            # The category matches the name external-dns, but most of its scenarios test the DNS servers.
+            specific = {start.ref for start in starts if start.distance != _REQUESTED}
+            return {ref for ref in refs if ref in specific or ref.name != "external-dns"}
+        if scenario.chapter == "identity" and _tests_only_provider(scenario):
+            parties = {key.split(".")[1] for key in self._settings if key.startswith("relying_parties.")}
+            refs.difference_update(
+                self._find_table_objects("relying_parties"), *map(self._find_service_objects, parties)
             )
-
-        # A scenario about all websites names a host only when it fails, so consider every host here.
-        any_website = any(
-            reaches(Start(Ref("Host", "", host))) for host in self._hosts if _HOST.fullmatch(host)
-        )
-        return [
-            scenario
-            for scenario in scenarios
-            if any(map(reaches, self.starts(scenario)))
-            or (any_website and any(_ALL_WEBSITES.search(step.text) for step in scenario.steps))
-        ]
+            refs.update(self._find_table_objects("identity"))
+        return refs
 
     def _find_in_steps(self, scenario: Scenario) -> Iterator[Start]:
         texts = [scenario.name]
@@ -181,7 +198,7 @@ class ScenarioDependencies:
                 if service in self._services:
                     yield from self._find_service_objects(service)
                 if table != "services":
-                    yield from self._find_table_objects(path if table == "vips" else table)
+                    yield from self._find_table_objects(path if table in {"vips", "drills"} else table)
 
     def _has_table(self, name: str) -> bool:
         return any(key.startswith(f"{name}.") for key in self._settings)
@@ -248,6 +265,21 @@ class ScenarioDependencies:
                 yield from (
                     ref for object_name, ref in self._objects.items() if fnmatchcase(object_name, pattern)
                 )
+
+
+def is_journey(scenario: Scenario) -> bool:
+    """Whether a scenario is the user's own or a data canary. Such a scenario runs whatever its duration."""
+    return scenario.is_custom or "canary" in scenario.tags
+
+
+def is_restore_test(scenario: Scenario) -> bool:
+    """Whether a scenario restores a backup."""
+    return any(tag.startswith(f"{needs.TAG}drills") for tag in scenario.tags)
+
+
+def _tests_only_provider(scenario: Scenario) -> bool:
+    is_provider_feature = PurePosixPath(scenario.feature_file).stem in _PROVIDER_FEATURES
+    return is_provider_feature and "readonly" not in scenario.tags
 
 
 def _slugify(*texts: str) -> str:

@@ -139,7 +139,20 @@ class Failure:
         request_types: list[Asked] = [
             request_type for request_type, pattern in _REQUEST_TYPE_PATTERNS.items() if pattern.search(text)
         ]
-        return request_types[0] if request_types else None
+        if request_types:
+            return request_types[0]
+        return "page" if self.journey_hosts and not self._names_subject_object else None
+
+    @property
+    def journey_hosts(self) -> list[str]:
+        """The hosts that the scenario names and has contacted. A step such as "she sees …" names none itself."""
+        subjects = (Ref.read(name) for name in self.scenario.subjects if name in self.scenario.contacted)
+        return [ref.name for ref in subjects if ref.kind == "Host"]
+
+    @property
+    def _names_subject_object(self) -> bool:
+        subjects = map(Ref.read, self.scenario.subjects)
+        return any(ref.namespace and f"{ref.namespace}/{ref.name}" in self.step.text for ref in subjects)
 
 
 def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
@@ -150,6 +163,7 @@ def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
     own_hosts = {value for key, value in settings.items() if re.fullmatch(r"services\.[^.]+\.host", key)}
     own_hosts.update(_routed_hosts(snapshot) if snapshot else ())
     hosts = [host for host in _HOST.findall(failure.words) if host in own_hosts]
+    hosts = hosts or [host for host in failure.journey_hosts if host in own_hosts or snapshot is None]
     if failure.signs_in:
         keys = ("identity.issuer", f"relying_parties.{failure.party}.redirect_uri")
         hosts += [urlsplit(settings[key]).hostname or "" for key in keys if key in settings]

@@ -16,7 +16,8 @@ from typing import TYPE_CHECKING, Any
 
 import websocket
 
-from clusterspec.probes import deadlines
+from clusterspec.findings.ref import Ref
+from clusterspec.probes import contacts, deadlines
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -65,6 +66,7 @@ class Forwarded:
 
         """
         del host
+        contacts.record_object(Ref("Pod", self.namespace, self.pod))
         description = f"port {port} of the pod {self.namespace}/{self.pod}"
         if self.recorded:
             rights.need(*list_required_permissions(self.namespace))

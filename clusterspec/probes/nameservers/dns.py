@@ -21,7 +21,7 @@ import dns.query
 import dns.rcode
 import dns.update
 
-from clusterspec.probes import deadlines
+from clusterspec.probes import contacts, deadlines
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, classify, record_timeout
 from clusterspec.probes.vantage import DatagramVantage
 
@@ -105,6 +105,7 @@ def query(
     The query uses UDP unless `tcp` is set or the vantage point supports only TCP. `takes` is the EDNS buffer size in
     bytes. If it is None, EDNS is not used, which limits a UDP response to 512 bytes.
     """
+    contacts.record_request(server)
     edns = -1 if takes is None else 0
     question = dns.message.make_query(name, rdtype, use_edns=edns, payload=takes or 0)
     if not recurse:

@@ -24,7 +24,7 @@ from urllib3.connectionpool import HTTPConnectionPool, HTTPSConnectionPool
 from urllib3.exceptions import ConnectTimeoutError, NameResolutionError, NewConnectionError
 from urllib3.util import create_urllib3_context, resolve_cert_reqs
 
-from clusterspec.probes import deadlines, memory, sent
+from clusterspec.probes import contacts, deadlines, memory, sent
 from clusterspec.probes.network.verification import disable_strict_x509
 
 if TYPE_CHECKING:
@@ -173,10 +173,13 @@ def _ignore_alpn_change(_protocols: object) -> None:
 
 
 class _AnnounceCredentialsMixin:
-    """Reports a request's credentials before it is sent, so that they can be redacted from responses and errors."""
+    """Records a request's destination, and reports its credentials so that they can be redacted from responses."""
 
     def urlopen(self, *request: Any, **kwargs: Any) -> Any:
-        sent.announce_request(kwargs.get("headers") or {}, kwargs.get("body"))
+        headers: dict[str, str] = kwargs.get("headers") or {}
+        sent.announce_request(headers, kwargs.get("body"))
+        path = kwargs.get("url") or request[1]
+        contacts.record_request(headers.get("Host") or cast("Any", self).host, path)
         return cast("Any", super()).urlopen(*request, **kwargs)
 
 

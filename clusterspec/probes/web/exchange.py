@@ -18,6 +18,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
+from clusterspec.probes import contacts
 from clusterspec.probes.network.pools import Bounded
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web.http import Response
@@ -117,6 +118,7 @@ def _get_unverified_context() -> ssl.SSLContext:
 
 
 def _open_connection(bounded: Bounded, endpoint: Endpoint) -> socket.socket:
+    contacts.record_request(endpoint.name)
     plain = bounded.dial(endpoint.address, endpoint.port, timeout=bounded.seconds)
     if not endpoint.tls:
         return plain

@@ -48,7 +48,7 @@ SCENARIOS = [
     written("values", rights=("create externalsecrets.external-secrets.io in *",)),
     written("cart", 'When a visitor requests "https://shop.example.org/cart"'),
     written("posts", 'Then the Deployment "shop/blog" has 2 pods'),
-    written("everything", "Then every website answers"),
+    written("everything", "Then every website answers", tags=("readonly",)),
     written("clocks", "Then every node has the time"),
     written("workloads", "Then every node is Ready", tags=("health",)),
 ]
@@ -86,3 +86,34 @@ def test_what_stands_behind_a_name_is_not_on_the_path_of_its_resolution():
     failed = step("Then every name resolves", Verdict.FAIL, error="shop.example.org: NXDOMAIN")
     (start,) = ScenarioDependencies(fingerprint(CLUSTER), SETTINGS).starts(written("names", steps=(failed,)))
     assert (str(start.ref), start.alone) == ("Host shop.example.org", True)
+
+
+def select_ids(scenarios, changed, cluster=CLUSTER):
+    dependencies = ScenarioDependencies(fingerprint(cluster), SETTINGS)
+    return [record.id for record in dependencies.touched(scenarios, [Ref.parse(changed)])]
+
+
+@pytest.mark.parametrize("link", ["subjects", "contacted"])
+def test_a_journey_is_linked_by_a_host_that_its_text_lacks(link):
+    journey = written("journey", is_custom=True, **{link: ("Host shop.example.org",)})
+    assert select_ids([journey], "Deployment shop/db") == ["journey"]
+    assert select_ids([journey], "Deployment shop/blog") == []
+
+
+def test_a_background_worker_selects_the_journeys_that_share_its_database():
+    worker = workload("Deployment shop/mailer", env=[{"name": "DB_HOST", "value": "db.shop.svc"}])
+    canary = written("canary", tags=("canary",), subjects=("Host shop.example.org",))
+    assert select_ids([canary], "Deployment shop/mailer", CLUSTER | by_name([worker])) == ["canary"]
+
+
+def test_only_a_change_in_front_of_the_application_selects_certificate_checks():
+    certificate = made("Certificate shop/tls", spec={"secretName": "tls"}) | {
+        "apiVersion": "cert-manager.io/v1"
+    }
+    certificate["metadata"]["ownerReferences"] = [{"kind": "Ingress", "name": "web", "controller": True}]
+    cluster = shop() | by_name([certificate, made("Secret shop/tls")])
+    cluster["Ingress shop/web"]["spec"]["tls"] = [{"secretName": "tls", "hosts": ["shop.example.org"]}]
+    check = written("tls", "Then every website has a certificate", chapter="certificates", tags=("readonly",))
+    assert select_ids([check], "Deployment shop/web", cluster) == []
+    assert select_ids([check], "Ingress shop/web", cluster) == ["tls"]
+    assert select_ids([check], "Certificate shop/tls", cluster) == ["tls"]

@@ -1,0 +1,44 @@
+"""Records the hosts, Services and pods to which this process sends requests or commands.
+
+The run record stores them per scenario. They distinguish a scenario that used an application from one that only read
+its Kubernetes objects.
+"""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.findings.ref import Ref
+
+_PROXY_PATH = re.compile(r"/api/v1/namespaces/([^/]+)/(pods|services)/(?:https?:)?([^/:]+)[^/]*/proxy\b")
+_HOST_AND_PORT = re.compile(r"\[(.+)](?::\d+)?|([^:]+):\d+")
+_EXEC_KINDS = {kind.lower(): kind for kind in ("DaemonSet", "Deployment", "Service", "StatefulSet")}
+
+_contacts: set[Ref] = set()
+
+
+def record_object(ref: Ref) -> None:
+    """Record that a workload, a pod or a Service was used."""
+    _contacts.add(ref)
+
+
+def record_request(authority: str, path: str = "") -> None:
+    """Record the host of a request, or the pod or Service to which the API server proxies it."""
+    if proxied := _PROXY_PATH.search(path):
+        record_object(Ref("Pod" if proxied[2] == "pods" else "Service", proxied[1], proxied[3]))
+    else:
+        match = _HOST_AND_PORT.fullmatch(authority)
+        record_object(Ref("Host", "", (match[1] or match[2] if match else authority).lower()))
+
+
+def record_exec(namespace: str, target: str) -> None:
+    """Record the target of `kubectl exec`: a pod's name, or a form such as ``deployment/NAME``."""
+    kind, _, name = target.rpartition("/")
+    record_object(Ref(_EXEC_KINDS.get(kind.lower(), "Pod"), namespace, name))
+
+
+def take_contacts() -> frozenset[Ref]:
+    """Return and clear the recorded contacts."""
+    recorded = frozenset(_contacts)
+    _contacts.difference_update(recorded)
+    return recorded

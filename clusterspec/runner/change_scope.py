@@ -1,0 +1,99 @@
+"""Decides which scenarios a change can affect.
+
+Root cause tracing considers everything that a scenario might depend on. Selection is narrower: a change to one
+application does not select the tests of DNS, certificates, the identity provider or other applications.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
+from pathlib import PurePosixPath
+
+from clusterspec.changes import paths
+from clusterspec.changes.model import Fingerprint, State
+from clusterspec.changes.paths import Start
+from clusterspec.findings.ref import Ref
+from clusterspec.reports.model import Scenario
+
+_EDGE_CATEGORIES = frozenset({"certificates", "dns"})
+_EDGE_FEATURES = frozenset({"ingress", "vps_proxy"})
+"""Features that test what is in front of the applications."""
+
+
+class ChangeScope:
+    """The reach of changed objects in the dependency graphs from before and after the change."""
+
+    def __init__(self, fingerprints: Sequence[Fingerprint], changed: Iterable[Ref]) -> None:
+        self._fingerprints, self._changed = fingerprints, frozenset(changed)
+        self._paths: dict[Ref, set[Ref]] = {}
+
+    def is_reached_from(self, starts: Iterable[Ref], *, with_workers: bool = False) -> bool:
+        """Whether these hosts or objects depend on a changed object.
+
+        ``with_workers`` also counts a changed background worker that shares their database or volume.
+        """
+        targets = self._changed | self._worker_stores if with_workers else self._changed
+        return any(not targets.isdisjoint(self._find_path(start)) for start in starts)
+
+    def affects_website_check(self, scenario: Scenario) -> bool:
+        """Whether the change matters to a scenario that checks all websites."""
+        if not (changed := self._changed & self._website_objects):
+            return False
+        tests_backends = scenario.chapter == "identity" or (
+            "readonly" in scenario.tags
+            and scenario.chapter not in _EDGE_CATEGORIES
+            and PurePosixPath(scenario.feature_file).stem not in _EDGE_FEATURES
+        )
+        return tests_backends or scenario.is_custom or not changed <= self._backend_objects
+
+    def _find_path(self, start: Ref) -> set[Ref]:
+        if start not in self._paths:
+            self._paths[start] = {
+                ref for version in self._fingerprints for ref in paths.distances(version, [Start(start)])
+            }
+        return self._paths[start]
+
+    def _iter_states(self) -> Iterator[tuple[Ref, State]]:
+        return (entry for version in self._fingerprints for entry in version.objects.items())
+
+    @cached_property
+    def _routes(self) -> list[tuple[Ref, State]]:
+        return [(ref, state) for ref, state in self._iter_states() if state.hosts and ref.kind != "Service"]
+
+    @cached_property
+    def _website_objects(self) -> set[Ref]:
+        hosts = {Ref("Host", "", host) for _, state in self._routes for host in state.hosts}
+        return {ref for host in hosts for ref in self._find_path(host)}
+
+    @cached_property
+    def _backend_objects(self) -> set[Ref]:
+        """The objects that routes reach only through their backends, and not as a proxy or a certificate."""
+        load_balancers = {ref for ref, state in self._iter_states() if state.hosts}
+        edge = {route for route, _ in self._routes}
+        for route, state in self._routes:
+            for used in state.uses:
+                is_backend = used.kind in {"Service", "HelmRelease"} and used.namespace == route.namespace
+                if used.kind == "Secret":
+                    # The route often owns the Certificate, so the full path would lead back to the backends.
+                    edge |= {ref for ref in self._find_path(used) if ref == used or ref.kind == "Certificate"}
+                elif not is_backend or used in load_balancers:
+                    edge |= self._find_path(used)
+        return self._website_objects - edge
+
+    @cached_property
+    def _worker_stores(self) -> frozenset[Ref]:
+        """The Services and PVCs that changed workloads without a website use in their own namespace."""
+        workers = {
+            ref
+            for ref, state in self._iter_states()
+            if ref.kind in {"Deployment", "StatefulSet"}
+            and ref not in self._website_objects
+            and not self._changed.isdisjoint((ref, *state.uses))
+        }
+        return frozenset(
+            ref
+            for worker in workers
+            for ref in self._find_path(worker)
+            if ref.kind in {"Service", "PersistentVolumeClaim"} and ref.namespace == worker.namespace
+        )
