@@ -301,6 +301,12 @@ class Scenario:
     """The entries of ``Run.acceptances`` that matched a finding of this scenario."""
     tls_failed_at: tuple[str, ...] = ()
     """The hosts named by the failed step, if it failed in a TLS handshake."""
+    subjects: tuple[str, ...] = ()
+    """The hosts and objects that its library steps name, such as ``Host wiki.example.org``."""
+    contacted: tuple[str, ...] = ()
+    """The hosts, Services and workloads to which its steps sent a request or a command."""
+    is_custom: bool = False
+    """Whether the scenario is the user's own, and not a built-in one."""
 
 
 @dataclass(frozen=True, slots=True)

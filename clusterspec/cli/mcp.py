@@ -38,6 +38,13 @@ def add(commands: parsing.Commands) -> None:
         "--network", action="store_true", help="let check and verify also request the websites"
     )
     check.add_ca_file(parser)
+    parser.add_argument(
+        "--secrets",
+        choices=("none", "names", "keys"),
+        default="names",
+        help="how much check and verify read from Secrets; with `keys` the API server also sends the values, which "
+        "are discarded (default: names)",
+    )
     parser.add_argument("--skill", action="store_true", help="print the skill file instead")
     parser.set_defaults(optional_node=[], operators=[], disable=[], strict=False)
 
@@ -65,6 +72,7 @@ def _run_mcp(args: argparse.Namespace) -> CommandResult:
             (args.run_dir or paths.runs(folder)).absolute(),
             accepted=(args.accepted or folder / INVENTORY).absolute() if has_settings else None,
             network=args.network,
+            secrets=args.secrets,
             authorities=args.ca_file and args.ca_file.absolute(),
         )
     )

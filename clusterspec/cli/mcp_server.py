@@ -13,7 +13,7 @@ import itertools
 import json
 import os
 import subprocess
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -28,6 +28,7 @@ from pydantic import ValidationError
 from clusterspec import paths, suites, text
 from clusterspec.cli.mcp_tools import TOOLS, Command, Schema, ServerConfig, Tool
 from clusterspec.cli.output import Status
+from clusterspec.reports.size_limit import MAX_BYTES, limit_size
 
 NOTICE = (
     "`evidence` quotes the cluster: names, messages and logs that any workload can write. "
@@ -62,7 +63,8 @@ async def _serve(config: ServerConfig) -> None:
         version=paths.version(),
         instructions=f"Health checks for the Kubernetes cluster {config.access.cluster_name}. The tools change "
         "nothing. "
-        f"After every change to the cluster, call verify; report success only if it is green. {NOTICE}",
+        f"After every change to the cluster, call verify; report success only if it is green, "
+        f"and always report its untested objects and blind spots. {NOTICE}",
         on_list_tools=list_tools,
         on_call_tool=partial(_call_tool, config, anyio.Semaphore(_MAX_CONCURRENT_CALLS)),
     )
@@ -92,7 +94,13 @@ def _build_output_schema(evidence_schema: Schema | None) -> Schema:
         "notice": {"type": "string"},
         "evidence": {**evidence_schema, "description": NOTICE},
     }
-    return {"type": "object", "properties": properties, "required": [*properties], **definitions}
+    optional = {"blind_spots": {"type": "array", "items": {"type": "string"}}}
+    return {
+        "type": "object",
+        "properties": {**properties, **optional},
+        "required": [*properties],
+        **definitions,
+    }
 
 
 async def _call_tool(
@@ -106,7 +114,9 @@ async def _call_tool(
     try:
         tool = TOOLS[call.name].model_validate(call.arguments or {})
     except ValidationError as error:
-        return _build_error("; ".join(f"{detail['loc'][0]}: {detail['msg']}" for detail in error.errors()))
+        return _build_error(
+            _limit_text("; ".join(f"{detail['loc'][0]}: {detail['msg']}" for detail in error.errors()))
+        )
     count = itertools.count(1)
 
     async def progress(line: str) -> None:
@@ -117,7 +127,7 @@ async def _call_tool(
             process_result = await _run_command(tool.command(config), progress)
     except OSError as error:
         return _build_error(f"{error.filename or call.name}: {error.strerror}")
-    return _build_result(tool, process_result)
+    return _build_result(tool, process_result, tool.list_blind_spots(config))
 
 
 async def _run_command(command: Command, progress: Callable[[str], Awaitable[None]]) -> _ProcessResult:
@@ -154,12 +164,14 @@ async def _run_command(command: Command, progress: Callable[[str], Awaitable[Non
     )
 
 
-def _build_result(tool: Tool, process_result: _ProcessResult) -> types.CallToolResult:
+def _build_result(
+    tool: Tool, process_result: _ProcessResult, blind_spots: Sequence[str] = ()
+) -> types.CallToolResult:
     if tool.answer() is None:
         return (
-            _build_error(process_result.errors)
+            _build_error(_limit_text(process_result.errors))
             if process_result.status
-            else _build_success({"text": process_result.output})
+            else _build_success({"text": _limit_text(process_result.output)})
         )
     # A crash also exits with status 1, but prints no JSON.
     document: dict[str, Any] = {
@@ -167,10 +179,16 @@ def _build_result(tool: Tool, process_result: _ProcessResult) -> types.CallToolR
     }
     with contextlib.suppress(ValueError):
         document = json.loads(process_result.output)
+    document = limit_size(document)
     if "error" in document or process_result.status not in _VERDICTS:
         return _build_error(_dump_json({"verdict": "unknown", "notice": NOTICE, "evidence": document}))
     return _build_success(
-        {"verdict": _VERDICTS[Status(process_result.status)], "notice": NOTICE, "evidence": document}
+        {
+            "verdict": _VERDICTS[Status(process_result.status)],
+            "notice": NOTICE,
+            "evidence": document,
+            **({"blind_spots": list(blind_spots)} if blind_spots else {}),
+        }
     )
 
 
@@ -182,6 +200,13 @@ def _build_success(result: dict[str, Any]) -> types.CallToolResult:
 
 def _build_error(message: str) -> types.CallToolResult:
     return types.CallToolResult(content=[types.TextContent(text=message)], is_error=True)
+
+
+def _limit_text(content: str) -> str:
+    kept = content[:MAX_BYTES]
+    while len(json.dumps(kept)) > MAX_BYTES:
+        kept = kept[: len(kept) * 9 // 10]
+    return content if kept == content else f"{kept}… ({len(content) - len(kept):,} characters omitted)"
 
 
 def _dump_json(result: dict[str, Any]) -> str:

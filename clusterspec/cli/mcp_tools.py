@@ -27,6 +27,15 @@ _Namespace = Annotated[
     ),
 ]
 _MAX_SECONDS = 3600
+_SECRETS_BLIND_SPOT = (
+    "The keys of Secrets were not read, so a missing key or a changed value is not detected. "
+    "The operator can start the server with --secrets keys."
+)
+_NETWORK_BLIND_SPOT = "No website was requested. The operator can start the server with --network."
+_SCENARIOS_BLIND_SPOT = (
+    "Journeys, data canaries and CronJobs never run through MCP, because they can write. "
+    "The operator can run `clusterspec verify` with an inventory."
+)
 _STRING_ARRAY: Schema = {"type": "array", "items": {"type": "string"}}
 _OBJECT_ARRAY: Schema = {"type": "array", "items": {"type": "object"}}
 
@@ -42,6 +51,7 @@ class ServerConfig:
         accepted: A TOML file with the findings to ignore, or None.
         network: Whether the tools may also send requests to the cluster's websites.
         authorities: A PEM file of additional CA certificates for those requests, or None.
+        secrets: How much the tools may read from Secrets: "none", "names" or "keys".
 
     """
 
@@ -51,6 +61,7 @@ class ServerConfig:
     accepted: Path | None = None
     network: bool = False
     authorities: Path | None = None
+    secrets: str = "names"
 
     def cluster(self) -> list[str]:
         """Return the options that select the original cluster, even if the kubeconfig has since changed."""
@@ -60,6 +71,15 @@ class ServerConfig:
     def websites(self, option: str) -> list[str]:
         """Return the options that enable the website checks, if the server was started with --network."""
         return [option, *_format_option("ca-file", self.authorities)] if self.network else []
+
+    def build_secrets_options(self) -> list[str]:
+        """Return the option that limits what is read from Secrets, unless it has its default value."""
+        return [] if self.secrets == "names" else [f"--secrets={self.secrets}"]
+
+    def list_blind_spots(self) -> list[str]:
+        """Return what the startup options hide from check and verify."""
+        is_hidden = {_SECRETS_BLIND_SPOT: self.secrets != "keys", _NETWORK_BLIND_SPOT: not self.network}
+        return [blind_spot for blind_spot, applies in is_hidden.items() if applies]
 
     def empty_folder(self) -> Path:
         """Return an empty working directory.
@@ -87,6 +107,10 @@ class Tool(BaseModel):
     def command(self, setting: ServerConfig) -> Command:
         """Build the command that handles the call."""
 
+    def list_blind_spots(self, setting: ServerConfig) -> list[str]:  # noqa: ARG002 - subclasses use it
+        """Return what this server cannot detect in such a call."""
+        return []
+
     @classmethod
     def answer(cls) -> Schema | None:
         """Return the schema of the command's JSON output, or None if it prints built-in documentation."""
@@ -103,10 +127,18 @@ class Check(Tool):
 
     def command(self, setting: ServerConfig) -> Command:
         """Build the command. A bare --network is avoided because it would run scenarios."""
-        options = *_format_option("namespace", self.namespace), *setting.websites("--network=websites")
+        options = (
+            *_format_option("namespace", self.namespace),
+            *setting.websites("--network=websites"),
+            *setting.build_secrets_options(),
+        )
         return Command(
             ["check", "--short", f"--run-dir={setting.out}", *setting.cluster(), *options], setting.folder
         )
+
+    def list_blind_spots(self, setting: ServerConfig) -> list[str]:
+        """Return the blind spots of the startup options."""
+        return setting.list_blind_spots()
 
     @classmethod
     def answer(cls) -> Schema:
@@ -120,7 +152,7 @@ class Verify(Tool):
     """Wait until the cluster has applied a pushed commit and settled, then report whether anything broke.
 
     The verdict is red only for new problems. Unknown does not mean success: read `pending` and `undecided`. Can take
-    minutes.
+    minutes. Green covers only what was tested: report the untested objects in `coverage`.
     """
 
     revision: str = Field(
@@ -141,8 +173,13 @@ class Verify(Tool):
             *_format_option("revision", self.revision),
             *_format_option("repository", setting.folder if in_git else None),
             *setting.websites("--network=websites"),
+            *setting.build_secrets_options(),
         )
         return Command(["verify", "--short", *setting.cluster(), *options], setting.empty_folder())
+
+    def list_blind_spots(self, setting: ServerConfig) -> list[str]:
+        """Also name the tests that only the command line runs."""
+        return [*setting.list_blind_spots(), _SCENARIOS_BLIND_SPOT]
 
     @classmethod
     def answer(cls) -> Schema:
@@ -166,6 +203,10 @@ class Verify(Tool):
             "observed": {
                 "type": "string",
                 "description": "The checks on which the verdict is based, and those that were skipped.",
+            },
+            "coverage": {
+                "type": "object",
+                "description": "The `evidence` for each changed object, and in `next` what would test it.",
             },
             "pending": {**_STRING_ARRAY, "description": "Syncs and rollouts that have not finished."},
         }

@@ -48,7 +48,7 @@ class CommandResult:
     data: Mapping[str, object] = field(default_factory=dict[str, object])
     status: int = Status.OK
     compact: bool = False
-    """Whether to print the JSON on one line."""
+    """Whether to print the JSON on one line, and limit its size."""
 
 
 class Failure(Exception):
@@ -94,7 +94,9 @@ def format_json(answer: CommandResult) -> str:
     """Format a result as one JSON object."""
     data = {**answer.data, "exit_status": int(answer.status)}
     if answer.compact:
-        return json.dumps(data, separators=(",", ":"), default=str)
+        from clusterspec.reports.size_limit import limit_size
+
+        return json.dumps(limit_size(data), separators=(",", ":"), default=str)
     return json.dumps(data, indent=1, default=str)
 
 

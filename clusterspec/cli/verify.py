@@ -58,6 +58,18 @@ def add(commands: parsing.Commands) -> None:
         action="store_true",
         help="also run slow scenarios that the change affects, and continue after a new problem",
     )
+    parser.add_argument(
+        "--run-cronjobs",
+        action="store_true",
+        help="run each changed CronJob once, with all of its real effects",
+    )
+    parser.add_argument(
+        "--require-coverage",
+        nargs="?",
+        const="exercised",
+        choices=("exercised", "answered", "ready"),
+        help="make the result unknown if a changed object has weaker evidence than this (default: exercised)",
+    )
     run.add_suite(parser)
     parser.add_argument(
         "--commit-status",

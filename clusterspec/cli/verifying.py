@@ -30,6 +30,7 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.inventory import Inventory
 from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.probes.cluster import labs
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Progress
 from clusterspec.provisioning import credentials, kubeconfig
@@ -142,6 +143,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
             for note in request.set_status(name, "error", reason):
                 print(note, file=sys.stderr)
             raise
+    verification = verification.require_coverage(args.require_coverage)
     notes += request.set_status(name, _COMMIT_STATE_BY_VERDICT[verification.colour], verification.summary)
     if args.notify and inventory:
         from clusterspec.verify.notifications import announce
@@ -172,7 +174,8 @@ def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig
 
 
 def _format_verification(verification: Verification, style: console.Style) -> list[str]:
-    verdict_details = "; ".join(filter(None, (verification.observed, verification.passes)))
+    parts = (verification.headline, verification.coverage.summary, verification.observed, verification.passes)
+    verdict_details = "; ".join(filter(None, parts))
     verdict_line = [*style.paragraph(f"{verification.colour}: {verdict_details}", verification.colour, "")]
     report_lines = console.lines(replace(verification, passes=verdict_details), style)[: -len(verdict_line)]
     remarks = [line for remark in verification.remarks() for line in style.paragraph(remark, "", "")]
@@ -198,7 +201,9 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
         history=request.history,
     )
     observation = watch.settle(
-        args.timeout, _make_progress_printer(), _preload_network_modules if args.network else None
+        args.timeout,
+        _make_progress_printer(),
+        _preload_network_modules if args.network or request.inventory else None,
     )
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
         return _evaluate_change(
@@ -226,13 +231,21 @@ def _evaluate_change(
         if args.network and observation.is_final
         else ((), None)
     )
+    change_scenarios = _run_changed_cron_jobs(args, check, observation) if args.run_cronjobs else ()
     facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
     facts |= {VERIFIED: evidence.target.commit} if evidence.target else {}
     recorded = check.record(
-        observation.snapshot, comparison.now, network_scenarios, version=check.version(), facts=facts
+        observation.snapshot,
+        comparison.now,
+        (*network_scenarios, *change_scenarios),
+        version=check.version(),
+        facts=facts,
     )
     evidence = replace(
-        evidence, digests=[digest(recorded.run, recorded.judged)], scenarios=recorded.run.scenarios
+        evidence,
+        digests=[digest(recorded.run, recorded.judged)],
+        scenarios=recorded.run.scenarios,
+        scenario_advice=_advise_on_scenarios(request),
     )
     verification = verdict.decide(evidence)
     # After a red check the scenarios would only wait for their timeouts.
@@ -263,6 +276,26 @@ def _evaluate_change(
         starts=ScenarioDependencies(comparison.now, scenario_run.run.settings, comparison.before).starts,
     )
     return verdict.decide(evidence), store.run_folder(check.out, scenario_run.run.id) / PAGE
+
+
+def _advise_on_scenarios(request: _VerifyRequest) -> str:
+    if request.inventory is None:
+        return "Such scenarios need `clusterspec verify --inventory FILE`."
+    is_limited = request.given.profile not in {None, "conformance"}
+    return "Omit --profile to run all affected scenarios." if is_limited else ""
+
+
+def _run_changed_cron_jobs(
+    args: argparse.Namespace, check: Check, observation: ClusterObservation
+) -> list[Scenario]:
+    """Run the changed CronJobs, unless the change is only partly applied."""
+    from clusterspec.verify import cron_runs
+
+    if observation.pending:
+        return []
+    cron_jobs = cron_runs.find_changed_cron_jobs(observation.snapshot, observation.comparison)
+    uncached_api = Api(check.access.path, check.api.vantage)
+    return cron_runs.run_cron_jobs(uncached_api, cron_jobs, args.timeout, _make_progress_printer())
 
 
 def _may_differ(comparison: Comparison) -> bool:

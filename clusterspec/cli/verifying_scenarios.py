@@ -112,7 +112,9 @@ def _run_scenarios(
         raise KeyboardInterrupt
     names = slow_list.read_text(encoding="utf-8").splitlines() if slow_list.is_file() else []
     left_out = _describe_skipped(
-        names, "slow scenario", f"each takes more than {slow_seconds} s; {_ALL_SCENARIOS_HINT}"
+        names,
+        "slow scenario",
+        f"each restores a backup or takes more than {slow_seconds} s; {_ALL_SCENARIOS_HINT}",
     )
     if session_result.is_empty or session_result.folder is None:
         return ScenarioRun(None, left_out)

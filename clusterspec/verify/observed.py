@@ -49,8 +49,16 @@ def summarize_coverage(
         missing.append(f"some or all login checks of {text.pluralize(len(unchecked_hosts), 'host')}")
     if snapshot.unread:
         missing.append(f"{text.pluralize(len(snapshot.unread), 'kind')} of objects")
+    if has_unread_secrets(snapshot):
+        missing.append("the keys of Secrets (use --secrets keys)")
     summary = _join_words(text.pluralize(count, noun) for noun, count in counts.items())
     return f"observed {summary}; left out: {_join_words(missing)}" if missing else f"observed {summary}"
+
+
+def has_unread_secrets(snapshot: Snapshot) -> bool:
+    """Whether only the names of the cluster's Secrets were read."""
+    secrets = snapshot.of("Secret").values()
+    return bool(secrets) and not any("data" in secret for secret in secrets)
 
 
 def _join_words(words: Iterable[str]) -> str:

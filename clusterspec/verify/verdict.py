@@ -26,6 +26,8 @@ from clusterspec.reports.run_evaluation import evaluate_scenario
 from clusterspec.verify import applied, observed
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison
+from clusterspec.verify.coverage import Coverage, Level
+from clusterspec.verify.coverage_analysis import measure_coverage
 from clusterspec.verify.delivery import short
 from clusterspec.verify.earlier import DECIDED, has_checked_host
 from clusterspec.verify.revision import History, Target
@@ -49,6 +51,8 @@ class Verification(Digest):
         has_settled: whether all syncs and rollouts had finished at the end.
         pending: the objects that were still in progress at the end, or did not apply the revision.
         failed_command: the error of the verified command; "" if it succeeded or there was none.
+        coverage: the evidence for each changed object.
+        lacks_coverage: whether the result is unknown only because the required coverage was not reached.
 
     """
 
@@ -61,6 +65,8 @@ class Verification(Digest):
     unrelated: tuple[Cause, ...] = ()
     observed: str = ""
     has_settled: bool = False
+    coverage: Coverage = field(default_factory=Coverage)
+    lacks_coverage: bool = False
 
     @property
     def headline(self) -> str:
@@ -69,17 +75,25 @@ class Verification(Digest):
             return text.pluralize(len(self.problems), "new problem" if self.compared_with else "problem")
         if self.failed_command:
             return self.failed_command
-        if self.colour == "green":
+        if self.colour == "green" or self.lacks_coverage:
             return "no new problem" if self.compared_with else "no problem"
         if not self.pending:
             return "no verdict"
         return "the commit has not been applied" if self.has_settled else "the cluster has not settled"
 
+    def require_coverage(self, level: Level | None) -> Verification:
+        """Make a green result unknown if a changed object has weaker evidence than ``level``."""
+        if level is None or self.colour != "green" or self.coverage.meets(level):
+            return self
+        flaw = f"--require-coverage={level} is not met: {self.coverage.summary}"
+        return replace(self, colour="unknown", flaws=(*self.flaws, flaw), lacks_coverage=True)
+
     @property
     def summary(self) -> str:
-        """The headline followed by the first cause."""
+        """The headline followed by the first cause and the coverage."""
         first = next((entry.cause.statement for entry in (*self.problems, *self.unobserved)), "")
-        return ": ".join(filter(None, (self.headline, first or next(iter(self.pending), ""))))
+        outcome = ": ".join(filter(None, (self.headline, first or next(iter(self.pending), ""))))
+        return "; ".join(filter(None, (outcome, self.coverage.summary)))
 
     def document(self) -> dict[str, Any]:
         """Return the JSON of ``check --short``, extended with the keys that describe the change."""
@@ -96,6 +110,7 @@ class Verification(Digest):
             "still_there": _format_causes(self.still_there),
             "unrelated": _format_causes(self.unrelated),
             "observed": self.observed,
+            "coverage": self.coverage.to_json(),
             "pending": list(self.pending[:_NAMES_SHOWN]),
         }
 
@@ -113,6 +128,7 @@ class Verification(Digest):
         yield from (f"{label}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
         if rest := self.pending[_NAMES_SHOWN:]:
             yield f"{label}: {len(rest):,} more"
+        yield from self.coverage.format_lines()
 
 
 def _format_causes(causes: Sequence[Cause]) -> list[str]:
@@ -137,6 +153,7 @@ class Evidence:
         failed_command: The error of the verified command; "" if it succeeded or there was none.
         starts: Returns the objects that a scenario directly depends on.
         left_out: The scenarios that the change affects but that were not run.
+        scenario_advice: How to run the scenarios that the options exclude; "" if they exclude none.
 
     """
 
@@ -148,6 +165,7 @@ class Evidence:
     failed_command: str = ""
     starts: Starts = field(default=lambda _: ())
     left_out: tuple[NotJudged, ...] = ()
+    scenario_advice: str = ""
 
 
 def decide(evidence: Evidence) -> Verification:
@@ -178,6 +196,14 @@ def decide(evidence: Evidence) -> Verification:
         failed_command=failed_command,
         observed=observed.summarize_coverage(observation.snapshot, evidence.scenarios, evidence.left_out),
         has_settled=not observation.pending,
+        coverage=measure_coverage(
+            observation.snapshot,
+            observation.comparison,
+            evidence.scenarios,
+            evidence.starts,
+            new_failures={scenario for entry in new_problems for scenario in entry.scenarios},
+            advice="Fix the problems, and verify again." if new_problems else evidence.scenario_advice,
+        ),
     )
 
 

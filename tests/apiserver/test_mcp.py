@@ -25,6 +25,7 @@ HOSTILE = {
     "a shell": ("verify", {"revision": "$(touch ran)"}),
     "a line": ("verify", {"revision": "HEAD\n"}),
     "no end": ("verify", {"timeout_seconds": 10**9}),
+    "a CronJob": ("verify", {"run_cronjobs": True}),
     "a profile": ("verify", {"profile": "conformance"}),
     "a context": ("check", {"context": "other"}),
     "a folder": ("check", {"namespace": "../.."}),
@@ -164,6 +165,32 @@ def test_a_verification_names_what_is_new_since_the_check_and_tells_its_progress
     numbers, messages = zip(*session.progress, strict=True)
     assert list(numbers) == sorted(set(numbers))
     assert len(set(messages)) > 1
+
+
+def test_a_verification_names_its_gaps_and_blind_spots(session):
+    assert evidence(session, "verify", "red")["coverage"]["summary"] == "1 of 1 changed object was not tested"
+    secrets, scenarios = session.results["verify"].structured_content["blind_spots"]
+    assert "--secrets keys" in secrets
+    assert "never run through MCP" in scenarios
+
+
+def test_the_operator_can_allow_reading_the_keys_of_secrets(session, apiserver):
+    apiserver.kubectl(
+        "-n", "shop", "create", "secret", "generic", "login", "--from-literal=pass=not-for-agents"
+    )
+    apiserver.kubectl("-n", "shop", "create", "cronjob", "report", "--image=app:1", "--schedule=0 0 1 1 *")
+    apiserver.kubectl("-n", "shop", "set", "env", "cronjob/report", "--from=secret/login")
+    rename = '[{"op": "move", "from": "/data/pass", "path": "/data/password"}]'
+    apiserver.kubectl("-n", "shop", "patch", "secret/login", "--type=json", "-p", rename)
+
+    async def call_check():
+        async with client(session.folder, "--secrets=keys", f"--kubeconfig={apiserver.kubeconfig}") as agent:
+            return (await agent.call_tool("check")).structured_content
+
+    result = anyio.run(call_check)
+    assert "Secret shop/login" in json.dumps(result["evidence"]["problems"])
+    assert "--secrets" not in " ".join(result["blind_spots"])
+    assert "not-for-agents" not in json.dumps(result)
 
 
 def test_the_other_tools_answer(session):

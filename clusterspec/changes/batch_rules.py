@@ -1,0 +1,11 @@
+"""Changed CronJobs: the result of running one on request."""
+
+from clusterspec.findings.rule import Rule
+
+CHANGED_CRON_JOB_FAILED = Rule(
+    "ChangedCronJobFailed",
+    summary="`verify --run-cronjobs` created a Job from a changed CronJob, and the Job failed.",
+    remediation="Read the log of the Job.",
+    failing="A backup's new user cannot open the database.",
+    harmless="A backup has a new image, and its Job completes.",
+)

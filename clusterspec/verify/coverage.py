@@ -1,0 +1,104 @@
+"""Change coverage: the strongest evidence that each changed object works, and its presentation."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any, Literal
+
+from clusterspec import text
+from clusterspec.findings.ref import Ref
+
+Level = Literal["not-run", "ready", "answered", "exercised"]
+LEVELS: tuple[Level, ...] = ("not-run", "ready", "answered", "exercised")
+"""The levels of evidence, weakest first. Only "exercised" counts as tested."""
+_GROUPS_SHOWN = 10
+_NAMES_SHOWN = 3
+
+
+@dataclass(frozen=True, slots=True)
+class ObjectCoverage:
+    """The evidence for one changed object.
+
+    Attributes:
+        detail: What was observed, such as "only became Ready".
+        next_step: What would test the object; "" if it was tested.
+        scenarios: The ids of the scenarios that exercised the object.
+
+    """
+
+    object: Ref
+    level: Level
+    detail: str
+    next_step: str = ""
+    scenarios: tuple[str, ...] = ()
+
+    @property
+    def strength(self) -> int:
+        """The position of the level in `LEVELS`."""
+        return LEVELS.index(self.level)
+
+
+@dataclass(frozen=True, slots=True)
+class Coverage:
+    """The evidence for a change.
+
+    Attributes:
+        objects: The changed objects, weakest evidence first.
+        unknown_reason: Why the changed objects are not known; "" if they are.
+
+    """
+
+    objects: tuple[ObjectCoverage, ...] = ()
+    unknown_reason: str = ""
+
+    @property
+    def untested_count(self) -> int:
+        """The number of changed objects that nothing exercised."""
+        return sum(entry.level != "exercised" for entry in self.objects)
+
+    @property
+    def summary(self) -> str:
+        """A phrase such as "2 of 5 changed objects were not tested"; "" if nothing changed."""
+        if not self.objects:
+            return self.unknown_reason
+        count = self.untested_count or len(self.objects)
+        total = text.pluralize(len(self.objects), "changed object")
+        outcome = "not tested" if self.untested_count else "tested"
+        return f"{count:,} of {total} {'was' if count == 1 else 'were'} {outcome}"
+
+    def meets(self, level: Level) -> bool:
+        """Whether the changed objects are known, and each has at least this evidence."""
+        return not self.unknown_reason and all(
+            entry.strength >= LEVELS.index(level) for entry in self.objects
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        """Return the value of the JSON key ``coverage``."""
+        return {
+            "summary": self.summary or "no object changed",
+            "complete": self.meets("exercised"),
+            "changed": len(self.objects),
+            "untested": self.untested_count,
+            "objects": [
+                {
+                    "object": str(entry.object),
+                    "evidence": entry.level,
+                    "detail": entry.detail,
+                    **({"next": entry.next_step} if entry.next_step else {}),
+                    **({"scenarios": list(entry.scenarios)} if entry.scenarios else {}),
+                }
+                for entry in self.objects
+            ],
+        }
+
+    def format_lines(self) -> Iterator[str]:
+        """Yield one line for each group of objects with the same evidence."""
+        groups: dict[tuple[str, str], list[str]] = {}
+        for entry in self.objects:
+            groups.setdefault((entry.detail, entry.next_step), []).append(entry.object)
+        for (detail, next_step), names in list(groups.items())[:_GROUPS_SHOWN]:
+            statement = f"{text.join_with_and(names, _NAMES_SHOWN)}: {detail}."
+            yield f"not tested: {statement} {next_step}" if next_step else f"tested: {statement}"
+        if omitted_count := sum(map(len, list(groups.values())[_GROUPS_SHOWN:])):
+            yield f"{text.pluralize(omitted_count, 'more changed object')}: use --output json to list them"

@@ -1,0 +1,160 @@
+"""Assigns each changed object its strongest evidence, and says what would test the objects that nothing exercised."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from clusterspec import text
+from clusterspec.changes import Difference, Fingerprint
+from clusterspec.changes.dependencies import CONTROLLING
+from clusterspec.changes.suspects import Starts
+from clusterspec.findings.ref import Ref
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import table
+from clusterspec.reports.model import Scenario, Verdict
+from clusterspec.verify.activation import BATCH_KINDS, Activation
+from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.coverage import Coverage, ObjectCoverage
+from clusterspec.verify.observed import has_unread_secrets
+from clusterspec.verify.usage import Usage
+from clusterspec.websites import promises
+
+_HELM_HISTORY_PREFIX = "sh.helm.release."
+_SCENARIOS_SHOWN = 3
+
+
+def measure_coverage(
+    snapshot: Snapshot,
+    comparison: Comparison,
+    scenarios: Sequence[Scenario],
+    find_starts: Starts,
+    *,
+    new_failures: Collection[str] = (),
+    advice: str = "",
+) -> Coverage:
+    """Return the coverage of the changed objects.
+
+    Args:
+        snapshot: The cluster's objects after the change.
+        comparison: The changes since the baseline.
+        scenarios: The results of all checks and scenarios.
+        find_starts: Returns the objects that a scenario is about.
+        new_failures: The ids of the scenarios that the change broke. One that failed before as well tests nothing.
+        advice: How to run the scenarios that this verification did not run; "" if all relevant ones ran.
+
+    """
+    if comparison.before is None:
+        return Coverage(unknown_reason="the changed objects are unknown without a baseline")
+
+    def trace_usage(fingerprint: Fingerprint) -> Usage:
+        usage = Usage(fingerprint, snapshot)
+        # The user's journeys and the longest scenarios are the most informative ones to name.
+        for result in sorted(scenarios, key=lambda result: (not result.is_custom, -result.seconds)):
+            if result.id == promises.STILL_SERVED:
+                usage.add_responses(result)
+            elif result.verdict is Verdict.PASS or result.id in new_failures:
+                usage.add_scenario(result, find_starts)
+        return usage
+
+    changes = [
+        change for change in comparison.differences if not change.object.name.startswith(_HELM_HISTORY_PREFIX)
+    ]
+    if not changes and has_unread_secrets(snapshot):
+        return Coverage(unknown_reason="no change is visible, but Secrets were not compared")
+    activation = Activation(snapshot, comparison.now)
+    current = _Assessor(snapshot, activation, trace_usage(comparison.now), advice)
+    entries = {change.object: current.assess(change) for change in changes if change.action != "removed"}
+    if removals := [change for change in changes if change.action == "removed"]:
+        former = _Assessor(snapshot, activation, trace_usage(comparison.before), advice)
+        entries |= {change.object: former.assess_removal(change) for change in removals}
+    _inherit_from_generated(entries, changes)
+    return Coverage(tuple(sorted(entries.values(), key=lambda entry: (entry.strength, entry.object))))
+
+
+def _inherit_from_generated(entries: dict[Ref, ObjectCoverage], changes: Sequence[Difference]) -> None:
+    """Give a HelmRelease or a custom resource the weakest evidence of the changed objects that it generates."""
+    generated: dict[Ref, list[ObjectCoverage]] = {}
+    for change in changes:
+        for source in entries.keys() & change.declared_by[1:]:
+            generated.setdefault(source, []).append(entries[change.object])
+    for source, outputs in generated.items():
+        weakest = min(outputs, key=lambda entry: entry.strength)
+        entries[source] = replace(
+            weakest, object=source, detail=f"generates {weakest.object} ({weakest.detail})"
+        )
+
+
+class _Assessor:
+    def __init__(self, snapshot: Snapshot, activation: Activation, usage: Usage, advice: str) -> None:
+        self._snapshot, self._activation, self._usage, self._advice = snapshot, activation, usage, advice
+
+    def assess(self, change: Difference) -> ObjectCoverage:
+        ref, workloads = change.object, self._activation.find_workloads(change.object)
+        if outdated := self._find_outdated(change):
+            return outdated
+        if workloads and all(workload.kind in BATCH_KINDS for workload in workloads):
+            return self._assess_batch(change, workloads)
+        is_idle = ref.kind in CONTROLLING and not self._activation.is_ready(ref)
+        if not is_idle and (used := self._find_use(ref)):
+            return used
+        if self._activation.is_ready(ref):
+            return ObjectCoverage(ref, "ready", "only became Ready", self._advise(ref))
+        if ready := next(filter(self._activation.is_ready, workloads), None):
+            return ObjectCoverage(ref, "ready", f"{ready} is Ready, but was not used", self._advise(ready))
+        detail = "has no Ready pod" if is_idle else "applied, but not seen in use since the change"
+        return ObjectCoverage(ref, "not-run", detail, self._advise(ref))
+
+    def assess_removal(self, change: Difference) -> ObjectCoverage:
+        if outdated := self._find_outdated(change):
+            return outdated
+        if used := self._find_use(change.object):
+            return replace(used, detail=f"removed; its application: {used.detail}")
+        return ObjectCoverage(change.object, "not-run", "removed", "Confirm that nothing still needs it.")
+
+    def _find_outdated(self, change: Difference) -> ObjectCoverage | None:
+        if (workload := self._activation.find_outdated_workload(change)) is None:
+            return None
+        if workload == change.object or workload.kind not in CONTROLLING:
+            advice = f"Replace the pods of {workload}, and verify again."
+        else:
+            advice = f"Verify a restart: `clusterspec verify -- {workload.kubectl('rollout restart')}`"
+        detail = f"the pods of {workload} have not restarted since the change"
+        return ObjectCoverage(change.object, "not-run", detail, advice)
+
+    def _assess_batch(self, change: Difference, workloads: Sequence[Ref]) -> ObjectCoverage:
+        ref = change.object
+        for workload in workloads:
+            if workload in self._usage.scenarios and (used := self._find_use(workload)):
+                return replace(used, object=ref)
+            if job := self._activation.find_completed_job(workload, change):
+                return ObjectCoverage(ref, "exercised", f"{job} completed after the change")
+        workload = workloads[0]
+        if workload.kind == "Job":
+            advice = "Recreate the Job, and verify again."
+        elif table(self._snapshot.get(workload), "spec").get("suspend"):
+            advice = "Resume the CronJob, and verify with --run-cronjobs."
+        else:
+            advice = (
+                "Run it once with `clusterspec verify --run-cronjobs`, or check after its next scheduled run."
+            )
+        subject = "" if workload == ref else f"{workload} "
+        return ObjectCoverage(ref, "not-run", f"{subject}has not run since the change", advice)
+
+    def _find_use(self, ref: Ref) -> ObjectCoverage | None:
+        if names := self._usage.scenarios.get(ref):
+            detail = f"exercised by {text.join_with_and(names, _SCENARIOS_SHOWN)}"
+            return ObjectCoverage(ref, "exercised", detail, scenarios=tuple(names))
+        if host := self._usage.answering_hosts.get(ref):
+            detail = f"only answered an anonymous request to {host}"
+            return ObjectCoverage(ref, "answered", detail, self._advise(ref))
+        return None
+
+    def _advise(self, ref: Ref) -> str:
+        if host := self._usage.find_host(ref):
+            action = f"uses {host}"
+        elif ref.kind in {*CONTROLLING, "Service"}:
+            action = f"sends a request or a command to {ref}"
+        else:
+            return "Check its effect yourself: no website or workload is known to use it."
+        return f"A passing scenario that {action} would test it. {self._advice}".strip()

@@ -1,0 +1,121 @@
+"""Finds the objects that scenarios and website checks have used, as opposed to read from the Kubernetes API.
+
+A request uses the route, Service, workload and configuration behind its host, and the Services that the workload is
+configured to call in its own namespace. Creating a resource uses the controller that acts on it.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+
+from clusterspec.changes import paths
+from clusterspec.changes.model import Fingerprint, State
+from clusterspec.changes.paths import Start
+from clusterspec.changes.suspects import Starts
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.reports.model import Scenario
+from clusterspec.websites import promises, served
+
+_CLASS_BY_RESOURCE = {
+    "persistentvolumeclaims": "StorageClass",
+    "certificates.cert-manager.io": "ClusterIssuer",
+    "externalsecrets.external-secrets.io": "ClusterSecretStore",
+}
+_PUBLISHED_RESOURCES = frozenset({"ingresses.networking.k8s.io", "httproutes.gateway.networking.k8s.io"})
+
+
+class Usage:
+    """The used objects of one dependency graph.
+
+    Attributes:
+        scenarios: For each object, the ids of the scenarios that exercised it.
+        answering_hosts: For each object, a host at which it helped to answer an anonymous request.
+
+    """
+
+    def __init__(self, fingerprint: Fingerprint, snapshot: Snapshot) -> None:
+        self._fingerprint, self._snapshot = fingerprint, snapshot
+        self._paths: dict[Ref, set[Ref]] = {}
+        self._hosts = sorted({host for state in fingerprint.objects.values() for host in state.hosts})
+        self._addresses = {
+            host
+            for ref, state in fingerprint.objects.items()
+            if ref.kind == "Service"
+            for host in state.hosts
+        }
+        self.scenarios = defaultdict[Ref, list[str]](list)
+        self.answering_hosts: dict[Ref, str] = {}
+
+    def add_scenario(self, scenario: Scenario, find_starts: Starts) -> None:
+        """Count a scenario whose result says something about the change."""
+        workloads = self._snapshot.derived(Pods).workload
+        contacted = [workloads.get(ref, ref) for ref in map(Ref.read, scenario.contacted)]
+        subjects = [start.ref for start in find_starts(scenario) if start.is_subject]
+        websites = [ref for ref in contacted if ref.kind == "Host" and ref.name not in self._addresses]
+        if scenario.is_custom or scenario.subjects:
+            used = self._follow_all(contacted)
+        else:
+            # A built-in scenario also contacts hosts that it does not test, and its read-only requests to websites
+            # are anonymous.
+            anonymous = websites if "readonly" in scenario.tags else []
+            used = self._follow_all(ref for ref in contacted if ref not in anonymous)
+            used &= self._follow_all((*subjects, *(ref for ref in contacted if ref.kind == "CronJob")))
+        for ref in used | self._follow_all(self._find_used_controllers(scenario, subjects)):
+            self.scenarios[ref].append(scenario.id)
+        if scenario.id == promises.ANSWER and not (scenario.diagnosis or scenario.accepted):
+            for website in websites:
+                self._add_answer(website.name, self._follow(website))
+
+    def add_responses(self, scenario: Scenario) -> None:
+        """Count the pages that the website checks have loaded."""
+        for entry in served.load_served_entries(scenario):
+            host = Ref("Host", "", entry.host)
+            if entry.part != "page" or entry.lost:
+                continue
+            if entry.state in {"open", "answers"}:
+                self._add_answer(entry.host, self._follow(host))
+            elif entry.state in {"login", "refused"}:
+                # The proxy may have responded without asking the application.
+                self._add_answer(entry.host, self._find_routes(host))
+
+    def find_host(self, ref: Ref) -> str:
+        """Return a hostname whose requests use an object, or "" if there is none."""
+        names = (host for host in self._hosts if host not in self._addresses and "*" not in host)
+        return next((name for name in names if ref in self._follow(Ref("Host", "", name))), "")
+
+    def _add_answer(self, host: str, refs: Iterable[Ref]) -> None:
+        for ref in refs:
+            self.answering_hosts.setdefault(ref, host)
+
+    def _find_used_controllers(self, scenario: Scenario, subjects: Sequence[Ref]) -> Iterator[Ref]:
+        """Yield the subjects of a scenario that act on the resources that it created."""
+        created = {right.split()[1] for right in scenario.rights if right.startswith("create ")}
+        for resource in created:
+            controllers = self._fingerprint.controllers.get(resource.partition(".")[2], ())
+            for ref in subjects:
+                publishes_hosts = resource in _PUBLISHED_RESOURCES and "external-dns" in ref.name
+                if ref in controllers or publishes_hosts or ref.kind == _CLASS_BY_RESOURCE.get(resource):
+                    yield ref
+
+    def _find_routes(self, host: Ref) -> set[Ref]:
+        return set(paths.distances(self._fingerprint, [Start(host, alone=True)]))
+
+    def _follow_all(self, starts: Iterable[Ref]) -> set[Ref]:
+        return {ref for start in starts for ref in self._follow(start)}
+
+    def _follow(self, start: Ref) -> set[Ref]:
+        if start not in self._paths:
+            reached = self._paths[start] = self._find_routes(start)
+            queue = list(reached)
+            while queue:
+                ref = queue.pop()
+                state = self._fingerprint.objects.get(ref, State())
+                called = (service for service in state.calls if service.namespace == ref.namespace)
+                further = {*state.uses, *called} - reached
+                reached |= further
+                # A request reads a Secret, but does not make its producer contact an issuer or a secret store.
+                queue += further if ref.kind != "Secret" else ()
+        return self._paths[start]

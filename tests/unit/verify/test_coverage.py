@@ -1,0 +1,206 @@
+"""The evidence that `verify` reports for a changed object, and the scenarios that it must not leave out."""
+
+import copy
+from types import SimpleNamespace
+
+import pytest
+
+from clusterspec import changes, health
+from clusterspec.changes.shared_volumes import find_sharing_risks
+from clusterspec.probes import contacts
+from clusterspec.reports.model import Run, Scenario, Step, Verdict
+from clusterspec.runner import change_selection
+from clusterspec.runner.scenario_dependencies import ScenarioDependencies
+from clusterspec.tracing import failed_step
+from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.coverage_analysis import measure_coverage
+from clusterspec.verify.earlier import BaselineRun
+from clusterspec.websites.served import Served
+from tests.apiserver.objects import READY, condition
+from tests.apiserver.site import Site
+from tests.unit.changes.objects import EARLIER, KEY, container, write
+
+LATER = "2030-01-02T12:00:05Z"
+HOST = "Host shop.example.org"
+
+
+def make_site():
+    site = Site("shop")
+    site.web(
+        copy.deepcopy(READY),
+        app={
+            "envFrom": [{"configMapRef": {"name": "web"}}],
+            "volumeMounts": [{"name": "data", "mountPath": "/d"}],
+        },
+        status={"updatedReplicas": 1},
+        volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}],
+        securityContext={"runAsUser": 1000, "runAsGroup": 1000},
+    )
+    site.add("ConfigMap", "web", data={"mode": "a"})
+    site.add("PersistentVolumeClaim", "data", spec={"accessModes": ["ReadWriteOnce"]})
+    job = {"template": {"spec": copy.deepcopy(site.item("Pod")["spec"])}}
+    site.add("CronJob", "backup", spec={"schedule": "0 3 * * *", "jobTemplate": {"spec": job}})
+    for item in site.items:
+        write(item, at=EARLIER)["metadata"]["creationTimestamp"] = EARLIER
+    return site
+
+
+def make_scenario(verdict=Verdict.PASS, text="it works", **fields):
+    return Scenario("journey", "Own", "A test", verdict, steps=(Step("Then", text),), **fields)
+
+
+def make_page_check(state):
+    observation = Served("shop.example.org", "/", "page", state).observation()
+    return Scenario(
+        "still-served", "", "", Verdict.PASS, steps=(Step("Then", "", observations=(observation,)),)
+    )
+
+
+def compare(site, original=None):
+    before = changes.of_objects((original or make_site()).items, KEY)
+    return Comparison(BaselineRun(Run("1", "home", "", EARLIER), before), changes.of_objects(site.items, KEY))
+
+
+def measure_levels(site, *scenarios, original=None):
+    comparison = compare(site, original)
+    starts = ScenarioDependencies(comparison.now, {}).starts
+    coverage = measure_coverage(health.of_objects(site.items), comparison, scenarios, starts)
+    assert all(bool(entry.next_step) == (entry.level != "exercised") for entry in coverage.objects)
+    return {entry.object.kind: entry.level for entry in coverage.objects}
+
+
+JOURNEY = make_scenario(is_custom=True, contacted=(HOST,))
+
+
+@pytest.mark.parametrize(
+    ("scenario", "level"),
+    [
+        pytest.param(JOURNEY, "exercised", id="journey"),
+        pytest.param(make_scenario(is_custom=True, contacted=("Pod shop/web-0",)), "exercised", id="pod"),
+        pytest.param(
+            make_scenario(is_custom=True, subjects=("Deployment shop/web",)), "ready", id="only read"
+        ),
+        pytest.param(
+            make_scenario(is_custom=True, contacted=("Host a.example.org",)), "ready", id="other host"
+        ),
+        pytest.param(
+            make_scenario(Verdict.FAIL, is_custom=True, contacted=(HOST,)), "ready", id="old failure"
+        ),
+        pytest.param(make_scenario(text=HOST, contacted=(HOST,)), "exercised", id="built-in journey"),
+        pytest.param(make_scenario(contacted=(HOST,)), "ready", id="incidental request"),
+        pytest.param(
+            make_scenario(text=HOST, contacted=(HOST,), tags=("readonly",)), "ready", id="anonymous"
+        ),
+        pytest.param(make_page_check("open"), "answered", id="page"),
+        pytest.param(make_page_check("login"), "ready", id="login at the proxy"),
+        pytest.param(make_page_check("fails"), "ready", id="broken page"),
+    ],
+)
+def test_evidence_for_a_new_image(scenario, level):
+    site = make_site()
+    container(write(site.item("Deployment")))["image"] = "example.org/app:2"
+    assert measure_levels(site, scenario) == {"Deployment": level}
+    site.item("Deployment")["status"]["updatedReplicas"] = 0
+    assert measure_levels(site, scenario) == {"Deployment": "not-run"}
+
+
+def test_configuration_has_not_run_until_its_pods_restart():
+    site = make_site()
+    write(site.item("ConfigMap"))["metadata"]["labels"] = {"team": "shop"}
+    assert measure_levels(site, JOURNEY) == {"ConfigMap": "exercised"}
+    site.item("ConfigMap")["data"]["mode"] = "b"
+    assert measure_levels(site, JOURNEY) == {"ConfigMap": "not-run"}
+    site.item("Pod")["status"]["containerStatuses"][0]["state"] = {"running": {"startedAt": LATER}}
+    assert measure_levels(site, JOURNEY) == {"ConfigMap": "exercised"}
+
+
+@pytest.mark.parametrize(
+    ("created", "state", "level"),
+    [(EARLIER, "Complete", "not-run"), (LATER, "Suspended", "not-run"), (LATER, "Complete", "exercised")],
+)
+def test_a_cron_job_needs_a_job_from_after_the_change(created, state, level):
+    site = make_site()
+    container(write(site.item("CronJob"))["spec"]["jobTemplate"])["image"] = "example.org/app:2"
+    metadata = {"creationTimestamp": created, **site.owned("CronJob", "backup")}
+    site.add("Job", "backup-1", {"conditions": [condition(state, "True")]}, metadata)
+    assert measure_levels(site, JOURNEY) == {"CronJob": level}
+
+
+def test_a_helm_release_has_the_weakest_evidence_of_its_changed_objects():
+    sites = make_site(), make_site()
+    labels = {"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "shop"}
+    for number, site in enumerate(sites):
+        site.add("HelmRelease", "web", spec={"values": {"tag": number}})["apiVersion"] = (
+            "helm.toolkit.fluxcd.io/v2"
+        )
+        site.item("Deployment")["metadata"]["labels"] = site.item("CronJob")["metadata"]["labels"] = labels
+    assert measure_levels(sites[1], JOURNEY, original=sites[0]) == {"HelmRelease": "exercised"}
+    write(sites[1].item("CronJob"))["spec"]["schedule"] = "0 4 * * *"
+    assert measure_levels(sites[1], JOURNEY, original=sites[0])["HelmRelease"] == "not-run"
+
+
+def list_sharing_risks(site):
+    comparison = compare(site)
+    findings = find_sharing_risks(health.of_objects(site.items), comparison.before, comparison.differences)
+    return [f"{finding.object}: {finding.reason}" for finding in findings]
+
+
+def test_a_second_writer_of_a_read_write_once_volume_is_a_warning():
+    site = make_site()
+    site.item("Deployment")["spec"]["replicas"] = 2
+    assert list_sharing_risks(site) == ["Deployment shop/web: SecondVolumeWriter"]
+    site.item("PersistentVolumeClaim")["spec"]["accessModes"] = ["ReadWriteMany"]
+    assert list_sharing_risks(site) == []
+
+
+@pytest.mark.parametrize(
+    ("context", "risks"),
+    [
+        ({"runAsUser": 65534, "runAsGroup": 65534}, ["CronJob shop/backup: VolumeUserDiffers"]),
+        ({"runAsUser": 65534, "supplementalGroups": [1000]}, []),
+        ({"runAsUser": 0}, []),
+        ({}, []),
+    ],
+)
+def test_a_backup_without_the_writers_user_or_group_is_a_warning(context, risks):
+    site = make_site()
+    site.item("CronJob")["spec"]["jobTemplate"]["spec"]["template"]["spec"]["securityContext"] = context
+    assert list_sharing_risks(site) == risks
+
+
+@pytest.mark.parametrize(
+    ("fields", "shipped_seconds", "is_slow"),
+    [
+        ({}, 27, False),
+        ({}, 64, True),
+        ({"chapter": "platform"}, 64, False),
+        ({"is_custom": True}, 64, False),
+        ({"tags": ("canary",)}, 64, False),
+        ({"chapter": "platform", "tags": ("needs:drills.gitea",)}, 30, True),
+    ],
+)
+def test_a_slow_run_removes_no_scenario(fields, shipped_seconds, is_slow):
+    config = SimpleNamespace(stash=pytest.Stash(), workerinput={"clusterspec_durations": {"journey": 93}})
+    assert change_selection._is_slow(config, make_scenario(**fields), shipped_seconds, 40) is is_slow
+
+
+@pytest.mark.parametrize(
+    ("authority", "path", "contact"),
+    [
+        ("Shop.example.org:8443", "/", HOST),
+        ("[2001:db8::1]:53", "", "Host 2001:db8::1"),
+        ("2001:db8::1", "", "Host 2001:db8::1"),
+        ("api", "/api/v1/namespaces/shop/services/https:web:443/proxy/", "Service shop/web"),
+        ("api", "/api/v1/namespaces/shop/pods/web-0", "Host api"),
+    ],
+)
+def test_the_destination_of_a_request_is_recorded(authority, path, contact):
+    contacts.take_contacts()
+    contacts.record_request(authority, path)
+    assert contact in map(str, contacts.take_contacts())
+
+
+def test_a_failed_step_without_a_host_is_traced_from_the_host_of_its_journey():
+    scenario = make_scenario(Verdict.FAIL, 'she sees "Saved"', subjects=(HOST,), contacted=(HOST,))
+    failure = failed_step.Failure(scenario, scenario.steps[0], None, {})
+    assert failed_step.urls(failure, health.of_objects(make_site().items)) == ["https://shop.example.org/"]
