@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -156,14 +157,33 @@ class Check:
             snapshot, earlier.last_served(self.out, snapshot, self.access.cluster_name)
         )
 
-    def websites_since(self, snapshot: Snapshot, served: Scenario | None) -> tuple[Scenario, ...]:
-        """Check the websites. ``served`` records the URLs that worked in an earlier run."""
+    def websites_since(
+        self,
+        snapshot: Snapshot,
+        served: Scenario | None,
+        before: Fingerprint | None = None,
+        after: Fingerprint | None = None,
+    ) -> tuple[Scenario, ...]:
+        """Check the websites, and everything that worked in the earlier run whose record is ``served``.
+
+        ``before`` and ``after`` describe the change under verification, if any.
+        """
         from clusterspec.discovery import login_starts
+        from clusterspec.health.logs.requests import ApiLogs, NoLogs
+        from clusterspec.regressions.checking import compare_with_earlier_run
+        from clusterspec.regressions.context import Context
+        from clusterspec.regressions.scope import ChangeScope
         from clusterspec.websites import checking, survey
 
         site_survey = survey.Survey(snapshot, self.visitor())
+        logs = NoLogs() if self._args.no_logs else ApiLogs(self.api.unrecorded(), snapshot)
+        context = Context(site_survey, self.api.unrecorded(), logs, ChangeScope(before, after))
         return checking.check_websites_and_logins(
-            site_survey, self.owner.accepted, login_starts.by_host(snapshot), served
+            site_survey,
+            self.owner.accepted,
+            login_starts.by_host(snapshot),
+            served,
+            partial(compare_with_earlier_run, context, served),
         )
 
     def check_alerts(self, snapshot: Snapshot) -> Scenario:

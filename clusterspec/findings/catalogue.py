@@ -27,7 +27,7 @@ SNAPSHOT_PACKAGES = ("findings", "health")
 """The packages whose rules need only a snapshot, and no request or step."""
 PACKAGES = (
     *SNAPSHOT_PACKAGES,
-    *("diagnosis", "tracing", "websites", "changes", "reports"),
+    *("diagnosis", "tracing", "websites", "regressions", "changes", "reports"),
     *("probes", "applications", "resources", "drills", "steps", "fixtures"),
 )
 """All packages that may declare rules, in the order of the manual."""

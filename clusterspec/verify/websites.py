@@ -10,10 +10,13 @@ from contextlib import suppress
 
 from clusterspec.health.ingress.hosts import ROUTE_KINDS
 from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.regressions.rules import NEW_ERROR_LOGGED, SIGNAL_LOST
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.watch import ClusterObservation
 
+_CONFIRMED_REASONS = frozenset({NEW_ERROR_LOGGED.reason, SIGNAL_LOST.reason})
+"""These checks have already waited for a recovery."""
 _ROLLOUT_TIMEOUTS = Timeouts(within=10, every=3)
 """Retry period for existing hosts, in seconds. A proxy learns of new pods a moment after they are ready."""
 _NEW_HOST_TIMEOUTS = Timeouts(within=180, every=10)
@@ -29,6 +32,8 @@ def check_until_stable(
     comparison, attempts = observation.comparison, [tuple(check_websites())]
     # Do not retry if the cluster's objects already show a new problem.
     if comparison.earlier is None or any(comparison.new(observation.scenarios)):
+        return attempts[-1]
+    if any(cause.reason in _CONFIRMED_REASONS for cause in comparison.new(attempts[-1])):
         return attempts[-1]
     new_hosts = _find_new_hosts(comparison)
 

@@ -7,8 +7,8 @@ the scenario ids, and `checks.PROMISES` the website requirements. An `Outcome` l
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
 from clusterspec.findings.finding import Finding
@@ -18,13 +18,22 @@ from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.observability import firing
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.reports.model import Application, Observation, Scenario, Step, Verdict
+from clusterspec.reports.model import Application, NotJudged, Observation, Scenario, Step, Verdict
 from clusterspec.text import first_line
 from clusterspec.websites import checks, losses, promises, served, sign_in
 from clusterspec.websites.outcome import Outcome
 from clusterspec.websites.survey import Survey
 
 _FEATURE = "networking/websites.feature"
+
+
+@dataclass(frozen=True, slots=True)
+class SignalComparison:
+    """The result of comparing endpoints and monitoring data with an earlier run."""
+
+    observations: tuple[Observation, ...] = ()
+    findings: tuple[Finding, ...] = ()
+    gaps: tuple[NotJudged, ...] = ()
 
 
 def check_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
@@ -49,6 +58,7 @@ def check_websites_and_logins(
     accepted: Sequence[Acceptance],
     starts: Mapping[str, Sequence[str]],
     earlier: Scenario | None,
+    compare_signals: Callable[[Collection[str], Sequence[str]], SignalComparison] | None = None,
 ) -> tuple[Scenario, ...]:
     """Return the website scenario records, then the records for logins and for previously served paths.
 
@@ -57,6 +67,7 @@ def check_websites_and_logins(
         accepted: The findings that the user has accepted, which fail no scenario.
         starts: Additional paths at which a login starts, by host.
         earlier: The previous run's record of the URLs that were served (`promises.STILL_SERVED`), if any.
+        compare_signals: Compares everything but pages with that run, given the failing hosts and the login URLs.
 
     """
     website_records = tuple(check_websites(survey, accepted))
@@ -83,13 +94,17 @@ def check_websites_and_logins(
             login_record, Verdict.UNSUPPORTED, "no host uses an identity provider for login"
         )
     regression_record = _build_check_scenario(
-        promises.STILL_SERVED, "what an earlier run was served is still served, or no longer published"
+        promises.STILL_SERVED,
+        "everything that worked in an earlier run still works, or was removed on purpose",
     )
-    if comparison.served or comparison.findings:
-        observations = [entry.observation() for entry in comparison.served]
+    failing_hosts = down_hosts.union(*(finding.affects for finding in comparison.findings))
+    login_urls = [flow.entrance.login for flow in flows if flow.entrance.login]
+    signals = compare_signals(failing_hosts, login_urls) if compare_signals else SignalComparison()
+    observations = [*(entry.observation() for entry in comparison.served), *signals.observations]
+    if observations or comparison.findings or signals.findings:
         regression_record = _apply_findings(
-            regression_record,
-            Outcome.of(comparison.findings).findings,
+            replace(regression_record, not_judged=signals.gaps),
+            Outcome.of((*comparison.findings, *signals.findings)).findings,
             observations,
             survey.snapshot,
             accepted,

@@ -179,6 +179,14 @@ def _filter_own_lines(lines: Sequence[Line]) -> list[Line]:
     ]
 
 
+def list_own_errors(lines: Sequence[Line]) -> list[Line]:
+    """Return the error lines that no client has caused, in their original order."""
+    own_lines = _filter_own_lines(lines) if _index_errors(lines) else []
+    return [
+        own_lines[index] for index in sorted(index for error in _index_errors(own_lines) for index in error)
+    ]
+
+
 def _index_errors(lines: Sequence[Line]) -> list[list[int]]:
     """Return the line indexes of each distinct error, ignoring numbers; the latest error first."""
     indexes_by_wording = defaultdict[_Wording, list[int]](list)

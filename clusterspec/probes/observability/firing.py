@@ -155,14 +155,24 @@ def _parse_flags(container: JsonObject) -> dict[str, str]:
     return flags
 
 
-def _query_pod(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
-    """Query a pod by port forwarding, which NetworkPolicies allow, or else by the proxy (`get` only)."""
-    what = f"the alerts of {pod}"
-    server = Server(
+def find_prometheus_servers(api: Api) -> list[Server]:
+    """Return a client for one ready pod of each Prometheus. Raises CannotObserve."""
+    running = api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
+    return [_create_client(api, pod) for pod in _find_pods(_PROMETHEUS, running)]
+
+
+def _create_client(api: Api, pod: _Pod) -> Server:
+    return Server(
         Ref("Pod", pod.namespace, pod.name),
         Forwarded(api, pod.namespace, pod.name),
         f"http://localhost:{pod.port}{pod.prefix}",
     )
+
+
+def _query_pod(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
+    """Query a pod by port forwarding, which NetworkPolicies allow, or else by the proxy (`get` only)."""
+    what = f"the alerts of {pod}"
+    server = _create_client(api, pod)
     try:
         try:
             return require_shape(server.json(path), shape)

@@ -124,7 +124,7 @@ class Target:
     @property
     def monitor(self) -> Ref:
         """The monitor or scrape job that declares the target."""
-        return _parse_monitor(self.pool)
+        return parse_monitor(self.pool)
 
     def is_on(self, node: str, address: str) -> bool:
         """Return whether the target is on the node with this name and address."""
@@ -137,7 +137,7 @@ class Target:
             TARGET_DOWN,
             Ref("Target", "", f"{self.job}/{self.pod or self.node or urlsplit(self.url).netloc}"),
             f"{self.url}{self.node and f' on {self.node}'}: {self.error or 'not scraped yet'}",
-            remediation=f"Make the target serve metrics at this address, or correct {_parse_monitor(self.pool)}.",
+            remediation=f"Make the target serve metrics at this address, or correct {parse_monitor(self.pool)}.",
         )
 
 
@@ -217,8 +217,8 @@ def find_idle_monitors(server: Server, declared: Collection[Ref]) -> Iterator[Fi
         yield _report_no_targets(server)
     for pool in pools:
         if pool not in used and not any(map(SCENARIOS.fullmatch, pool.split("/"))):
-            yield Finding.of(SELECTS_NOTHING, _parse_monitor(pool), f"the scrape pool {pool} has no target")
-    for monitor in sorted(set(declared) - set(map(_parse_monitor, pools)), key=str):
+            yield Finding.of(SELECTS_NOTHING, parse_monitor(pool), f"the scrape pool {pool} has no target")
+    for monitor in sorted(set(declared) - set(map(parse_monitor, pools)), key=str):
         yield Finding.of(NOT_LOADED, monitor, f"{server.object} has no scrape pool for this monitor")
 
 
@@ -269,7 +269,8 @@ def _report_no_targets(server: Server) -> Finding:
     return Finding.of(NO_TARGET, server.object, "Prometheus has no scrape targets", remediation=advice)
 
 
-def _parse_monitor(pool: str) -> Ref:
+def parse_monitor(pool: str) -> Ref:
+    """Return the monitor or scrape job that declares a scrape pool."""
     kind, *name_parts = pool.split("/")
     if kind not in _MONITORS or not name_parts:
         return Ref("ScrapeJob", "", pool)

@@ -1,0 +1,133 @@
+"""Observes the main API paths of known products, and the URLs that their discovery documents publish."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from http import HTTPStatus
+from urllib.parse import urlsplit
+
+from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.health.network.services import Service
+from clusterspec.probes.together import map_concurrently
+from clusterspec.probes.web.pages import Page
+from clusterspec.regressions import documents
+from clusterspec.regressions.context import Context
+from clusterspec.regressions.signals import Signal, Signals, State
+from clusterspec.websites import served
+from clusterspec.websites.browser import Answer, describe_response
+
+_OIDC = "/.well-known/openid-configuration"
+_MATRIX_DISCOVERY = ("/.well-known/matrix/client", "/.well-known/matrix/server")
+_PATHS_BY_IMAGES: Mapping[tuple[str, ...], tuple[str, ...]] = {
+    ("gitea", "forgejo"): ("/api/v1/version", "/v2/", _OIDC),
+    ("registry", "distribution", "zot", "zot-linux-amd64", "zot-linux-arm64"): ("/v2/",),
+    ("harbor-core", "nginx-photon"): ("/v2/", "/api/v2.0/ping"),
+    ("synapse", "dendrite-monolith", "matrix-conduit"): (
+        "/_matrix/client/versions",
+        "/_matrix/client/v3/login",
+        "/_matrix/client/v1/media/config",
+        "/_matrix/federation/v1/version",
+        "/_matrix/key/v2/server",
+        *_MATRIX_DISCOVERY,
+    ),
+    ("vault", "openbao"): ("/v1/sys/seal-status",),
+    ("dex", "authelia", "zitadel", "pocket-id"): (_OIDC,),
+    ("grafana",): ("/api/health",),
+    ("prometheus",): ("/api/v1/status/buildinfo",),
+    ("alertmanager",): ("/api/v2/receivers",),
+    ("argocd",): ("/api/version",),
+    ("nextcloud",): ("/status.php", "/remote.php/dav/", "/.well-known/caldav"),
+    ("immich-server",): ("/api/server/ping",),
+    ("jellyfin",): ("/System/Info/Public",),
+    ("minio",): ("/minio/health/live",),
+}
+"""Paths that an anonymous GET does not modify. A path counts only after it has worked once."""
+_PROTOCOL_PREFIXES = ("/v2/", "/_matrix/", "/.well-known/", "/remote.php/", "/v1/sys/", "/realms/")
+"""Paths whose clients are programs that cannot follow a redirect to a login page."""
+_OPTIONAL_PREFIXES = ("/_matrix/federation/", "/_matrix/key/")
+_WORKING_RESPONSES = frozenset({"data", "challenge"})
+
+
+def observe_apis(context: Context, before: Signals) -> Iterator[Signal]:
+    """Request the API paths of every working host."""
+    yield from context.keep_unreachable(before)
+    hosts = context.survey.hosts
+    by_host = map_concurrently(
+        lambda name: [*_observe_host(context, hosts[name], before)], context.endpoints, most=16
+    )
+    for signals in by_host.values():
+        yield from signals
+
+
+def _list_paths(context: Context, host: PublishedHost) -> dict[str, bool]:
+    """Return the paths to request, each with whether it belongs to a feature that may be switched off."""
+    workloads = (ref for service in host.services for ref in Service(context.snapshot, service).workloads())
+    images = {image for ref in workloads if context.is_running(ref) for image in context.list_images(ref)}
+    paths = {
+        path: path.startswith(_OPTIONAL_PREFIXES) or ("gitea" in names and path != product_paths[0])
+        for names, product_paths in _PATHS_BY_IMAGES.items()
+        if not images.isdisjoint(names)
+        for path in product_paths
+    }
+    for path in (_OIDC, *_MATRIX_DISCOVERY):
+        if (rule := host.path_for(path)) and rule.value.startswith("/.well-known"):
+            paths[path] = False
+    for login in map(urlsplit, context.login_urls):
+        if login.hostname == host.name:
+            realm, is_keycloak, _ = login.path.partition("/protocol/openid-connect/")
+            paths[f"{realm}{_OIDC}" if is_keycloak else _OIDC] = False
+    return paths
+
+
+def _observe_host(context: Context, host: PublishedHost, before: Signals) -> Iterator[Signal]:
+    for path, is_optional in _list_paths(context, host).items():
+        name, rule = f"{host.name}{path}", host.path_for(path)
+        routes = tuple(dict.fromkeys((*([rule.route] if rule else ()), *host.routes)))
+        page = context.survey.page(context.endpoints[host.name], path)
+        kind, previous = _classify_response(page), before.get(name)
+        state = _compare_responses(path, previous.memory.get("response", "") if previous else "", kind)
+        if is_optional and kind == "missing":
+            state = "suspect"
+        detail = describe_response(page) + {"page": " with an HTML page", "empty": " with no content"}.get(
+            kind, ""
+        )
+        memory = (
+            {"host": host.name, "response": kind} if kind in _WORKING_RESPONSES or state == "works" else {}
+        )
+        yield Signal(name, routes, state, detail, memory)
+        if isinstance(page, Page) and kind in _WORKING_RESPONSES:
+            yield from documents.observe_links(
+                context, Signal(name, routes, state, memory=memory), page, before
+            )
+
+
+def _classify_response(page: Answer) -> str:
+    state = served.classify_response(page)
+    if not isinstance(page, Page) or page.dead_end:
+        return "fails"
+    if page.response.status == HTTPStatus.UNAUTHORIZED:
+        return "challenge"
+    if page.redirects and page.asks:
+        return "login"
+    if not page.served:
+        return "unclear" if state == "open" else state
+    body = page.response.body.lstrip()
+    return (
+        "page"
+        if body[:15].lower().startswith((b"<!doctype html", b"<html", b"<title"))
+        else "data"
+        if body
+        else "empty"
+    )
+
+
+def _compare_responses(path: str, previous: str, current: str) -> State:
+    if current == "unclear":
+        return "unknown"
+    if current == "refused" or (previous, current) in {("data", "challenge"), ("challenge", "data")}:
+        return "suspect"
+    if current == "login":
+        return "broken" if path.startswith(_PROTOCOL_PREFIXES) else "suspect"
+    return (
+        "works" if current in _WORKING_RESPONSES or (current == "empty" and previous != "data") else "broken"
+    )

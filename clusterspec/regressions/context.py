@@ -1,0 +1,66 @@
+"""The inputs that all sources of signals share."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import Pods, containers, is_ready, template
+from clusterspec.health.logs.sources import LogSource
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.web.exchange import Endpoint
+from clusterspec.regressions.scope import NO_CHANGE, ChangeScope
+from clusterspec.regressions.signals import Signal, Signals
+from clusterspec.websites.survey import Survey
+
+
+@dataclass(frozen=True)
+class Context:
+    """Access to the cluster and its websites.
+
+    Attributes:
+        failing_hosts: The hosts whose failure is already reported.
+        login_urls: The authorization endpoints to which the websites redirect.
+
+    """
+
+    survey: Survey
+    api: Api
+    logs: LogSource
+    scope: ChangeScope = NO_CHANGE
+    failing_hosts: Collection[str] = ()
+    login_urls: Sequence[str] = ()
+
+    @property
+    def snapshot(self) -> Snapshot:
+        """The cluster's objects. In ``verify``, all rollouts had finished when they were listed."""
+        return self.survey.snapshot
+
+    @cached_property
+    def endpoints(self) -> dict[str, Endpoint]:
+        """One responding endpoint of each working host."""
+        return {
+            name: endpoint
+            for name, host in self.survey.hosts.items()
+            if name not in self.failing_hosts
+            for endpoint in self.survey.answering(host)[:1]
+        }
+
+    def keep_unreachable(self, before: Signals) -> Iterator[Signal]:
+        """Yield as unknown the signals of hosts that are still published but cannot be checked now."""
+        unreachable = self.survey.hosts.keys() - self.endpoints.keys()
+        for signal in before.values():
+            if signal.memory.get("host") in unreachable:
+                yield replace(signal, state="unknown", detail="the host does not respond")
+
+    def is_running(self, workload: Ref) -> bool:
+        """Whether a workload has a ready pod."""
+        return any(is_ready(pod) for _, pod in self.snapshot.derived(Pods).alive(workload))
+
+    def list_images(self, workload: Ref) -> set[str]:
+        """Return the image names of a workload or pod, without registry, path and version."""
+        images = (str(spec.get("image", "")) for spec in containers(template(self.snapshot.get(workload))))
+        return {image.partition("@")[0].rpartition("/")[2].partition(":")[0] for image in images}

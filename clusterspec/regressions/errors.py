@@ -1,0 +1,208 @@
+"""Observes which errors each container logs, and finds those that began with a change.
+
+A run stores only digests of the errors' wording. Logs are read after the website requests, so that errors which
+those requests provoke are part of the baseline. Quotations come from the snapshot, whose logs are redacted.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import timedelta
+
+from clusterspec import text
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import SCRATCH, Pods, is_ready, is_scratch, to_single_line
+from clusterspec.health.logs import controllers, harmless_errors, lines, origins, selection
+from clusterspec.health.logs.lines import Line
+from clusterspec.health.logs.sources import NotRead, Run
+from clusterspec.health.references.messages import find_unreachable_services
+from clusterspec.probes.together import map_concurrently
+from clusterspec.regressions.context import Context
+from clusterspec.regressions.rules import NEW_ERROR_LOGGED
+from clusterspec.regressions.signals import Signal, Signals, hash_text, poll_until
+
+_TAIL_LINES = 300
+_MAX_KNOWN_ERRORS = 100
+_WATCH_SECONDS = 21
+_QUIET_PERIOD = timedelta(seconds=5)
+"""``verify`` takes its snapshot at least this long after the last rollout has finished."""
+_RECOVERY_PERIOD = timedelta(seconds=10)
+"""How long after the snapshot a client may still need to reconnect."""
+_RECENT_PERIOD = timedelta(minutes=2)
+_MIN_OCCURRENCES = 3
+_VARIABLE_WORD = re.compile(
+    r"\d|^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)$|-[b-df-hj-np-tv-xz]{5}$"
+)
+_TRANSIENT = re.compile(
+    r"(?i)object has been modified|leader.?elect|\blease\b|(?:no|any) (?:active )?endpoint|"
+    r"(?:endpoints|subset) not found|not (?:yet )?ready|propagation check|being (?:deleted|terminated)|deprecat"
+)
+
+Errors = dict[str, list[Line]]
+"""The occurrences of each error, by the digest of its wording."""
+
+
+def observe_errors(context: Context, before: Signals) -> Iterator[Signal]:
+    """Yield one signal for each container of each long-running workload."""
+    snapshot = context.snapshot
+    runs = [
+        run
+        for run in selection.select_healthy(snapshot)[: selection.MAX_HEALTHY_CONTAINERS]
+        if snapshot.derived(Pods).top(run.pod).kind not in {"Job", "CronJob"}
+        if is_ready(snapshot.get(run.pod)) and not is_scratch(snapshot, run.pod)
+    ]
+    yield from map_concurrently(
+        lambda run: _ContainerErrors(context, run, before).observe(), runs, most=8
+    ).values()
+
+
+def _hash_wording(line: str) -> str:
+    words = re.findall(r"[\w-]+", line[:2000])
+    return hash_text(" ".join(word for word in words if not _VARIABLE_WORD.search(word)))
+
+
+class _ContainerErrors:
+    """Compares the errors of one container with those of the earlier runs."""
+
+    def __init__(self, context: Context, run: Run, before: Signals) -> None:
+        self._context, self._run, self._settled = context, run, context.snapshot.taken
+        self._workload = context.snapshot.derived(Pods).top(run.pod)
+        self._name = f"container {run.container} of {self._workload}"
+        self._memory = before[self._name].memory if self._name in before else {}
+        self._known = self._memory.get("known", "").split()
+
+    def observe(self) -> Signal:
+        try:
+            return self._compare(self._read_errors())
+        except NotRead as error:
+            return Signal(self._name, (self._workload,), "unknown", error.why.value)
+
+    def _read_errors(self) -> Errors:
+        last_read = text.moment(self._memory.get("read", ""))
+        since = {"sinceTime": text.timestamp(last_read - _RECENT_PERIOD)} if last_read else {}
+        log = self._context.logs.read(
+            self._run, tailLines=_TAIL_LINES, limitBytes=600_000, timestamps="true", **since
+        )
+        errors = defaultdict[str, list[Line]](list)
+        for line in lines.list_own_errors(lines.parse_timestamped(log)):
+            errors[_hash_wording(line.text)].append(line)
+        return dict(errors)
+
+    def _compare(self, errors: Errors) -> Signal:
+        new = {digest: ref for digest in errors if (ref := self._find_subject(digest, errors[digest]))}
+        memory = {
+            "known": " ".join([*dict.fromkeys((*errors, *self._known))][:_MAX_KNOWN_ERRORS]),
+            "recent": " ".join(
+                digest
+                for digest in errors
+                if errors[digest][-1].at > self._settled - _RECENT_PERIOD and len(errors[digest]) > 1
+            ),
+            "read": text.timestamp(self._settled),
+        }
+        if recurring := self._watch({digest: errors[digest] for digest in new}):
+            digest, occurrences = next(iter(recurring.items()))
+            signal = self._report(new[digest], occurrences, "keeps logging")
+            # A new version or log format rewords the errors that a container has always had.
+            earlier = self._memory.get("recent", "").split()
+            may_be_reworded = bool(earlier) and errors.keys().isdisjoint(earlier)
+            if "reported" in self._memory or not may_be_reworded:
+                return replace(signal, state="broken", memory={"reported": " ".join(recurring)})
+            return replace(signal, memory=memory)
+        for digest, subject in () if "reported" in self._memory else new.items():
+            if self._is_notable(errors[digest][-1]):
+                return replace(self._report(subject, errors[digest], "has logged"), memory=memory)
+        return Signal(self._name, (self._workload,), "works", memory=memory)
+
+    def _find_subject(self, digest: str, occurrences: list[Line]) -> Ref | None:
+        """Return the object that links a new error to the change; None if the error is old or unrelated."""
+        scope, snapshot, line = self._context.scope, self._context.snapshot, occurrences[-1].text
+        if digest in self._memory.get("reported", "").split():
+            return self._workload
+        if (
+            not (self._memory and scope.started)
+            or digest in self._known
+            or occurrences[0].at < scope.started
+            or SCRATCH.search(line)
+            or _TRANSIENT.search(line)
+            or harmless_errors.is_harmless(snapshot.get(self._run.pod), self._run.container, occurrences)
+        ):
+            return None
+        services = find_unreachable_services(snapshot, line, self._run.pod.namespace)
+        affected = (ref for ref in (self._workload, *services) if scope.find_changes(ref))
+        return self._find_named_object(line) or next(affected, None)
+
+    def _find_named_object(self, line: str) -> Ref | None:
+        """Return the changed object whose kind, namespace and name a controller's error mentions."""
+        if not controllers.is_cluster_controller(self._context.snapshot, self._run.pod):
+            return None
+        words = {"", *re.findall(r"[\w.-]+", line)}
+        changed = (change.object for change in self._context.scope.differences if change.action != "removed")
+        return next(
+            (
+                ref
+                for ref in changed
+                if {ref.namespace, ref.name} <= words and ref.kind.lower() in line.lower()
+            ),
+            None,
+        )
+
+    def _is_notable(self, line: Line) -> bool:
+        """Whether an error that does not recur deserves a warning. Connections fail during every rollout."""
+        if origins.cannot_connect(line.text):
+            return line.at > self._settled
+        return bool(
+            lines.rule_of(line.text)
+            or self._find_named_object(line.text)
+            or lines.level(line.text) == "error"
+        )
+
+    def _watch(self, errors: Errors) -> Errors:
+        """Return the errors that recur after the recovery period, while no request of ours provokes them."""
+        thresholds = {
+            digest: max(occurrences[-1].at, self._settled + _RECOVERY_PERIOD)
+            for digest, occurrences in errors.items()
+            if self._may_recur(occurrences)
+        }
+
+        def find_recurring() -> Errors:
+            return {
+                digest: occurrences
+                for digest, occurrences in self._read_errors().items()
+                if digest in thresholds and occurrences[-1].at > thresholds[digest]
+                if len({int(line.at.timestamp()) for line in (*errors[digest], *occurrences)})
+                >= _MIN_OCCURRENCES
+            }
+
+        return poll_until(find_recurring, bool, _WATCH_SECONDS) if thresholds else {}
+
+    def _may_recur(self, occurrences: list[Line]) -> bool:
+        last = occurrences[-1]
+        interval = last.at - occurrences[-2].at if occurrences[1:] else timedelta()
+        return last.at > self._settled - max(_QUIET_PERIOD, min(interval, timedelta(seconds=_WATCH_SECONDS)))
+
+    def _report(self, subject: Ref, occurrences: list[Line], verb: str) -> Signal:
+        run, last = self._run, occurrences[-1]
+        times = {line.at.replace(microsecond=0) for line in occurrences}
+        quotes = [
+            line.text
+            for log in self._context.snapshot.logs
+            if (log.pod, log.container) == (run.pod, run.container)
+            for line in lines.parse_timestamped(log.errors)
+            if line.at in times
+        ]
+        quote = max(quotes, key=lambda line: _hash_wording(line) == _hash_wording(last.text), default="")
+        rule, command = lines.rule_of(last.text), run.pod.kubectl("logs", "-c", run.container, "--timestamps")
+        detail = f"it {verb} a new error since {occurrences[0].at:%H:%M:%S} UTC"
+        return Signal(
+            self._name,
+            (subject,),
+            "suspect",
+            f"{detail}: {to_single_line(quote)}" if quote else detail,
+            rule=NEW_ERROR_LOGGED,
+            advice=rule.remediation
+            if rule and rule.remediation and quote
+            else f"Read the error with `{command}`.",
+        )

@@ -1,0 +1,123 @@
+"""Observes which namespaces' logs reach Loki or VictoriaLogs."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+
+from clusterspec import text
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import SCRATCH, Pods, containers, is_ready, template
+from clusterspec.health.logs import lines, selection
+from clusterspec.health.logs.sources import NotRead, Run
+from clusterspec.jsonobjects import table, tables
+from clusterspec.probes.observability import logs
+from clusterspec.probes.observability.servers import Server
+from clusterspec.probes.together import map_concurrently
+from clusterspec.regressions.context import Context
+from clusterspec.regressions.rules import SIGNAL_LOST
+from clusterspec.regressions.signals import Signal, Signals, poll_until
+
+_STORES = {("loki", 3100): "loki", ("victoria-logs", 9428): "victorialogs"}
+_NAMESPACE_LABELS = {
+    "loki": ("namespace", "k8s_namespace_name", "namespace_name"),
+    "victorialogs": (
+        "kubernetes.pod_namespace",
+        "namespace",
+        "kubernetes.namespace_name",
+        "k8s.namespace.name",
+    ),
+}
+_COLLECTOR_IMAGES = frozenset({"alloy", "promtail", "vector", "fluent-bit", "fluentd", "vlagent"})
+_WINDOW_SECONDS = 600
+_DELIVERY_WAIT_SECONDS = 45
+_TIMESTAMP_TOLERANCE_SECONDS = 2
+
+
+def observe_log_streams(context: Context, before: Signals) -> Iterator[Signal]:
+    """Query each log store. After a change to log collection, require lines that were written after the rollout."""
+    pods, in_pod = context.snapshot.derived(Pods), context.survey.visitor.in_pod
+    if context.snapshot.namespace or in_pod is None:
+        return
+    collectors = [ref for ref in pods.of if _is_collector(context, ref)]
+    for workload in pods.of if collectors else ():
+        for pod, item in [(pod, item) for pod, item in pods.alive(workload) if is_ready(item)][:1]:
+            ports = {
+                port.get("containerPort") for spec in containers(item) for port in tables(spec.get("ports"))
+            }
+            for (image, port), kind in _STORES.items():
+                if port in ports and image in context.list_images(pod):
+                    store = logs.store(kind, Server(workload, in_pod(pod), f"http://localhost:{port}"))
+                    yield from _observe_store(context, store, kind, (*collectors, workload), before)
+
+
+def _is_collector(context: Context, workload: Ref) -> bool:
+    volumes = tables(table(template(context.snapshot.get(workload)), "spec").get("volumes"))
+    paths = {str(table(volume, "hostPath").get("path")).rstrip("/") for volume in volumes}
+    return bool(
+        paths & {"/var/log", "/var/log/pods", "/var/log/containers"}
+        or context.list_images(workload) & _COLLECTOR_IMAGES
+    )
+
+
+def _observe_store(
+    context: Context, store: logs.Store, kind: str, pipeline: tuple[Ref, ...], before: Signals
+) -> Iterator[Signal]:
+    settled, suffix = context.snapshot.taken.timestamp(), f" in {store.server.object}"
+
+    def list_namespaces(seconds_before: int) -> set[str]:
+        for label in _NAMESPACE_LABELS[kind]:
+            counts = store.counts((label,), settled - seconds_before, settled + _WINDOW_SECONDS)
+            if namespaces := {name for (name,), count in counts.items() if name and count}:
+                return {name for name in namespaces if not SCRATCH.search(name)}
+        return set()
+
+    previous = {
+        signal.memory.get("namespace", ""): signal for name, signal in before.items() if name.endswith(suffix)
+    }
+    if previous and (
+        context.scope.find_changes(*pipeline) or any(signal.lost for signal in previous.values())
+    ):
+        expected = _find_writing_namespaces(context, previous, pipeline)
+        stored = poll_until(
+            lambda: list_namespaces(_TIMESTAMP_TOLERANCE_SECONDS), expected.issubset, _DELIVERY_WAIT_SECONDS
+        )
+    else:
+        expected, stored = set[str](), list_namespaces(_WINDOW_SECONDS)
+    for namespace in sorted({*stored, *previous}):
+        name = f"the logs of the namespace {namespace}{suffix}"
+        if namespace in stored:
+            yield Signal(name, pipeline, "works", "lines arrive", {"namespace": namespace})
+        elif namespace in expected:
+            # Filtering out a noisy namespace is a common deliberate change.
+            state = "suspect" if stored or len(expected) == 1 else "broken"
+            detail, advice = (
+                "its pods write lines, but none arrive",
+                "Check the collector's filters, destination and log.",
+            )
+            yield Signal(name, pipeline, state, detail, rule=SIGNAL_LOST, advice=advice)
+        elif context.snapshot.of("Pod", namespace):
+            yield Signal(name, pipeline, "unknown", "the pods have written no recent lines")
+
+
+def _find_writing_namespaces(
+    context: Context, namespaces: Collection[str], pipeline: Collection[Ref]
+) -> set[str]:
+    """Return the namespaces in which a kubelet has a line from after the rollout."""
+    snapshot = context.snapshot
+
+    def has_written(run: Run) -> bool:
+        with suppress(NotRead):
+            since = text.timestamp(snapshot.taken)
+            log = context.logs.read(run, sinceTime=since, tailLines=1, limitBytes=2000, timestamps="true")
+            return any(line.at >= snapshot.taken for line in lines.parse_timestamped(log))
+        return False
+
+    runs = [
+        run
+        for run in selection.select_healthy(snapshot)[: selection.MAX_HEALTHY_CONTAINERS]
+        if run.pod.namespace in namespaces and snapshot.derived(Pods).top(run.pod) not in pipeline
+    ]
+    return {
+        run.pod.namespace for run, result in map_concurrently(has_written, runs, most=8).items() if result
+    }

@@ -1,0 +1,145 @@
+"""Compares signals between two runs. A signal is anything that can be observed to work, such as a URL or a metric.
+
+A source observes one family of signals. It receives its signals from the earlier run, and omits those that were
+removed on purpose. A signal that it cannot observe is "unknown": the earlier state is kept for the next run.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import asdict, dataclass, field, replace
+from datetime import datetime, timedelta
+from typing import Literal, TypeVar
+
+from clusterspec import text
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import table
+from clusterspec.probes.waiting import pause
+from clusterspec.regressions.rules import ENDPOINT_LOST, REDIRECT_BROKEN, SIGNAL_LOST
+from clusterspec.regressions.scope import ChangeScope
+from clusterspec.reports.model import Observation, Scenario
+
+State = Literal["works", "broken", "suspect", "unknown"]
+"""A "suspect" signal has become worse in a way that may be intended. It is reported once, as a warning."""
+POLL_SECONDS = 3
+_WARNING_PERIOD = timedelta(days=7)
+_Result = TypeVar("_Result")
+
+
+@dataclass(frozen=True, slots=True)
+class Signal:
+    """The state of one signal.
+
+    Attributes:
+        name: Identifies the signal across runs, and is the subject of messages.
+        objects: The objects that provide the signal. A finding is about the first one that a change has affected.
+        detail: The observation, without secrets.
+        memory: Values that the source needs in the next run.
+        lost: The time, in ISO 8601, at which a run first found the signal broken.
+        rule: The rule under which a regression is reported. It is not stored, and neither is `advice`.
+
+    """
+
+    name: str
+    objects: tuple[Ref, ...]
+    state: State
+    detail: str = ""
+    memory: Mapping[str, str] = field(default_factory=dict[str, str])
+    lost: str = ""
+    rule: Rule = ENDPOINT_LOST
+    advice: str | None = None
+
+
+Signals = Mapping[str, Signal]
+"""The signals of one source, by name."""
+
+
+def compare_signals(
+    before: Signals, current: Iterable[Signal], scope: ChangeScope, now: datetime
+) -> tuple[list[Signal], list[Finding]]:
+    """Return the signals to store for the next run, and the regressions."""
+    stored, findings = list[Signal](), list[Finding]()
+    for signal in {signal.name: signal for signal in current}.values():
+        previous = before.get(signal.name)
+        if signal.state == "works":
+            stored.append(signal)
+        elif previous is None:
+            # A redirect to a dead address is wrong even if it has never worked.
+            if signal.state == "broken" and signal.rule is REDIRECT_BROKEN:
+                message = f"{signal.name}: {signal.detail}"
+                findings.append(Finding.of(signal.rule, signal.objects[0], message, level="warning"))
+        elif signal.state == "unknown":
+            stored.append(previous)
+        elif now - (text.moment(previous.lost) or now) < _WARNING_PERIOD:
+            finding = _report_regression(previous, signal, scope)
+            findings.append(finding)
+            if signal.state == "broken" or previous.lost:
+                objects = tuple(dict.fromkeys((finding.object, *previous.objects)))
+                memory, lost = {**signal.memory, **previous.memory}, previous.lost or text.timestamp(now)
+                stored.append(replace(previous, objects=objects, memory=memory, lost=lost))
+            elif signal.memory:
+                stored.append(signal)
+    return stored, findings
+
+
+def _report_regression(previous: Signal, signal: Signal, scope: ChangeScope) -> Finding:
+    affected = next((ref for ref in signal.objects if scope.find_changes(ref)), None)
+    # Monitoring data also disappears for reasons that have nothing to do with a change.
+    is_confirmed = signal.state == "broken" and (affected is not None or signal.rule is not SIGNAL_LOST)
+    comparison = f"; previously: {previous.detail}" if previous.detail and previous.state == "works" else ""
+    return Finding.of(
+        signal.rule,
+        previous.objects[0] if previous.lost else affected or signal.objects[0],
+        f"{signal.name}: {signal.detail}{comparison}",
+        remediation=signal.advice,
+        level="problem" if is_confirmed and not previous.lost else "warning",
+        since=previous.lost,
+    )
+
+
+def poll_until(observe: Callable[[], _Result], is_final: Callable[[_Result], bool], seconds: int) -> _Result:
+    """Return the first final result, or the last one. A slow machine makes as many attempts as a fast one."""
+    result = observe()
+    for _ in range(seconds // POLL_SECONDS):
+        if is_final(result):
+            break
+        pause(POLL_SECONDS)
+        result = observe()
+    return result
+
+
+def hash_text(value: str) -> str:
+    """Return a short digest of a value that must be compared but not stored."""
+    return hashlib.sha256(value.encode(errors="replace")).hexdigest()[:8]
+
+
+def record_signals(source: str, signals: Iterable[Signal]) -> Iterator[Observation]:
+    """Yield the observations that store a source's signals in a run."""
+    for signal in signals:
+        fact = {key: value for key, value in asdict(signal).items() if key not in {"rule", "advice"}}
+        fact |= {"source": source, "objects": [*map(str, signal.objects)]}
+        description = f"lost since {signal.lost}" if signal.lost else signal.detail or "no new errors"
+        yield Observation(signal.name, description, fact=fact)
+
+
+def load_signals(source: str, scenario: Scenario | None) -> Signals:
+    """Return the signals that an earlier run stored for a source."""
+    signals = dict[str, Signal]()
+    for step in scenario.steps if scenario else ():
+        for fact in (table(observation.fact) for observation in step.observations):
+            with suppress(KeyError, TypeError):
+                if fact["source"] == source and fact["objects"]:
+                    objects = tuple(Ref.read(str(name)) for name in fact["objects"])
+                    signals[fact["name"]] = Signal(
+                        fact["name"],
+                        objects,
+                        fact["state"],
+                        fact["detail"],
+                        table(fact, "memory"),
+                        fact["lost"],
+                    )
+    return signals

@@ -1,0 +1,52 @@
+"""Consecutive runs of one source of signals."""
+
+import copy
+import json
+from dataclasses import replace
+from types import SimpleNamespace
+
+from clusterspec import changes, text
+from clusterspec.changes.key import Key
+from clusterspec.regressions.checking import compare_source
+from clusterspec.regressions.context import Context
+from clusterspec.regressions.scope import ChangeScope
+from clusterspec.websites.survey import Survey
+from tests.unit.websites.routes import snapshot
+from tests.unit.websites.world import backend
+
+
+def workload(name="wiki", image=None, **container):
+    objects = backend(name)
+    objects[2]["spec"]["containers"][0].update(image=image or name, **container)
+    return objects
+
+
+class Runs:
+    """Each call is compared with the previous one, and returns the findings as "object: reason"."""
+
+    def __init__(self, world, source):
+        self._world, self._source, self._record, self._fingerprint = world, source, None, None
+        self.result = None
+
+    def __call__(self, *objects, api=None, logs=None, at=None):
+        current = snapshot(*copy.deepcopy(objects))
+        current.taken = at or current.taken
+        fingerprint = changes.of_objects(copy.deepcopy(objects), Key(b"of the test"))
+        fingerprint = replace(fingerprint, taken=text.timestamp(current.taken))
+        context = Context(
+            Survey(current, self._world.visitor()), api, logs, ChangeScope(self._fingerprint, fingerprint)
+        )
+        self.result = compare_source(context, "signal", self._source, self._record)
+        stored = [
+            replace(entry, fact=json.loads(json.dumps(entry.fact))) for entry in self.result.observations
+        ]
+        self._record, self._fingerprint = (
+            SimpleNamespace(steps=[SimpleNamespace(observations=stored)]),
+            fingerprint,
+        )
+        return sorted(
+            {
+                f"{finding.object}: {finding.reason}{' (warning)' * finding.warning}"
+                for finding in self.result.findings
+            }
+        )
