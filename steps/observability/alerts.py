@@ -160,7 +160,7 @@ def notifications_are_delivered(
 
 @then("notifications that never paused for a week go on, and none are sent at five times their earlier rate")
 def notifications_are_steady(
-    settles: Settles, monitoring: Monitoring, past: Past, unsupported: SayUnsupported
+    settles: Settles, monitoring: Monitoring, past: Past, unsupported: SayUnsupported, requires: Requires
 ) -> None:
     settles(
         lambda: flows.check_notifications(
@@ -172,11 +172,14 @@ def notifications_are_steady(
         "notifications are sent at their usual rate",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
+    requires(past.has_baseline, "there are too few earlier readings to compare with")
 
 
 def _require_notification_metrics(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:
     if not notifications.is_counted(server := monitoring.metrics()):
         unsupported("Prometheus has no Alertmanager notification metrics")
+    if not notifications.has_sent_any(server):
+        unsupported("Alertmanager has not tried to send any notification")
     return server
 
 

@@ -140,7 +140,12 @@ def pods_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api
     "every namespace that never paused for a week still logs, and none logs ten times as much as ever before"
 )
 def lines_are_steady(
-    settles: Settles, pipeline: Callable[[], Pipeline], past: Past, api: Api, inventory: Planned
+    settles: Settles,
+    pipeline: Callable[[], Pipeline],
+    past: Past,
+    api: Api,
+    inventory: Planned,
+    requires: Requires,
 ) -> None:
     label = inventory.logs.namespace_label
     settles(
@@ -150,6 +155,7 @@ def lines_are_steady(
         "log lines arrive at their usual rate",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
+    requires(past.has_baseline, "there are too few earlier readings to compare with")
 
 
 @then(

@@ -73,11 +73,14 @@ def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requir
 @then(
     "every pod, job and metric of an alert that had series still has them, and no job has ten times as many"
 )
-def series_are_steady(settles: Settles, monitoring: Monitoring, past: Past, api: Api) -> None:
+def series_are_steady(
+    settles: Settles, monitoring: Monitoring, past: Past, api: Api, requires: Requires
+) -> None:
     settles(
         lambda: flows.check_series(monitoring.metrics(), past, shipping.list_running_pods(api), time.time()),
         "the number of series is within its usual range",
     )
+    requires(past.has_baseline, "there are too few earlier readings to compare with")
 
 
 @then("every target of Prometheus is up")

@@ -46,6 +46,7 @@ class Comparison:
         losses: the rule and message for each data loss.
         doubts: warnings about data that may be missing or could not be compared.
         notes: messages about data that was skipped on purpose.
+        advice: the remediation for a rule's losses, if their cause is known.
 
     """
 
@@ -56,6 +57,7 @@ class Comparison:
     losses: list[tuple[Rule, str]] = field(default_factory=list[tuple[Rule, str]])
     doubts: list[str] = field(default_factory=list[str])
     notes: list[str] = field(default_factory=list[str])
+    advice: dict[Rule, str] = field(default_factory=dict[Rule, str])
 
     def __str__(self) -> str:
         counts = (
@@ -88,7 +90,13 @@ class Comparison:
         source = f"in {copy_description} from {copy.name or 'its newest backup'}"
         evidence = f"the backup began {self.start}"
         findings = [
-            Finding.of(rule, backup_ref, clean(f"{source}, {'; '.join(description)}"), evidence)
+            Finding.of(
+                rule,
+                backup_ref,
+                clean(f"{source}, {'; '.join(description)}"),
+                evidence,
+                remediation=self.advice.get(rule),
+            )
             for rule, description in by_rule.items()
         ]
         if self.doubts:
@@ -97,6 +105,10 @@ class Comparison:
                     rules.NOT_COMPARED, backup_ref, clean(f"in {copy_description}, {'; '.join(self.doubts)}")
                 )
             )
+        elif not (self.same or self.losses):
+            message = f"no {self.noun} of {copy_description} were compared: none existed before the backup"
+            advice = "Run the restore test again after the application has stored data and been backed up."
+            findings.append(Finding.of(rules.NOT_COMPARED, backup_ref, message, remediation=advice))
         return findings
 
 

@@ -17,21 +17,21 @@ BACKUP_LACKS_FILES = Rule(
 BACKUP_LACKS_ROWS = Rule(
     "BackupLacksRows",
     summary="Tables or rows that existed when the backup started are missing or different in the restored data.",
-    remediation="",
+    remediation="Check that the backup makes a fresh, consistent dump of this database, and excludes no table.",
     failing="A SQLite file was copied without its write-ahead log.",
     harmless="Rows with old dates were imported after the backup.",
 )
 BACKUP_LACKS_ITEMS = Rule(
     "BackupLacksItems",
     summary="The restored application does not show items that existed when the backup started.",
-    remediation="",
+    remediation="Check that the backup includes both the application's files and its database.",
     failing="A repository's files are restored, but the repository is missing from the database.",
     harmless="A commit was pushed to a branch after the backup.",
 )
 BACKUP_INCONSISTENT = Rule(
     "BackupInconsistent",
     summary="A restored database or Git repository is inconsistent.",
-    remediation="",
+    remediation="Back up a dump or a volume snapshot instead of files that are being written.",
     failing="A SQLite file was copied during a write.",
     harmless="The production data is damaged too.",
 )

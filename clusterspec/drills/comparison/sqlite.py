@@ -123,6 +123,10 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         name, original, copy, tree_pair.start, last_write_time * is_stale, has_one_writer=True, hint=hint
     )
     tables.compare(databases, tree_pair.scope, result)
+    if (rules.BACKUP_LACKS_ROWS, hint) in result.losses:
+        result.advice[rules.BACKUP_LACKS_ROWS] = (
+            "Copy the database with SQLite's `.backup` command, which includes the write-ahead log."
+        )
 
 
 def _decompress(text: str) -> bytes:

@@ -15,6 +15,7 @@ from clusterspec.jsonobjects import JsonObject, part, parts
 from clusterspec.probes.observability.logs import Question
 from clusterspec.probes.observability.servers import SCENARIOS, parse_unix_time
 from clusterspec.probes.observability.shipping import NOT_COLLECTED, Pipeline, container_logs
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
 _RECENT_SECONDS, _HOUR_SECONDS = 60, 3600
@@ -34,7 +35,10 @@ def has_pod_label(pipeline: Pipeline, now: float) -> bool:
 
 
 def find_uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: float) -> Iterator[Finding]:
-    """Yield findings for nodes and namespaces with pods whose latest lines are not in the store."""
+    """Yield findings for nodes and namespaces with pods whose latest lines are not in the store.
+
+    Raises CannotObserve if all sampled pods are silent.
+    """
     labels, pods = pipeline.labels, _sample_pods(pipeline, running)
     recent = pipeline.store.counts((labels.namespace, labels.pod), now - _RECENT_SECONDS, now)
     quiet_pods = (name for name in pods if name not in recent)
@@ -53,12 +57,8 @@ def find_uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: f
         message = f"{store} has none of the latest log lines of {', '.join(sorted(names)[:_MAX_LISTED])}"
         yield Finding.of(NOT_COLLECTED, where, message, remediation=advice)
     if not nodes_with_logs and not missing:
-        yield Finding.of(
-            NOT_COLLECTED,
-            store,
-            "the log store has no logs from any running pod",
-            remediation="Start the collector.",
-        )
+        reason = "no sampled pod has written a log line in the last hour, so there is nothing to compare"
+        raise CannotObserve("log collection", str(store), reason)
 
 
 def _sample_pods(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tuple[str, str], JsonObject]:

@@ -18,6 +18,7 @@ from clusterspec.probes.observability import prometheus, series
 from clusterspec.probes.observability.history import History, Past, Reading
 from clusterspec.probes.observability.logs import Store
 from clusterspec.probes.observability.servers import SCENARIOS, Server, is_ready
+from clusterspec.probes.outcomes import CannotObserve
 
 FLOW_STOPPED = Rule(
     "FlowStopped",
@@ -166,6 +167,9 @@ def check_log_lines(
             f"the log store has no recent log lines with the label {label}",
             remediation="Start the collector.",
         )
+    elif not history.present and not any(history.count(name).detect_stop() for name in active_namespaces):
+        reason = f"the log store has no lines from the last {_LINES_SECONDS} s; the pods may be silent"
+        raise CannotObserve("the current log rate", str(store.server.object), reason)
     for namespace in history.names:
         flow = history.count(namespace)
         if namespace in active_namespaces and (change := flow.detect_stop()):
@@ -200,6 +204,9 @@ def check_notifications(metrics: Server, alerts: Ref, past: Past, now: float) ->
         }
 
     history = past.history(rates, now)
+    if not history.present:
+        reason = "Prometheus has no recent samples of alertmanager_notifications_total"
+        raise CannotObserve("the current notification rate", str(metrics.object), reason)
     for integration in history.present:
         flow = history.level(integration)
         if change := flow.detect_stop():

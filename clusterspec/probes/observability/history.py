@@ -118,6 +118,10 @@ class Past:
         self._remember = remember
         self._readings: dict[float, Reading] | None = None
 
+    def has_baseline(self) -> bool:
+        """Whether `history` has found enough earlier readings to detect a change."""
+        return len(self._readings or ()) >= _MIN_BASELINE_READINGS
+
     def history(self, read: Callable[[float], Reading], now: float) -> History:
         """Return the earlier and current readings. `read` returns the reading at a Unix time."""
         if self._readings is None:

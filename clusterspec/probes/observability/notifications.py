@@ -14,6 +14,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import parts
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.servers import Server, span
+from clusterspec.probes.outcomes import CannotObserve
 
 NOT_DELIVERED = Rule(
     "NotDelivered",
@@ -39,8 +40,18 @@ def is_counted(metrics: Server) -> bool:
     return bool(prometheus.query(metrics, f"count({_REQUESTS_METRIC})"))
 
 
+def has_sent_any(metrics: Server) -> bool:
+    """Return whether the counters show any notification attempt, including attempts before a recent restart."""
+    return bool(prometheus.query(metrics, f"max(max_over_time({_REQUESTS_METRIC}[{_WINDOW_SECONDS}s])) > 0"))
+
+
 def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Iterator[Finding]:
-    """Yield each integration whose last request has failed, or of which requests keep failing while others pass."""
+    """Yield each integration whose last request has failed, or of which requests keep failing while others pass.
+
+    Raises CannotObserve if Prometheus does not store the failure counter.
+    """
+    if not prometheus.query(metrics, f"count({_FAILURES_METRIC})"):
+        raise CannotObserve("failed notifications", str(metrics.object), f"{_FAILURES_METRIC} has no series")
     failures = _find_increases(metrics, _FAILURES_METRIC, now)
     successes = _find_increases(metrics, f"{_REQUESTS_METRIC} - {_FAILURES_METRIC}", now) if failures else {}
     for integration, times in sorted(failures.items()):

@@ -217,12 +217,8 @@ class Pipeline:
             )
             yield Finding.of(NOT_COLLECTED, Ref("Namespace", "", namespace), message)
         if not stored and not missing:
-            yield Finding.of(
-                NOT_COLLECTED,
-                self._object,
-                "no logs from the last hour are stored",
-                remediation="Start the collector.",
-            )
+            reason = "no pod has written a log line in the last hour, so there is nothing to compare"
+            raise CannotObserve("log collection", str(self.store.server.object), reason)
 
     @property
     def _object(self) -> Ref:
