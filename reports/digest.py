@@ -27,6 +27,11 @@ _NOUNS_SHOWN = 12
 # Find out why it is not renewed: `kubectl -n shop describe certificate/web`
 _COMMAND_AT_THE_END = re.compile(r"(?s)(?P<words>.*?)(?:^|[:.,;]\s+)`(?P<command>[^`]+ [^`]+)`\.?")
 
+_LOGIN_FAILURES = frozenset(
+    {"LoginRejected", "LoginUnavailable", "LoginAddressInternal", "CallbackNotServed"}
+)
+"""The reasons for which a host's login fails although its pages may load."""
+
 
 @dataclass(frozen=True, slots=True)
 class Step:
@@ -112,6 +117,8 @@ class Entry:
     def outage(self) -> str:
         """The outage as in "a.example.org and b.example.org are down", or "" if none is known."""
         hosts = list(self.cause.affects)
+        if hosts and self.cause.reason in _LOGIN_FAILURES:
+            return f"nobody can sign in to {text.join_with_and(hosts, 4)}"
         return f"{text.join_with_and(hosts, 4)} {'is' if len(hosts) == 1 else 'are'} down" if hosts else ""
 
 

@@ -20,6 +20,7 @@ from clusterspec.reports.digest import Entry
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.comparison import Comparison
 from clusterspec.websites import promises, served
+from clusterspec.websites.names import is_dns_writer
 
 _CHANGES_SHOWN = 3
 _MAY_BE_OLDER = "no earlier run has looked for this problem, so it may predate the change"
@@ -102,6 +103,10 @@ class Attribution:
         """Yield groups of objects whose dependencies are searched for changes, most relevant group first."""
         cause = entry.cause
         websites = [*dict.fromkeys((*cause.affects, *cause.hosts))]
+        if origin.as_ref(cause.object).kind == "Name":
+            # A DNS record depends on its route and its writer, but not on the application behind the route.
+            routes = (Start(Ref("Host", "", name), alone=True) for name in websites)
+            yield [*routes, *map(Start, self._list_dns_writers())]
         path_refs = [origin.as_ref(hop.name) for hop in cause.path]
         other_hosts = [hop.name for hop in path_refs if hop.kind == "Host" and hop.name not in websites]
         host_groups = (
@@ -116,6 +121,14 @@ class Attribution:
             for result in self.scenarios
             if result.id in entry.scenarios
             for start in self.starts(result)
+        ]
+
+    def _list_dns_writers(self) -> list[Ref]:
+        return [
+            ref
+            for fingerprint in filter(None, (self.comparison.before, self.comparison.now))
+            for ref, state in fingerprint.objects.items()
+            if is_dns_writer(ref, (value for path, value in state.fields.items() if path.endswith(".image")))
         ]
 
     def _may_login_request_differ(self, websites: Sequence[str]) -> bool:

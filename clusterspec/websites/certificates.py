@@ -17,6 +17,7 @@ from clusterspec.diagnosis.website_rules import (
 )
 from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
+from clusterspec.health.gitops import ownership_conflicts
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.health.references.index import References
 from clusterspec.health.snapshot import parse_timestamp
@@ -98,6 +99,8 @@ def _check_handshake(
             )
             cause = replace(cause, remediation=advice)
         causes = [] if has_better_elsewhere else requests.find_object_causes(snapshot, failure)
+        if not (has_better_elsewhere or handshake.covers(host.name)):
+            causes = _find_overwritten_secrets(snapshot, failure, cause) or causes
         affects = () if has_better_elsewhere else (host.name,)
         yield from (
             replace(cause, affects=affects) for cause in causes or [attach_request_path(cause, failure)]
@@ -118,6 +121,16 @@ def _check_handshake(
         yield replace(
             attach_request_path(Finding.of(SERVED_CERTIFICATE_ENDING, subject, message), failure), latent=True
         )
+
+
+def _find_overwritten_secrets(snapshot: Snapshot, failure: FailedRequest, symptom: Finding) -> list[Finding]:
+    """Return the host's TLS Secrets that several Certificates write, as the cause of a wrong certificate."""
+    secrets = {listener.certificate for listener in failure.host.listeners}
+    return [
+        attach_request_path(replace(finding, latent=False).with_evidence(symptom.message), failure)
+        for finding in ownership_conflicts.analyze(snapshot)
+        if finding.rule is ownership_conflicts.WRITTEN_TWICE and finding.object in secrets
+    ]
 
 
 def _find_certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:

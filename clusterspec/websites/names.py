@@ -6,7 +6,8 @@ A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result i
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from clusterspec import health
@@ -14,11 +15,15 @@ from clusterspec.diagnosis.request_rules import NAME_NOT_RESOLVED
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import BROKEN, Link
 from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import containers, template
 from clusterspec.health.ingress.hosts import PublishedHost
+from clusterspec.text import join_with_and
 from clusterspec.tracing import answers, gateways, objects
 from clusterspec.websites.outcome import Kept, Result, Undecided
 from clusterspec.websites.survey import Survey
 from clusterspec.websites.visits import is_internal_only
+
+_DNS_WRITER = re.compile(r"external-dns|k8s[-_]gateway")
 
 
 def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
@@ -50,6 +55,22 @@ def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         )
 
 
+def _advise_on_record(snapshot: health.Snapshot) -> str:
+    writers = [
+        str(ref)
+        for ref, item in snapshot.of("Deployment").items()
+        if is_dns_writer(ref, (str(spec.get("image")) for spec in containers(template(item))))
+    ]
+    if writers:
+        return f"Check the sources, filters and log of {join_with_and(writers)}, which should publish this DNS record."
+    return "Add the DNS record to the zone, or read the log of the controller that manages the records."
+
+
+def is_dns_writer(workload: Ref, images: Iterable[str]) -> bool:
+    """Whether a workload publishes DNS records for the cluster's routes."""
+    return workload.kind == "Deployment" and any(map(_DNS_WRITER.search, (workload.name, *images)))
+
+
 def _explain_missing_record(
     snapshot: health.Snapshot, host: PublishedHost, observed: str
 ) -> Iterator[Result]:
@@ -69,7 +90,7 @@ def _explain_missing_record(
         )
         yield replace(
             cause,
-            remediation="Add the DNS record to the zone, or read the log of the controller that manages the records.",
+            remediation=_advise_on_record(snapshot),
             affects=(host.name,),
             path=(Link(cause.object, BROKEN, observed),),
         )

@@ -46,6 +46,7 @@ from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import Websites, request_at
 from clusterspec.steps.wiring import Target, Wait
 from clusterspec.websites import routes
+from clusterspec.websites.browser import describe_response
 
 scenarios("networking/ingress.feature")
 
@@ -170,12 +171,14 @@ def http_is_redirected(
         for host in websites.hosts
     }
     failures = {
-        host: str(answer)
+        host: describe_response(answer)
         for host, answer in record("the answers to HTTP", responses, workstation).items()
         if not is_https_redirect(host, answer)
     }
     with blaming(HTTP_NOT_REDIRECTED, subjects.first_named("Host", failures)):
-        assert failures == {}, f"HTTP is not redirected to HTTPS: {format_value(failures)}"
+        assert failures == {}, (
+            f"HTTP is not redirected to HTTPS on port 443 of the same host: {format_value(failures)}"
+        )
 
 
 @then("every host and path belongs to one Ingress")

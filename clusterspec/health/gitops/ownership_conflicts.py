@@ -18,7 +18,8 @@ from clusterspec.text import join_with_and
 WRITTEN_TWICE = Rule(
     "WrittenTwice",
     summary="Several Certificates write the same Secret.",
-    remediation="Give each Certificate a secretName of its own.",
+    remediation="Give each Certificate a secretName of its own. If the Secret then still holds the wrong "
+    "certificate, issue it again with `cmctl renew`; a revert alone does not replace it.",
     failing="Two Certificates of a namespace have `secretName: tls`.",
     harmless="An ExternalSecret merges further keys into the Secret of a Certificate.",
     check="references",

@@ -23,13 +23,16 @@ EDITS = {
     "restart": lambda objects: objects["web"]["spec"]["template"]["metadata"].update(
         annotations={"kubectl.kubernetes.io/restartedAt": "now"}
     ),
+    "filter": lambda objects: objects["web"]["spec"]["template"]["spec"]["containers"][0].update(
+        args=["--label-filter=a"]
+    ),
     "elsewhere": lambda objects: objects["other"]["data"].update(mode="fast"),
 }
 
 
-def pushed(edits, folder):
+def pushed(edits, folder, image="example.org/app:1"):
     """Return the comparison after a commit for each edit."""
-    repository, site = Repository(folder), shop(legacy=False)
+    repository, site = Repository(folder), shop(legacy=False, image=image)
     other = site.add("ConfigMap", "other", metadata={"labels": {**APPLIED_BY}}, data={"mode": "slow"})
     objects = copy.deepcopy({"web": site.item("Deployment"), "other": other})
 
@@ -59,6 +62,15 @@ def test_a_label_on_the_path_is_blamed_only_if_nothing_else_has_changed(edits, b
     found = Attribution(comparison, History(tmp_path), (), lambda _: ()).attribute(entry)
     assert f"“{blamed}”" in found.cause.change
     assert found.cause.commit
+
+
+def test_a_missing_dns_record_is_attributed_to_its_writer(tmp_path):
+    comparison, snapshot = pushed(["filter", "elsewhere"], tmp_path, "example.org/external-dns:1")
+    cause = Cause("Name a.example.org", "NameNotResolved", affects=("a.example.org",))
+    entry = Entry(cause, tuple(scenario.id for scenario in recorded(snapshot).scenarios))
+    change = Attribution(comparison, History(tmp_path), (), lambda _: ()).attribute(entry).cause.change
+    assert change.startswith("Deployment shop/web: ")
+    assert "“filter”" in change
 
 
 def test_websites_that_fail_alike_by_one_change_are_one_problem(tmp_path):
