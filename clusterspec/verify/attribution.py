@@ -75,6 +75,16 @@ class Attribution:
             entry, cause=_with_change(cause, all_changes, blame, "nothing that is known to be on its path")
         )
 
+    def attribute_warning(self, entry: Entry) -> Entry:
+        """Return a regression warning with its commit, if a dependency has changed. Others are returned as they are."""
+        before = self.comparison.before
+        is_regression = (
+            promises.STILL_SERVED in entry.scenarios and origin.as_ref(entry.cause.object).kind != "Host"
+        )
+        if before and is_regression and origin.find_changes(before, self.comparison.now, entry.cause):
+            return self.attribute(entry)
+        return entry
+
     def _find_nearby_changes(self, before: Fingerprint, entry: Entry) -> Sequence[Difference]:
         for starts in self._iter_start_points(entry):
             on_path = [

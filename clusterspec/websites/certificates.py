@@ -126,6 +126,10 @@ def _check_handshake(
 def _find_overwritten_secrets(snapshot: Snapshot, failure: FailedRequest, symptom: Finding) -> list[Finding]:
     """Return the host's TLS Secrets that several Certificates write, as the cause of a wrong certificate."""
     secrets = {listener.certificate for listener in failure.host.listeners}
+    references = snapshot.derived(References).of
+    secrets.update(
+        reference.target for route in failure.host.routes for reference in references.get(route, ())
+    )
     return [
         attach_request_path(replace(finding, latent=False).with_evidence(symptom.message), failure)
         for finding in ownership_conflicts.analyze(snapshot)

@@ -73,6 +73,18 @@ def test_a_missing_dns_record_is_attributed_to_its_writer(tmp_path):
     assert "“filter”" in change
 
 
+def test_a_regression_warning_gets_a_commit_only_if_its_object_is_affected(tmp_path):
+    attribution = Attribution(pushed(["filter"], tmp_path)[0], History(tmp_path), (), lambda _: ())
+    affected, unrelated = (
+        attribution.attribute_warning(
+            Entry(Cause(f"Deployment shop/{name}", "SignalLost"), ("still-served",))
+        )
+        for name in ("web", "db")
+    )
+    assert affected.cause.commit
+    assert not unrelated.cause.change
+
+
 def test_websites_that_fail_alike_by_one_change_are_one_problem(tmp_path):
     comparison, snapshot = pushed(["elsewhere"], tmp_path)
     run = recorded(snapshot)
