@@ -216,7 +216,7 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
 
 def _preload_network_modules() -> None:
     """Import the website and scenario modules while waiting, which saves about two seconds later."""
-    for name in ("websites.checking", "discovery.login_starts", "cli.verifying_scenarios"):
+    for name in ("regressions.checking", "discovery.login_starts", "cli.verifying_scenarios"):
         importlib.import_module(f"clusterspec.{name}")
 
 
@@ -328,7 +328,13 @@ def _check_network(
         )
         network_scenarios = websites.check_until_stable(
             observation,
-            partial(check.websites_since, observation.snapshot, earlier_url_results),
+            partial(
+                check.websites_since,
+                observation.snapshot,
+                earlier_url_results,
+                observation.comparison.before,
+                observation.comparison.now,
+            ),
             _make_progress_printer(),
         )
         return (*network_scenarios, alerts.result()), draft_future.result() if draft_future else None

@@ -173,6 +173,9 @@ def decide(evidence: Evidence) -> Verification:
     observation, target, failed_command = evidence.look, evidence.target, evidence.failed_command
     verification = compare(observation.comparison, evidence.digests, evidence.scenarios, observation.pending)
     attribution = Attribution(observation.comparison, evidence.history, evidence.scenarios, evidence.starts)
+    verification = replace(
+        verification, warnings=tuple(map(attribution.attribute_warning, verification.warnings))
+    )
     new_problems = _merge_by_change(map(attribution.attribute, verification.problems))
     outcome = applied.classify_deliveries(observation)
     pending = (
