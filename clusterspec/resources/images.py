@@ -33,7 +33,7 @@ from clusterspec.resources.run import PREFIX, Run
 PUSH_REFUSED = Rule(
     "PushRefused",
     summary="A registry or a Git server does not accept a push.",
-    remediation="Check the server's log and the request size limit of its Ingress.",
+    remediation="Check the server's log.",
     failing="The Ingress returns HTTP 413 for a 20 MB layer.",
     harmless="The registry rejects the credential, so the push could not be tested.",
 )
@@ -47,6 +47,8 @@ _HARBOR_API = "/api/v2.0"
 _TIMEOUT_SECONDS = 60.0
 _SUCCESS_OR_NOT_FOUND = (HTTPStatus.OK, HTTPStatus.ACCEPTED, HTTPStatus.NOT_FOUND)
 _FORBIDDEN = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.METHOD_NOT_ALLOWED)
+_LOST_UPLOAD_CODES = ("BLOB_UPLOAD_INVALID", "BLOB_UPLOAD_UNKNOWN")
+"""A replica's errors for an upload that another replica has started."""
 _ADVICE_BY_STATUS: Mapping[int, str] = {
     HTTPStatus.REQUEST_ENTITY_TOO_LARGE: 'set `nginx.ingress.kubernetes.io/proxy-body-size: "0"` on its Ingress',
     HTTPStatus.METHOD_NOT_ALLOWED: "push to a registry that accepts writes; this registry is read-only or only a cache",
@@ -145,9 +147,11 @@ class Images(NamedResourceFactory[str]):
         message, status = f"{method} {path.partition('?')[0]}: {reply}", getattr(reply, "status", 0)
         if status == HTTPStatus.UNAUTHORIZED:
             raise Denied(f"a push to {self._host}", self._vantage.name, message)
-        advice = _ADVICE_BY_STATUS.get(
-            status, "check the registry's log and the request size limit of its Ingress"
-        )
+        advice = _ADVICE_BY_STATUS.get(status, "check the registry's log")
+        if isinstance(reply, Response) and any(code in reply.text for code in _LOST_UPLOAD_CODES):
+            advice = (
+                "if the registry has several replicas, give them the same `http.secret` and shared storage"
+            )
         raise Found([Finding.of(PUSH_REFUSED, Ref("Registry", "", self._host), message, remediation=advice)])
 
     def _found(self) -> Iterable[str]:
