@@ -7,7 +7,7 @@ into its two parts.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from pytest_bdd import given, parsers, then
 
@@ -35,13 +35,15 @@ _CONDITION = parsers.re(
 )
 
 
-def _build_workload_reader(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Workload | str]:
+def build_workload_reader(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Workload | str]:
+    """Return a function that reads the workload, or returns a message if the workload does not exist."""
     if not namespace:
         raise ValueError(f'a {kind} is namespaced: write "NAMESPACE/{name}"')
     return lambda: _READERS[kind](api, namespace, name) or f"there is no {kind} {namespace}/{name}"
 
 
-def _is_available(workload: Workload | str, pods: int = 1) -> bool:
+def is_available(workload: Workload | str, pods: int = 1) -> bool:
+    """Return whether all pods are up to date and ready, and there are at least `pods` of them."""
     return (
         isinstance(workload, Workload)
         and workload.complete
@@ -57,7 +59,17 @@ def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
         for workload in workloads
         if workload.kind != "DaemonSet" or workload.desired or not workload.complete
     ]
-    return bool(required) and all(map(_is_available, required))
+    return bool(required) and all(map(is_available, required))
+
+
+def validate_reference(kinds: Sequence[Served], ref: Ref) -> None:
+    """Raise ValueError if several kinds match a reference, or if its namespace does not fit the kind."""
+    if kinds[1:]:
+        raise ValueError(f"write {' or '.join(f'{served.kind}.{served.group}' for served in kinds)}")
+    if kinds[0].namespaced != bool(ref.namespace):
+        raise ValueError(
+            f'write the name of a {ref.kind} as "{"NAMESPACE/" * kinds[0].namespaced}{ref.name}"'
+        )
 
 
 def _build_resource_reader(api: Api, kind: str, namespace: str, name: str) -> Callable[[], Resource | str]:
@@ -71,10 +83,7 @@ def _build_resource_reader(api: Api, kind: str, namespace: str, name: str) -> Ca
         kinds[:] = kinds or resources.find_served_kinds(api, kind)
         if not kinds:
             return f"the cluster has no kind {kind}"
-        if kinds[1:]:
-            raise ValueError(f"write {' or '.join(f'{served.kind}.{served.group}' for served in kinds)}")
-        if kinds[0].namespaced != bool(namespace):
-            raise ValueError(f'write the name of a {kind} as "{"NAMESPACE/" * kinds[0].namespaced}{name}"')
+        validate_reference(kinds, Ref(kind, namespace, name))
         if kinds[0].plural == "secrets" and not kinds[0].group:
             raise ValueError(
                 "this step cannot check a Secret: a Secret has no conditions, and its value is not read"
@@ -96,8 +105,8 @@ def workload_is_available(
     """
     with blaming(WORKLOAD_INCOMPLETE, Ref(kind, *sentence.named(name))):
         eventually(
-            _build_workload_reader(api, kind, *sentence.named(name)),
-            lambda workload: _is_available(workload, int(pods or 1)),
+            build_workload_reader(api, kind, *sentence.named(name)),
+            lambda workload: is_available(workload, int(pods or 1)),
             expected=f"all pods of the {kind} {sentence.text(name)} are up to date and ready (at least {pods or 1})",
             timeouts=sentence.timeouts(within, "workload"),
         )

@@ -15,6 +15,7 @@ from clusterspec.probes.network import namespaces
 from clusterspec.probes.nodes import talos, talos_api
 from clusterspec.probes.nodes.node import services, shell_host
 from clusterspec.probes.nodes.supervised import ServiceState
+from clusterspec.probes.nodes.system import TalosSystem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network
@@ -80,6 +81,14 @@ class TestANodeThatWaitsForItsImages:
             (IT, "ExtensionMissing"): "its image lacks zfs",
             (IT, "ExtensionUnplanned"): "its image also has tailscale",
         }
+
+    def test_the_node_steps_read_it(self, talosconfig: Path) -> None:
+        system = TalosSystem(NODE.name, WORKSTATION, NODE.address, talosconfig)
+        assert (system.read_sysctl("kernel.ostype"), system.read_sysctl("kernel.absent")) == ("Linux", None)
+        assert (system.has_path("/etc"), system.has_path("/etc/absent")) == (True, False)
+        assert (system.read_mount("/proc") or {})["type"] == "proc"
+        assert (system.has_module("printk"), system.has_module("print")) == (True, False)
+        assert system.read_service_state("apid") is ServiceState.RUNNING
 
     def test_the_probes_of_other_scenarios_read_it(self, talosconfig: Path) -> None:
         found = services(shell_host(WORKSTATION), "talos", node=NODE.address, talosconfig=talosconfig)

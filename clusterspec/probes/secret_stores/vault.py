@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, TypeVar, cast
+from urllib.parse import quote
 
 import hvac
 import hvac.exceptions
@@ -279,6 +280,31 @@ def read_secret(
     metadata = part(data, "metadata")
     values = {key: _digest(value) for key, value in part(data, "data").items()}
     return KvSecret(int(metadata.get("version", 0)), values, _parse_time(metadata.get("created_time")))
+
+
+def read_filled_keys(client: VaultClient, path: str) -> tuple[str, ...] | NetworkFailure | None:
+    """Return the sorted keys with a value in the KV secret "MOUNT/PATH"; None if it does not exist or was deleted.
+
+    Raises:
+        ValueError: the path is in another kind of secrets engine, where reading may create a credential.
+
+    """
+
+    def read(api_path: str) -> JsonObject | NetworkFailure:
+        return _request_data(client, lambda api: api.adapter.get(f"/v1/{quote(api_path)}"))
+
+    # Any token that may read the secret may use this endpoint, unlike sys/mounts.
+    mount = read(f"sys/internal/ui/mounts/{path}")
+    if isinstance(mount, NetworkFailure):
+        return mount
+    if mount.get("type") not in {"kv", "generic"}:
+        raise ValueError(f"{path} is in a secrets engine of the type {mount.get('type')}, not kv")
+    is_versioned = part(mount, "options").get("version") == "2"
+    data = read(f"{mount['path']}data/{path.removeprefix(mount['path'])}" if is_versioned else path)
+    if isinstance(data, NetworkFailure):
+        return None if data == VaultRefused(_STATUS[_errors.InvalidPath]) else data
+    values = part(data, "data") if is_versioned else data
+    return tuple(sorted(key for key, value in values.items() if _serialize_value(value)))
 
 
 def _list_mounts(client: VaultClient, call: Callable[[Any], Any]) -> Mapping[str, str] | NetworkFailure:

@@ -1,0 +1,130 @@
+"""The library step for any field of any Kubernetes object."""
+
+from __future__ import annotations
+
+from base64 import b64decode
+from urllib.parse import quote
+
+import jmespath
+from jmespath.exceptions import JMESPathError, JMESPathTypeError
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.probes.cluster import resources
+from clusterspec.probes.cluster.resources import Served
+from clusterspec.probes.kubernetes import Api
+from clusterspec.redaction.shapes import redact_document
+from clusterspec.steps.vocabulary.any_object import validate_reference
+from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library.comparisons import COMPARISON
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.http_client import is_secret_name
+from clusterspec.steps.vocabulary.library.infrastructure_rules import OBJECT_FIELD_DIFFERS
+from clusterspec.steps.vocabulary.library.journey import Journey
+from clusterspec.steps.vocabulary.library.polling import Evaluation, format_excerpt, get_timeouts
+from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.wiring import Wait
+
+
+def _parse_ref(kind: str, qualified_name: str) -> Ref:
+    namespace, _, name = qualified_name.rpartition("/")
+    if {"", ".", ".."} & set(qualified_name.split("/")) or "/" in namespace:
+        raise ValueError(f'write the name of a {kind} as "NAMESPACE/NAME" or "NAME", not "{qualified_name}"')
+    return Ref(kind.partition(".")[0], namespace, name)
+
+
+def _is_secret(kind: str) -> bool:
+    return kind.partition(".")[0] == "Secret"
+
+
+def _validate(arguments: Arguments) -> None:
+    _parse_ref(arguments["kind"], arguments["name"])
+    if arguments["save_as"] and _is_secret(arguments["kind"]):
+        raise ValueError("a field of a Secret cannot be saved; declare it in the inventory's [credentials]")
+    try:
+        jmespath.compile(placeholders.expand_jmespath(arguments["field"], lambda _name: "x"))
+    except JMESPathError:
+        raise ValueError(
+            f'"{arguments["field"]}" is not a JMESPath expression, such as spec.ports[0].port or data.\\"tls.crt\\"'
+        ) from None
+
+
+def _fetch_object(api: Api, kind: Served, ref: Ref) -> JsonObject | None:
+    path = f"{kind.collection(quote(ref.namespace, safe=''))}/{quote(ref.name, safe='')}"
+    manifest = api.get(str(ref), path, optional=True)
+    if manifest and not kind.group and _is_secret(kind.kind):
+        encoded = part(manifest, "data")
+        manifest["data"] = {
+            key: b64decode(value or "").decode(errors="replace") for key, value in encoded.items()
+        }
+    return manifest
+
+
+@library_step(
+    rf"the field {quoted('field')} of the (?P<kind>[A-Z][\w.-]*) {quoted('name')} "
+    rf'(?:{COMPARISON}|is saved as "(?P<save_as>{placeholders.VALUE_NAME})"){WITHIN}',
+    area="Kubernetes",
+    effect=Effect.READS,
+    subjects=lambda arguments: [_parse_ref(arguments["kind"], arguments["name"])],
+    validate=_validate,
+    examples=[
+        'Then the field "status.readyInstances" of the Cluster.postgresql.cnpg.io "wiki/database" is at least 2',
+        'Then the field "data.\\"tls.key\\"" of the Secret "wiki/wiki-tls" is not empty',
+        'Given the field "spec.clusterIP" of the Service "wiki/database" is saved as "address"',
+    ],
+)
+def check_field(
+    journey: Journey,
+    eventually: Wait,
+    api: Api,
+    field: str,
+    kind: str,
+    name: str,
+    comparison: str | None,
+    save_as: str | None,
+    within: str | None,
+) -> None:
+    """Compare or save a field, given as a JMESPath expression. The object must exist, even for `does not exist`.
+
+    The data of a Secret is decoded for the comparison, and never shown.
+    """
+    ref, expected = (
+        _parse_ref(kind, journey.expand_text(name)),
+        journey.parse_comparison(comparison or "exists"),
+    )
+    expression, kinds = placeholders.expand_jmespath(field, journey.get_value), list[Served]()
+
+    def observe() -> Evaluation:
+        kinds[:] = kinds or resources.find_served_kinds(api, kind)
+        if not kinds:
+            return Evaluation(is_met=False, description=f"the cluster has no kind {kind}")
+        validate_reference(kinds, ref)
+        if (manifest := _fetch_object(api, kinds[0], ref)) is None:
+            return Evaluation(is_met=False, description=f"{ref} does not exist")
+        try:
+            value = jmespath.search(expression, manifest)
+        except (JMESPathTypeError, TypeError):  # The error would quote the value.
+            return Evaluation(
+                is_met=False, description="a field in the expression is missing or has another type"
+            )
+        if save_as:
+            journey.save(save_as, value)
+        is_hidden = _is_secret(kind) or is_secret_name(expression)
+        return Evaluation(expected.holds(value), _describe_value(journey, value, is_hidden=is_hidden))
+
+    with blaming(OBJECT_FIELD_DIFFERS, ref):
+        eventually(
+            observe,
+            bool,
+            expected=f"the field {expression} of {ref} {expected}",
+            timeouts=get_timeouts(journey, within),
+        )
+
+
+def _describe_value(journey: Journey, value: object, *, is_hidden: bool) -> str:
+    if value in (None, ""):
+        return "the field is missing" if value is None else "the field is empty"
+    if is_hidden:
+        return "the value is not shown"
+    return format_excerpt(journey, placeholders.format_value(redact_document(value, str)))

@@ -1,0 +1,229 @@
+"""Library steps that act on workloads: a command in a pod, one run of a CronJob, and a restart."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from typing import Protocol, TypeAlias
+
+import pytest
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.kube.selectors import selects
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.observability.servers import is_ready
+from clusterspec.probes.vantage import Completed
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.any_object import build_workload_reader, is_available
+from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library.comparisons import COMPARISON
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.infrastructure_rules import CRON_JOB_RUN_FAILED, POD_COMMAND_FAILED
+from clusterspec.steps.vocabulary.library.journey import Journey
+from clusterspec.steps.vocabulary.library.mismatch import Mismatch
+from clusterspec.steps.vocabulary.library.polling import Evaluation, format_excerpt, get_timeouts
+from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.vocabulary.rules import NONE_EXISTS, WORKLOAD_INCOMPLETE
+from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.wiring import Wait
+
+WORKLOAD_KINDS = "Deployment|StatefulSet|DaemonSet"
+OBJECT_NAME = r"[a-z0-9][a-z0-9.-]*"
+
+
+class JobOutcome(Protocol):
+    """The result of a Job. Its `state` is "Complete" if it succeeded."""
+
+    @property
+    def state(self) -> str: ...
+
+
+RunCronJob: TypeAlias = Callable[[str, str, Timeouts], JobOutcome | None]
+RunInPod: TypeAlias = Callable[[Ref, str, Sequence[str], float], Completed]
+
+
+def parse_ref(kind: str, name: str) -> Ref:
+    """Parse "NAMESPACE/NAME". Raises ValueError for anything that would change an API path."""
+    if not re.fullmatch(f"{OBJECT_NAME}/{OBJECT_NAME}", name):
+        raise ValueError(f'write the name of a {kind} as "NAMESPACE/NAME", not "{name}"')
+    return Ref(kind, *name.split("/"))
+
+
+def _list_subjects(arguments: Arguments) -> list[Ref]:
+    return [parse_ref(arguments["kind"], arguments["name"])]
+
+
+def _validate(arguments: Arguments) -> None:
+    if not placeholders.list_names(arguments["name"]):
+        _list_subjects(arguments)
+    if "command" in arguments:
+        placeholders.expand_argv(arguments["command"], str)
+
+
+def _list_pods(api: Api, ref: Ref) -> list[JsonObject]:
+    """Return a pod, or the pods that a workload owns; none if it does not exist."""
+    group = "/api/v1" if ref.kind == "Pod" else "/apis/apps/v1"
+    path = f"{group}/namespaces/{ref.namespace}/{ref.kind.lower()}s/{ref.name}"
+    if (manifest := api.get(str(ref), path, optional=True)) is None:
+        return []
+    if ref.kind == "Pod":
+        return [manifest]
+    return [
+        pod
+        for pod in api.list(f"the pods of {ref}", f"/api/v1/namespaces/{ref.namespace}/pods")
+        if selects(part(manifest, "spec", "selector"), part(pod, "metadata", "labels"))
+        and _is_owned(pod, ref)
+        and part(pod, "status").get("phase") not in {"Failed", "Succeeded"}
+    ]
+
+
+def _is_owned(pod: JsonObject, workload: Ref) -> bool:
+    """A selector alone may also match the pods of a chart's Jobs and other workloads."""
+    expected = (workload.kind, workload.name)
+    if workload.kind == "Deployment":
+        expected = (
+            "ReplicaSet",
+            f"{workload.name}-{part(pod, 'metadata', 'labels').get('pod-template-hash')}",
+        )
+    return expected in {(owner["kind"], owner["name"]) for owner in parts(pod, "metadata", "ownerReferences")}
+
+
+def wait_for_ready_pod(eventually: Wait, api: Api, ref: Ref, timeouts: Timeouts) -> Ref:
+    """Return a ready pod of a workload, or the pod itself once it is ready."""
+    with blaming(WORKLOAD_INCOMPLETE, ref):
+        names = eventually(
+            lambda: sorted(pod["metadata"]["name"] for pod in _list_pods(api, ref) if is_ready(pod)),
+            bool,
+            expected=f"{ref} exists and {'is ready' if ref.kind == 'Pod' else 'has a ready pod'}",
+            timeouts=timeouts,
+        )
+    return Ref("Pod", ref.namespace, names[0])
+
+
+@pytest.fixture
+def command_outputs() -> list[tuple[Ref, str]]:
+    """The workload and the standard output of each command that this scenario has run."""
+    return []
+
+
+@library_step(
+    rf"the command {quoted('command')} (?:succeeds|exits with the status (?P<status>\d+)) in "
+    rf"(?:the container {quoted('container')} of )?the (?P<kind>Pod|{WORKLOAD_KINDS}) {quoted('name')}{WITHIN}",
+    area="Kubernetes",
+    effect=Effect.WRITES,
+    subjects=_list_subjects,
+    validate=_validate,
+    examples=[
+        'When the command "pg_isready" succeeds in the StatefulSet "wiki/database"',
+        'Then the command "test -w /etc" exits with the status 1 in the container "app" of the Deployment "wiki/wiki"',
+    ],
+)
+def run_command(
+    journey: Journey,
+    eventually: Wait,
+    api: Api,
+    run_in_pod: RunInPod,
+    command_outputs: list[tuple[Ref, str]],
+    command: str,
+    status: str | None,
+    container: str | None,
+    kind: str,
+    name: str,
+    within: str | None,
+) -> None:
+    """Run a command once in one ready pod, without a shell. `within` limits the command's run time."""
+    ref, argv = parse_ref(kind, journey.expand_text(name)), journey.expand_argv(command)
+    timeouts = get_timeouts(journey, within, "pod_ready")
+    pod = wait_for_ready_pod(eventually, api, ref, timeouts)
+    process = run_in_pod(pod, journey.expand_text(container or ""), argv, timeouts.within)
+    command_outputs.append((ref, process.stdout.strip()))
+    with blaming(POD_COMMAND_FAILED, ref):
+        if process.returncode != int(status or 0):
+            expected = f"the command exits with the status {status or 0} in {pod}"
+            raise Mismatch(expected, format_excerpt(journey, str(process)))
+
+
+@library_step(
+    rf'the command output (?:{COMPARISON}|is saved as "(?P<save_as>{placeholders.VALUE_NAME})")',
+    area="Kubernetes",
+    effect=Effect.READS,
+    examples=[
+        'Then the command output contains "accepting connections"',
+        'And the command output is saved as "version"',
+    ],
+)
+def check_command_output(
+    journey: Journey, command_outputs: list[tuple[Ref, str]], comparison: str | None, save_as: str | None
+) -> None:
+    """Compare or save the last command's standard output, without the white space around it."""
+    if not command_outputs:
+        raise ValueError("no earlier step of this scenario has run a command")
+    ref, output = command_outputs[-1]
+    if save_as:
+        journey.save(save_as, output)
+        return
+    expected = journey.parse_comparison(comparison or "")
+    with blaming(POD_COMMAND_FAILED, ref):
+        if not expected.holds(output):
+            raise Mismatch(f"the command output {expected}", f"“{format_excerpt(journey, output)}”")
+
+
+@library_step(
+    rf"the (?P<kind>CronJob) {quoted('name')} runs successfully{WITHIN}",
+    area="Kubernetes",
+    effect=Effect.WRITES,
+    subjects=_list_subjects,
+    validate=_validate,
+    examples=['When the CronJob "wiki/backup" runs successfully within 5 minutes'],
+)
+def check_cron_job_run(
+    journey: Journey, run_cron_job: RunCronJob, record: Recorder, kind: str, name: str, within: str | None
+) -> None:
+    """Create one Job from a CronJob, and wait until it completes. The Job stays in the CronJob's history."""
+    ref = parse_ref(kind, journey.expand_text(name))
+    result = run_cron_job(ref.namespace, ref.name, get_timeouts(journey, within, "workload"))
+    with blaming(NONE_EXISTS, ref):
+        assert result is not None, f"{ref} does not exist"
+    record(f"the run of {ref}", str(result))
+    with blaming(CRON_JOB_RUN_FAILED, ref):
+        assert result.state == "Complete", str(result)
+
+
+@library_step(
+    rf"the (?P<kind>{WORKLOAD_KINDS}) {quoted('name')} is restarted{WITHIN}",
+    area="Kubernetes",
+    effect=Effect.DISRUPTS,
+    subjects=_list_subjects,
+    validate=_validate,
+    examples=['When the Deployment "wiki/wiki" is restarted'],
+)
+def restart_and_wait(
+    journey: Journey,
+    eventually: Wait,
+    api: Api,
+    restart_workload: Callable[[Ref], None],
+    kind: str,
+    name: str,
+    within: str | None,
+) -> None:
+    """Start a rolling restart, and wait until all old pods are gone and all new pods are ready."""
+    ref = parse_ref(kind, journey.expand_text(name))
+    read_workload = build_workload_reader(api, kind, ref.namespace, ref.name)
+    old_uids = {pod["metadata"]["uid"] for pod in _list_pods(api, ref)}
+
+    def observe() -> Evaluation:
+        remaining = sum(pod["metadata"]["uid"] in old_uids for pod in _list_pods(api, ref))
+        workload = read_workload()
+        return Evaluation(is_available(workload) and not remaining, f"{workload}; old pods: {remaining}")
+
+    with blaming(WORKLOAD_INCOMPLETE, ref):
+        assert old_uids, f"{ref} has no pod to restart ({read_workload()})"
+        restart_workload(ref)
+        eventually(
+            observe,
+            bool,
+            expected=f"all pods of {ref} are new and ready",
+            timeouts=get_timeouts(journey, within, "workload"),
+        )
