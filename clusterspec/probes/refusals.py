@@ -30,6 +30,8 @@ _MAX_REFUSALS = 3
 _LOCKOUT_WINDOW_SECONDS = 5 * 60
 _DEFAULT_PASSWORD_RETRY_SECONDS = 13 * 3600
 """Longer than the 12 hours for which Keycloak counts failed logins, but shorter than the nightly run interval."""
+_MAX_RESERVED_TOTP_PERIODS = 10
+"""A reservation further in the future means that the clock was set back."""
 _ACCEPTED = "accepted"
 NOT_SENT_AGAIN = "the credential was refused earlier in this run, and is not sent again"
 
@@ -202,6 +204,27 @@ def try_default_password(server: str, account: str, published: str, works: Calla
         return True
     file.write_text(f"{ledger.now()}\n", encoding="utf-8")
     return False
+
+
+def reserve_totp_period(credential: Credential, current_period: int) -> int:
+    """Return the first TOTP period, from `current_period` on, whose code no run has used for this account.
+
+    A server rejects a code that it has accepted before (RFC 6238, section 5.2), and counts that as a failed login.
+    """
+    ledger, period = _ledgers[-1], current_period
+    if ledger is None:
+        return period
+    path = _get_persistent_file(ledger, "totp", credential.server, credential.account.lower())
+    with suppress(OSError):
+        ledger.lasting.mkdir(parents=True, exist_ok=True)
+        with path.open("a+", encoding="ascii", errors="replace") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)
+            file.seek(0)
+            last_used = file.read()
+            if last_used.isdigit() and 0 <= int(last_used) - period < _MAX_RESERVED_TOTP_PERIODS:
+                period = int(last_used) + 1
+            _write_state(file, str(period))
+    return period
 
 
 def _describe_refusal(credential: Credential) -> str:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 _MASKED_SELECTOR = (
     "input[type=password], [name*=password i], [name*=token i], [name*=secret i], [id*=token i], [id*=secret i], "
-    "[autocomplete*=password], [autocomplete=one-time-code]"
+    "[autocomplete*=password], [autocomplete=one-time-code], [name*=otp i], [data-clusterspec-secret]"
 )
 _FIELDS = "input, textarea, select"
 _READ_TEXT_SCRIPT = """([fields, covered]) => {

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Protocol
 
+from clusterspec.probes.browser.screens import Window
 from clusterspec.probes.browser.session import Visitor
 from clusterspec.probes.oidc.tokens import Revealed
 from clusterspec.probes.vantage import Vantage
@@ -43,4 +45,25 @@ class Windows(Protocol):
 
     def learn(self) -> None:
         """Register the cookies and tokens of all windows as secrets, so that reports redact them."""
+        ...
+
+
+class UserWindows(Protocol):
+    """Browser windows for the inventory's users. They record no trace, because a trace contains cookies."""
+
+    def open(self, label: str, vantage: Vantage) -> Window:
+        """Open a window without cookies. `label` names its screenshots."""
+        ...
+
+    def open_shared(
+        self, label: str, vantage: Vantage, key: str, sign_in: Callable[[Window, bool], None]
+    ) -> Window:
+        """Open a window with the session that this run has saved under `key`, and save the session again.
+
+        `sign_in` receives the window and whether it has a saved session. Other workers wait until it returns.
+        """
+        ...
+
+    def register_secrets(self) -> None:
+        """Register the cookies and tokens of all windows, so that reports redact them."""
         ...

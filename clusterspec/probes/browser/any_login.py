@@ -80,7 +80,7 @@ def sign_in(
     with refusals.attempt(credential) as attempt:
         if attempt.earlier or account.in_doubt:
             return Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)
-        login = _Login(Window(visitor), url, account, is_public, patience)
+        login = Login(Window(visitor), url, account, is_public, patience)
         try:
             outcome = login.run()
         except BrowserError as error:
@@ -92,7 +92,7 @@ def sign_in(
         return outcome
 
 
-class _Login:
+class Login:
     """State machine for one login. Each poll of the page leads to an action, an outcome or another poll."""
 
     def __init__(
@@ -124,6 +124,7 @@ class _Login:
         return bool(first_redirect) and "error" not in parse_qs(urlsplit(first_redirect).query)
 
     def run(self) -> Outcome:
+        """Open the website and follow its login to the end."""
         self._window.page.goto(self._url, wait_until="domcontentloaded")
         for _ in range(_MAX_ACTIONS):
             if outcome := self._advance():
@@ -160,9 +161,9 @@ class _Login:
                 looks_signed_in = screen.lines and not (
                     window.is_loading or forms.asks_for_login(screen, self._clicked_login_buttons)
                 )
-                if now - changed_at >= self._idle_timeout * (
-                    _LANDING_WAIT_FRACTION if looks_signed_in else 2
-                ):
+                wait_fraction = _LANDING_WAIT_FRACTION if looks_signed_in else 2
+                is_certain = looks_signed_in and screen.has_sign_out
+                if is_certain or now - changed_at >= self._idle_timeout * wait_fraction:
                     return self._check_landing_page(screen)
             elif now - idle_since >= deadlines.scale_timeout(self._idle_timeout) or (
                 window.failure and not window.is_loading
@@ -201,11 +202,7 @@ class _Login:
             return False
         if not self._is_at_provider(screen):
             is_other_host = bool(self._callback) and screen.host != host_of(self._url)
-            login_button = (
-                None
-                if self.sent_password or is_other_host
-                else forms.find_login_button(screen, self._clicked_login_buttons)
-            )
+            login_button = None if self.sent_password or is_other_host else self._find_login_button(screen)
             self._clicked_login_buttons += [forms.get_button_key(login_button)] if login_button else []
             return self._try_click(login_button)
         fields = forms.classify_fields(screen)
@@ -223,13 +220,19 @@ class _Login:
         self._clicked_provider_buttons |= {forms.get_button_key(choice)} if choice else set()
         return self._try_click(choice)
 
+    def _find_login_button(self, screen: Screen) -> Control | None:
+        return forms.find_login_button(screen, self._clicked_login_buttons)
+
+    def _may_enter_password(self, url: str) -> bool:
+        return url.startswith("https://")
+
     def _try_credentials(self, screen: Screen, fields: forms.Fields) -> bool:
         last_field = fields.password or (None if self._sent_username else fields.name)
         if (
             last_field is None
             or fields.further
             or fields.new_password
-            or not screen.url.startswith("https://")
+            or not self._may_enter_password(screen.url)
         ):
             return False
         try:
@@ -254,7 +257,7 @@ class _Login:
     def _submit_form(self, screen: Screen, last_field: Control) -> None:
         """Submit the form by either a click or Enter. Doing both could count as two login attempts."""
         input_element = self._window.element(last_field)
-        current_screen = self._window.read_screen()
+        current_screen = None if last_field.submits else self._window.read_screen()
         button = (
             forms.submit_button(current_screen, last_field)
             if current_screen and current_screen.url == screen.url
@@ -278,14 +281,14 @@ class _Login:
         status = self._window.status
         if status >= HTTPStatus.BAD_REQUEST:
             return Refused(
-                screen.host, f"HTTP {status} at {strip_query(screen.url)}: {_format_excerpt(screen.lines)}"
+                screen.host, f"HTTP {status} at {strip_query(screen.url)}: {format_excerpt(screen.lines)}"
             )
         if forms.asks_for_login(screen, self._clicked_login_buttons) and self._is_public(
             strip_query(screen.url)
         ):
             return Refused(
                 screen.host,
-                f"{strip_query(screen.url)} asks for a login again: {_format_excerpt(screen.lines)}",
+                f"{strip_query(screen.url)} asks for a login again: {format_excerpt(screen.lines)}",
             )
         if (
             self._clicked_login_buttons
@@ -303,7 +306,7 @@ class _Login:
         if self._window.failure:
             return Stuck(strip_query(self._window.visited[-1]), "", self._window.failure)
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            reason = f"HTTP {status}: {_format_excerpt(screen.lines)}"
+            reason = f"HTTP {status}: {format_excerpt(screen.lines)}"
         elif self._is_at_provider(screen) and self.is_accepted:
             reason = (
                 f"the password is accepted, and {host_of(self._url)} sends the browser to the login again"
@@ -311,7 +314,7 @@ class _Login:
         elif self._is_at_provider(screen):
             return self._explain_stop_at_provider(screen)
         elif self._is_back_at_website(screen):
-            reason = f"the website stays on its callback page: {_format_excerpt(screen.lines)}"
+            reason = f"the website stays on its callback page: {format_excerpt(screen.lines)}"
         elif self.sent_password:
             reason = f"the login does not lead back to {host_of(self._url)}"
         elif screen.host == host_of(self._url):
@@ -322,10 +325,10 @@ class _Login:
 
     def _explain_stop_at_provider(self, screen: Screen) -> Outcome:
         fields, url = forms.classify_fields(screen), strip_query(screen.url)
-        new_text = _format_excerpt(
+        new_text = format_excerpt(
             tuple(line for line in screen.lines if line not in self._lines_before_submit)
         )
-        if not screen.url.startswith("https://"):
+        if not self._may_enter_password(screen.url):
             return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
         if fields.password and self.sent_password and not fields.new_password:
             return Refused(THE_PROVIDER, new_text or "it asks for the password again")
@@ -340,5 +343,6 @@ class _Login:
         )
 
 
-def _format_excerpt(lines: tuple[str, ...]) -> str:
+def format_excerpt(lines: tuple[str, ...]) -> str:
+    """Return the beginning of a page's text as one line."""
     return " ".join(lines)[:_MAX_EXCERPT_LENGTH]

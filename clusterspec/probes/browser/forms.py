@@ -37,6 +37,12 @@ _UNSAFE_LABELS = _compile_words(
     r"|register|create|sign ?up|(?:sign|log) ?out|show|hide|toggle|another|different"
 )
 """Labels of buttons that abandon the login or modify the account."""
+_CODE_PROMPT = _compile_words(r"one-time-code|passcode|(?:verification|authentication|security|digit) code")
+_DENIAL = _compile_words(
+    r"(?:access|permission|request)(?: is| was| has been)? denied|not (?:authori[sz]ed|allowed|permitted|granted)"
+    r"|(?:no|not have|don.t have|insufficient)(?: \w+){0,2} (?:access|permissions?|privileges?)"
+)
+_BAD_CREDENTIALS = _compile_words(r"(?:invalid|wrong|incorrect|bad) (?:user\w*|password|credentials?|login)")
 _MAX_LABEL_LENGTH = 60
 
 
@@ -84,7 +90,7 @@ def submit_button(screen: Screen, last: Control) -> Control | None:
     following_buttons = [
         button
         for button in _list_safe_buttons(screen)
-        if button.index > last.index and not _is_other_login_method(button)
+        if button.index > last.index and not is_other_login_method(button)
     ]
     return next((button for button in following_buttons if _CONTINUE_LABELS.search(button.label)), None)
 
@@ -121,7 +127,7 @@ def asks_for_login(screen: Screen, offered: Collection[str]) -> bool:
 def find_password_button(screen: Screen, pressed: Collection[str]) -> Control | None:
     """Return the button that selects password login on a page without fields."""
     buttons = [button for button in _list_safe_buttons(screen) if get_button_key(button) not in pressed]
-    candidates = [button for button in buttons if not _is_other_login_method(button)]
+    candidates = [button for button in buttons if not is_other_login_method(button)]
     password_buttons = [button for button in candidates if _LOCAL_LOGIN_LABELS.search(button.label)]
     return next(iter(password_buttons), None) or _find_continue_button(candidates, buttons)
 
@@ -152,6 +158,28 @@ def describe_extra_input(screen: Screen, *, after_password: bool) -> str:
         # A provider that starts again after a wrong password asks for the name.
         return "" if screen.fields == [fields.name] else f"more than a name and a password ({labels})"
     return "" if fields.name and not fields.code else _detect_second_factor(screen)
+
+
+def find_totp_fields(screen: Screen) -> list[Control]:
+    """Return the fields for a one-time code: a single field, one field per digit, or none.
+
+    The page must mention a second factor, since "code" alone could be a code search or a postal code.
+    """
+    fields = classify_fields(screen)
+    if fields.password:
+        candidates = [fields.code] if fields.code else []
+    else:
+        candidates = list(filter(_is_one_time_code_field, screen.fields))
+    context = " ".join((*screen.lines, *(f"{control.hints} {control.label}" for control in candidates)))
+    return candidates if _SECOND_FACTOR.search(context) or _CODE_PROMPT.search(context) else []
+
+
+def states_denial(screen: Screen) -> bool:
+    """Return whether a page says that the user lacks access, as opposed to rejecting a password."""
+    text = " ".join(screen.lines)
+    return bool(_DENIAL.search(text)) and not (
+        _BAD_CREDENTIALS.search(text) or classify_fields(screen).password
+    )
 
 
 def _detect_second_factor(screen: Screen) -> str:
@@ -193,7 +221,8 @@ def _list_safe_buttons(screen: Screen) -> list[Control]:
     ]
 
 
-def _is_other_login_method(button: Control) -> bool:
+def is_other_login_method(button: Control) -> bool:
+    """Return whether a button selects a passkey or a second factor."""
     return bool(_PASSKEY.search(button.label) or _SECOND_FACTOR.search(button.label))
 
 

@@ -28,12 +28,14 @@ class Refused:
         by: Who rejected the login: "the identity provider", or the application.
         message: The error message that was shown.
         retry_after: The seconds until a rate limit allows another login; 0 for any other rejection.
+        access_denied: Whether the user is known to lack access, as opposed to having a wrong password.
 
     """
 
     by: str
     message: str
     retry_after: float = 0.0
+    access_denied: bool = False
 
     def __str__(self) -> str:
         return f"refused by {self.by}: {self.message!r}"

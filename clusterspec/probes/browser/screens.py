@@ -6,8 +6,10 @@ Hidden elements are ignored, because login pages have hidden fields for password
 from __future__ import annotations
 
 import time
+from collections import Counter, deque
 from contextlib import suppress
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, cast
 
 from clusterspec.probes.browser.errors import BrowserError
@@ -70,9 +72,15 @@ _READ_PAGE_SCRIPT = """() => {
     }));
     const lines = text.split("\\n").map(tidy).filter(Boolean).slice(0, 200);
     const facts = {url: location.href, title: document.title, lines, controls, passkey: !!window.clusterspecPasskey};
+    facts.signOut = [...document.querySelectorAll(BUTTON)]
+        .some(button => /^(sign|log) ?(out|off)$/i.test(tidy(button.textContent)));
     return {facts, elements: found.map(control => control.node)};
 }"""
-_POLL_MILLISECONDS = 150
+_POLL_MILLISECONDS = (10, 40, 100, 150)
+"""The pauses before the first reads of a new page. The last one also applies to all later reads."""
+_MAX_ERROR_RESPONSES = 20
+_POLLING_THRESHOLD = 4
+"""A page that has requested a URL this often is polling it."""
 _LONGEST_REQUEST_SECONDS = 20.0
 """A script request that takes longer than this is treated as a stream and is not awaited."""
 
@@ -110,6 +118,7 @@ class Screen:
         lines: The visible text.
         controls: The visible fields, links and buttons.
         passkey: Whether the page has requested a passkey.
+        has_sign_out: Whether the page has a sign-out control, even inside a closed menu.
 
     """
 
@@ -118,6 +127,7 @@ class Screen:
     lines: tuple[str, ...] = field(default=(), compare=False)
     controls: tuple[Control, ...] = ()
     passkey: bool = False
+    has_sign_out: bool = False
 
     @property
     def host(self) -> str:
@@ -143,6 +153,9 @@ class Window:
         visited: The URLs of all pages requested so far, including redirects.
         status: The HTTP status of the latest page; 0 before the first response.
         failure: Why the latest page failed to load, or "".
+        was_redirected: Whether a redirect led to the latest page.
+        failed_script_request: The URL of a request by the latest page's scripts that got a server error, or "".
+        error_responses: The latest requests of any kind that got a status of 400 or higher.
 
     """
 
@@ -150,9 +163,13 @@ class Window:
         self.visitor = visitor
         self.visited: list[str] = []
         self.status = 0
-        self.failure = ""
+        self.failure = self.failed_script_request = ""
+        self.was_redirected = False
+        self.error_responses: deque[str] = deque(maxlen=_MAX_ERROR_RESPONSES)
         self._pending: dict[Request, float] = {}
         self._snapshot_handle: JSHandle | None = None
+        self._read_count = 0
+        self._request_counts = Counter[str]()
         context = visitor.context
         context.add_init_script(_WEBAUTHN_DETECTION_SCRIPT)
         context.on("request", self._on_request)
@@ -180,10 +197,32 @@ class Window:
             for request in self._list_pending_requests()
         )
 
+    @property
+    def is_awaiting_content(self) -> bool:
+        """Like `is_loading`, but ignores URLs that the page polls, since such a page never stops loading."""
+        return any(
+            self._request_counts[strip_query(request.url)] < _POLLING_THRESHOLD
+            for request in self._list_pending_requests()
+        )
+
+    def wait_for_writes(self) -> None:
+        """Wait for the responses to pending writes, such as a POST, which a navigation would otherwise cancel."""
+        with suppress(BrowserError):  # a popup has closed itself
+            self.page.wait_for_timeout(_POLL_MILLISECONDS[0])
+            writes = {
+                request
+                for request in self._pending
+                if request.method != "GET" and not _is_page_navigation(request)
+            }
+            while writes.intersection(self._list_pending_requests()):
+                self.page.wait_for_timeout(_POLL_MILLISECONDS[1])
+        self._read_count = 0
+
     def read_screen(self) -> Screen | None:
         """Wait briefly and return a snapshot of the page, or None during a navigation."""
         try:
-            self.page.wait_for_timeout(_POLL_MILLISECONDS)
+            self._read_count += 1
+            self.page.wait_for_timeout(_POLL_MILLISECONDS[: self._read_count][-1])
             self._snapshot_handle = self.page.evaluate_handle(_READ_PAGE_SCRIPT)
             page_data = cast("dict[str, Any]", self._snapshot_handle.evaluate("read => read.facts"))
         except BrowserError:
@@ -192,7 +231,12 @@ class Window:
             return None
         controls = tuple(Control(index, **control) for index, control in enumerate(page_data["controls"]))
         return Screen(
-            page_data["url"], page_data["title"], tuple(page_data["lines"]), controls, page_data["passkey"]
+            page_data["url"],
+            page_data["title"],
+            tuple(page_data["lines"]),
+            controls,
+            page_data["passkey"],
+            page_data["signOut"],
         )
 
     def element(self, control: Control) -> ElementHandle:
@@ -218,12 +262,21 @@ class Window:
             self.visited.append(request.url)
             # Requests from the previous page may never finish after a navigation.
             self._pending.clear()
+            self._request_counts.clear()
+        self._request_counts[strip_query(request.url)] += 1
         if _is_page_navigation(request) or request.resource_type in {"script", "xhr", "fetch"}:
             self._pending[request] = time.monotonic()
 
     def _on_response(self, response: Response) -> None:
         if _is_page_navigation(response.request):
-            self.status, self.failure = response.status, ""
+            self.status, self.failure, self._read_count = response.status, "", 0
+            self.was_redirected, self.failed_script_request = response.request.redirected_from is not None, ""
+        elif response.request in self._pending and response.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+            self.failed_script_request = strip_query(response.url)
+        if response.status >= HTTPStatus.BAD_REQUEST:
+            self.error_responses.append(
+                f"{response.request.method} {strip_query(response.url)}: HTTP {response.status}"
+            )
 
     def _on_request_finished(self, request: Request) -> None:
         self._pending.pop(request, None)

@@ -17,7 +17,7 @@ from urllib.parse import urlsplit
 
 from clusterspec import extras
 from clusterspec.probes import deadlines
-from clusterspec.probes.browser import priority, trust
+from clusterspec.probes.browser import priority, stored_secrets, trust
 from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
 from clusterspec.probes.browser.socks import LOOPBACK, Relay
 from clusterspec.probes.outcomes import (
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from playwright.sync_api import Browser as Chromium
-    from playwright.sync_api import BrowserContext, ConsoleMessage, Page, Playwright
+    from playwright.sync_api import BrowserContext, ConsoleMessage, Page, Playwright, StorageState
 
     from clusterspec.probes.vantage import Vantage
 
@@ -59,9 +59,6 @@ FLAGS = (
 _DISCARD_PROXY = f"socks5://{LOOPBACK}:9"
 """The proxy of windows without a vantage point: the discard port, where nothing listens."""
 _MAX_TEXT_LENGTH = 4000
-_MIN_SECRET_LENGTH = 24
-_TOKEN = re.compile(r'"token":"([^"]{8,})"|^((?:syt|mat)_\w{20,})')
-"""The tokens that Vault's interface and our Matrix client store."""
 _MAX_CONSOLE_LINES = 100
 _NET_ERROR = re.compile(r"net::(ERR_[A-Z0-9_]+)")
 _VIEWPORT = {"width": 1200, "height": 900}
@@ -165,19 +162,18 @@ class Visitor:
         return tuple(self._console)
 
     def secrets(self) -> Iterator[tuple[str, str]]:
-        """Name and value of session cookies and of stored tokens.
-
-        Short values and cookies that scripts may read are settings, not secrets.
-        """
+        """Name and value of session cookies and of stored tokens."""
         with suppress(BrowserError):
             for cookie in self.context.cookies():
-                if cookie.get("httpOnly") and len(cookie.get("value", "")) >= _MIN_SECRET_LENGTH:
+                if stored_secrets.is_secret_cookie(cookie):
                     yield f"the cookie {cookie.get('name')}", cookie.get("value", "")
         for page in self.context.pages:
             with suppress(BrowserError):
-                for name, value in page.evaluate("() => Object.entries(localStorage)"):
-                    if match := _TOKEN.search(value):
-                        yield f"the token {name}", match[1] or match[2]
+                for name, value in page.evaluate(
+                    "() => [localStorage, sessionStorage].flatMap(Object.entries)"
+                ):
+                    for token in stored_secrets.find_tokens(name, value):
+                        yield f"the token {name}", token
 
     def _scale_timeout(self) -> None:
         self.context.set_default_timeout(deadlines.scale_timeout(SECONDS) * 1000)
@@ -215,8 +211,10 @@ class Browser:
         self.close()
 
     @contextmanager
-    def visitor(self, vantage: Vantage) -> Generator[Visitor]:
-        """Open a window without cookies, whose connections start at the vantage point; it is closed at the end.
+    def visitor(self, vantage: Vantage, state: StorageState | None = None) -> Generator[Visitor]:
+        """Open a window whose connections start at the vantage point; it is closed at the end.
+
+        The window has no cookies or storage, except those in `state`.
 
         Raises:
             CannotObserve: there is no Chromium, or it does not start.
@@ -229,6 +227,7 @@ class Browser:
             viewport=_VIEWPORT,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
             locale="en-US",
             service_workers="block",
+            storage_state=state,
         )
         try:
             yield Visitor(context, relay, vantage, self.roots)
@@ -298,6 +297,12 @@ def strip_query(url: str) -> str:
 def host_of(url: str) -> str:
     """Return the host of a URL; "" if it has none."""
     return urlsplit(url).hostname or ""
+
+
+def authority_of(url: str) -> str:
+    """Return the host of a URL, followed by its port unless that is a default port."""
+    port = urlsplit(url).port
+    return host_of(url) if port in {None, 80, 443} else f"{host_of(url)}:{port}"
 
 
 @contextmanager

@@ -1,0 +1,139 @@
+"""Find the elements of a page by the names that a user sees, with Playwright's role and label locators.
+
+A name must match completely, so that "Delete" never clicks "Delete account". Case, icons and a trailing colon or
+asterisk are ignored.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import reduce
+from typing import TYPE_CHECKING, Literal
+
+from clusterspec.probes.browser.errors import BrowserError
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Dialog, FilePayload, Frame, Locator, Page
+
+Kind = Literal["button or link", "field", "list", "checkbox", "file field", "option"]
+_DECORATION = r"[\s*:+.\u2026\ue000-\uf8ff]*"
+"""Includes the private use area, in which icon fonts have their glyphs."""
+_OTHER_CLICKABLE_ROLES = ("tab", "menuitem", "option", "checkbox", "radio", "switch")
+_EDITABLE = "input, textarea, [contenteditable]"
+_ROWS = "tr, li, article, section, form, fieldset, dialog, div"
+_READ_TEXTS_SCRIPT = """elements => elements
+    .filter(element => !element.isContentEditable && element.localName !== "textarea")
+    .map(element => element.innerText || element.value || element.textContent)"""
+
+
+def find_elements(page: Page, kind: Kind, name: str, near: str = "") -> list[Locator]:
+    """Return the best matches for a name, in any frame. More than one match means that the name is ambiguous.
+
+    With `near`, search only the smallest row or section that contains both that text and a match.
+    """
+    with suppress(BrowserError):  # the page is navigating
+        for frame in page.frames:
+            for locator in _list_locators(frame, kind, name):
+                matches = locator
+                if near:
+                    rows = (
+                        frame.locator(_ROWS)
+                        .filter(has=frame.get_by_text(near, exact=True))
+                        .filter(has=locator)
+                    )
+                    matches = rows.filter(has_not=rows).locator(locator)
+                if targets := matches.evaluate_all("elements => elements.map(e => e.getAttribute('href'))"):
+                    is_one_link = len(set(targets)) == 1 and str(targets[0]).startswith(("/", "http"))
+                    return [matches.nth(index) for index in range(1 if is_one_link else len(targets))]
+    return []
+
+
+def _list_locators(frame: Frame, kind: Kind, name: str) -> Iterator[Locator]:
+    """Yield the ways to find an element, the most specific first."""
+    pattern = _compile_name(name)
+    labelled, by_text = frame.get_by_label(pattern), frame.get_by_text(pattern).filter(visible=True)
+    match kind:
+        case "button or link":
+            yield frame.get_by_role("dialog").get_by_role("button", name=pattern)
+            yield frame.get_by_role("button", name=pattern)
+            yield frame.get_by_role("link", name=pattern)
+            others = (frame.get_by_role(role, name=pattern) for role in _OTHER_CLICKABLE_ROLES)
+            yield reduce(lambda left, right: left.or_(right), others)
+            yield by_text
+        case "field":
+            named = labelled.or_(frame.get_by_role("textbox", name=pattern))
+            for locator in (named, frame.get_by_placeholder(pattern), _get_by_name_attribute(frame, name)):
+                yield locator.and_(frame.locator(_EDITABLE)).filter(visible=True)
+        case "list":
+            yield frame.get_by_role("combobox", name=pattern)
+            yield labelled.or_(_get_by_name_attribute(frame, name)).filter(visible=True)
+        case "option":
+            yield frame.get_by_role("option", name=pattern)
+            yield by_text
+        case "checkbox":
+            yield frame.get_by_role("checkbox", name=pattern).or_(frame.get_by_role("radio", name=pattern))
+            yield frame.get_by_role("switch", name=pattern)
+        case "file field":
+            # File inputs are usually hidden behind a styled button.
+            yield labelled.or_(_get_by_name_attribute(frame, name)).and_(frame.locator("input[type=file]"))
+            yield from _list_locators(frame, "button or link", name)
+
+
+def _compile_name(name: str) -> re.Pattern[str]:
+    # Playwright embeds the pattern in a selector, in which slashes and quotes have a meaning.
+    words = (
+        re.sub(r"[!-/:-@\[-`{-~]", lambda match: rf"\x{ord(match[0]):02x}", word) for word in name.split()
+    )
+    body = r"\s+".join(words)
+    return re.compile(f"^{_DECORATION}{body}{_DECORATION}$", re.IGNORECASE)
+
+
+def _get_by_name_attribute(frame: Frame, name: str) -> Locator:
+    escaped = "".join(f"\\{ord(character):06x}" for character in name)
+    return frame.locator(f'[name="{escaped}"]')
+
+
+def shows_text(page: Page, text: str) -> bool:
+    """Return whether a page visibly shows a text as whole words, in any case. Text in input fields does not count.
+
+    Raises BrowserError during a navigation.
+    """
+    words = r"\s+".join(map(re.escape, text.split()))
+    pattern = re.compile(
+        f"(?<!{_get_character_class(text[0])}){words}(?!{_get_character_class(text[-1])})", re.IGNORECASE
+    )
+    return any(
+        pattern.search(element_text)
+        for frame in page.frames
+        for element_text in frame.get_by_text(text).filter(visible=True).evaluate_all(_READ_TEXTS_SCRIPT)
+    )
+
+
+def _get_character_class(character: str) -> str:
+    """Return the characters that would continue a word or a number. A counter may directly follow its label."""
+    return r"\d" if character.isdigit() else "[a-z]" if character.isalpha() else r"\x00"
+
+
+def click_and_confirm(element: Locator) -> None:
+    """Click an element, and accept the JavaScript dialog that it opens. Playwright would cancel the dialog."""
+
+    def accept(dialog: Dialog) -> None:
+        dialog.accept()
+
+    element.page.on("dialog", accept)
+    try:
+        element.click()
+    finally:
+        element.page.remove_listener("dialog", accept)
+
+
+def choose_file(element: Locator, file: FilePayload) -> None:
+    """Give a file to a file input, or to the file chooser that a click on the element opens."""
+    if element.evaluate("element => element.type") == "file":
+        element.set_input_files(file)
+        return
+    with element.page.expect_file_chooser() as chooser:
+        element.click()
+    chooser.value.set_files(file)

@@ -1,0 +1,69 @@
+"""Block browser requests that would carry a typed secret to a host that is not configured for it.
+
+Checking the page's URL is not enough: a form may post to another host, and a 307 or 308 redirect repeats the POST
+there. Playwright's routes do not see redirects, so this module uses the Fetch domain of the DevTools protocol.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+from urllib.parse import parse_qsl, unquote, unquote_plus, urlsplit
+
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.session import strip_query
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+
+class RequestGuard:
+    """Inspects a page's requests until `close` is called. `blocked` lists the URLs of the blocked requests."""
+
+    def __init__(self, page: Page, secret: str, is_allowed: Callable[[str], bool]) -> None:
+        self.blocked: list[str] = []
+        self._secret, self._is_allowed = secret, is_allowed
+        self._devtools: Any = page.context.new_cdp_session(page)
+        self._devtools.on("Fetch.requestPaused", self._inspect_request)
+        self._devtools.send("Fetch.enable")
+
+    def close(self) -> None:
+        """Stop inspecting requests."""
+        with suppress(BrowserError):
+            self._devtools.detach()
+
+    def _inspect_request(self, event: Mapping[str, Any]) -> None:
+        request, request_id = event["request"], {"requestId": event["requestId"]}
+        with suppress(BrowserError):  # the page has cancelled the request
+            if self._is_allowed(request["url"]) or not _carries_secret(request, self._secret):
+                self._devtools.send("Fetch.continueRequest", request_id)
+            else:
+                self.blocked.append(strip_query(request["url"]))
+                self._devtools.send("Fetch.failRequest", {**request_id, "errorReason": "BlockedByClient"})
+
+
+def _carries_secret(request: Mapping[str, Any], secret: str) -> bool:
+    # Only whole query values count, because a weak password such as "admin" also occurs in ordinary URLs.
+    if any(value == secret for _, value in parse_qsl(urlsplit(request["url"]).query)):
+        return True
+    texts = ["".join(_decode_base64(entry.get("bytes", "")) for entry in request.get("postDataEntries", ()))]
+    for name, value in request["headers"].items():
+        if name.lower().startswith(("authorization", "x-")):
+            texts += [value, _decode_base64(value.rpartition(" ")[2])]
+    spellings = (secret, json.dumps(secret, ensure_ascii=False)[1:-1])
+    return any(
+        spelling in decoded
+        for text in texts
+        for decoded in (text, unquote(text), unquote_plus(text))
+        for spelling in spellings
+    )
+
+
+def _decode_base64(text: str) -> str:
+    try:
+        return base64.b64decode(text).decode("utf-8", "replace")
+    except ValueError:
+        return ""

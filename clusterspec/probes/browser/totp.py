@@ -1,0 +1,31 @@
+"""Generate time-based one-time passwords (RFC 6238) that a server has not seen before."""
+
+from __future__ import annotations
+
+import time
+
+import pyotp
+
+from clusterspec.probes import refusals
+
+_MIN_VALIDITY_SECONDS = 3
+"""A code that expires sooner than this might reach the server too late."""
+
+
+def parse_seed(seed: str) -> pyotp.TOTP:
+    """Parse a base32 seed or an otpauth:// URI. The ValueError for a malformed seed does not quote it."""
+    try:
+        is_uri = seed.startswith("otpauth://")
+        generator = pyotp.parse_uri(seed.strip()) if is_uri else pyotp.TOTP("".join(seed.split()))
+        if isinstance(generator, pyotp.TOTP) and generator.byte_secret() and generator.interval > 0:
+            return generator
+    except ValueError:
+        pass
+    raise ValueError("the TOTP seed is neither base32 text nor an otpauth://totp/ URI")
+
+
+def reserve_code(generator: pyotp.TOTP, credential: refusals.Credential) -> tuple[str, float]:
+    """Return an unused code for an account, and the seconds until the code becomes valid."""
+    now = time.time()
+    period = refusals.reserve_totp_period(credential, int(now + _MIN_VALIDITY_SECONDS) // generator.interval)
+    return generator.generate_otp(period), max(period * generator.interval - now, 0.0)

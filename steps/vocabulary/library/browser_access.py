@@ -1,0 +1,178 @@
+"""Browser steps that sign users in and out, and check who is denied."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import partial
+from http import HTTPStatus
+
+from clusterspec.probes.browser import logout, page_checks
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.outcomes import Refused
+from clusterspec.probes.browser.screens import Screen
+from clusterspec.probes.browser.session import strip_query
+from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSession, BrowserSessions
+from clusterspec.steps.vocabulary.library.declaration import ACTOR, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.journey import Journey
+from clusterspec.steps.vocabulary.people import UserWindows
+from clusterspec.steps.vocabulary.rules import INVALID_LOGIN_NOT_REJECTED
+from clusterspec.steps.vocabulary.sentences import PLACES, WITHIN
+
+ACTOR_OR_VISITOR = rf"(?:{ACTOR}|(?P<visitor>a visitor|the visitor))"
+HOLD_SECONDS = 1.0
+"""How long a negative result must last, since a script may still be about to render the page."""
+_METHOD = rf"(?: with (?:(?P<form>the login form)|{quoted('button')}))?"
+_FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?"
+
+
+@library_step(
+    rf"{ACTOR} (?:is signed|are signed|signs?) in to {quoted('url')}{_METHOD}(?P<fresh> in a fresh session)?{_FROM}",
+    area="Browser",
+    effect=Effect.READS,
+    examples=[
+        'Given "alice" is signed in to "https://git.example.org"',
+        'Given "alice" is signed in to "https://git.example.org" with the login form',
+        'When "alice" signs in to "https://git.example.org" with "Keycloak" in a fresh session from the internet',
+    ],
+)
+def sign_user_in(
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    url: str,
+    form: str | None,
+    button: str | None,
+    fresh: str | None,
+    place: str | None,
+) -> None:
+    """Sign in by OIDC, forward auth or the application's own form, with TOTP if the user has a seed.
+
+    `with "LABEL"` chooses an SSO button. The URL becomes the base of later paths. A run signs in once per user and
+    URL, unless the scenario asks for a fresh session or signs out.
+    """
+    login = browser_sessions.prepare_login(user, url, form=bool(form), button=button or "")
+    browser_sessions.sign_in(login, place, fresh=bool(fresh))
+
+
+@library_step(
+    rf"{ACTOR} cannot sign in to {quoted('url')}{_METHOD}{_FROM}",
+    area="Browser",
+    effect=Effect.READS,
+    examples=['Then "bob" cannot sign in to "https://git.example.org"'],
+)
+def check_login_denied(
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    user_windows: UserWindows,
+    user: str | None,
+    url: str,
+    form: str | None,
+    button: str | None,
+    place: str | None,
+) -> None:
+    """Require the provider or the application to deny access after the login. A wrong password or an outage fails."""
+    login = browser_sessions.prepare_login(user, url, form=bool(form), button=button or "")
+    window = user_windows.open(journey.current.name, journey.sentence.vantage(place))
+    outcome = browser_sessions.attempt_login(window, login)
+    expected = f"the password is accepted, and access to {strip_query(login.url)} is denied"
+    browser_sessions.require(
+        window,
+        INVALID_LOGIN_NOT_REJECTED,
+        login.url,
+        expected,
+        outcome,
+        holds=isinstance(outcome, Refused) and outcome.access_denied,
+    )
+
+
+@library_step(
+    rf"{ACTOR_OR_VISITOR} (?:is|are) denied access(?: to {quoted('url')})?{WITHIN}",
+    area="Browser",
+    effect=Effect.READS,
+    examples=[
+        'Then she is denied access to "/admin"',
+        'Then a visitor is denied access to "https://git.example.org/admin"',
+    ],
+)
+def check_access_denied(
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    visitor: str | None,
+    url: str | None,
+    within: str | None,
+) -> None:
+    """Require HTTP 401 or 403, a short page that states the denial, or a login page for an anonymous visitor.
+
+    HTTP 404 counts only if another user has opened the page in this scenario. Without a URL, check the current page.
+    """
+    browser_sessions.select_user("" if visitor else user)
+    url = journey.expand_url(url) if url else ""
+    session = browser_sessions.get_session(None, url)
+    if url:
+        browser_sessions.open_url(session, url)
+    page_exists = session.window.page.url in browser_sessions.opened_urls
+    explain = partial(
+        page_checks.explain_no_denial, session.window, signed_in=session.is_signed_in, page_exists=page_exists
+    )
+    browser_sessions.wait_until(session, "access is denied", explain, within, HOLD_SECONDS)
+
+
+@library_step(
+    rf"{ACTOR} signs? out(?: at {quoted('url')})?",
+    area="Browser",
+    effect=Effect.WRITES,
+    examples=["When she signs out", 'When she signs out at "/oauth2/sign_out"'],
+)
+def sign_user_out(
+    journey: Journey, browser_sessions: BrowserSessions, user: str | None, url: str | None
+) -> None:
+    """Use the page's sign-out control, or open a sign-out URL, and confirm if the next page asks."""
+    session = browser_sessions.get_session(user)
+    if url:
+        browser_sessions.open_url(session, journey.expand_url(url))
+    else:
+        _click_sign_out(browser_sessions, session)
+    _confirm_sign_out(browser_sessions, session)
+    session.is_signed_in = False
+
+
+def _click_sign_out(browser_sessions: BrowserSessions, session: BrowserSession) -> None:
+    page = session.window.page
+    advice = 'there is none; click its menu first, or use `signs out at "URL"`'
+    browser_sessions.wait_until(
+        session, "the page has a sign-out control", lambda _: "" if logout.find_sign_out(page) else advice
+    )
+    page.wait_for_load_state("domcontentloaded")
+    if control := logout.find_sign_out(page):
+        control.dispatch_event("click")  # A real click cannot reach into a closed menu.
+
+
+def _confirm_sign_out(browser_sessions: BrowserSessions, session: BrowserSession) -> None:
+    window, screens = session.window, list[Screen]()
+
+    def explain_problem(screen: Screen) -> str:
+        screens.append(screen)
+        if window.failure or window.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+            return page_checks.describe_text(screen)
+        return page_checks.LOADING if window.is_changing else ""
+
+    browser_sessions.wait_until(session, "the sign-out page loads", explain_problem, hold=HOLD_SECONDS)
+    if button := logout.find_confirmation(screens[-1]):
+        with suppress(BrowserError):  # the page has moved on by itself
+            window.element(button).dispatch_event("click")
+        browser_sessions.wait_until(session, "the sign-out completes", explain_problem, hold=HOLD_SECONDS)
+
+
+@library_step(
+    rf"{ACTOR} (?:is|are) signed out{WITHIN}",
+    area="Browser",
+    effect=Effect.READS,
+    examples=["Then she is signed out"],
+)
+def check_signed_out(browser_sessions: BrowserSessions, user: str | None, within: str | None) -> None:
+    """Open the application again, and require it to ask for a login or to offer one."""
+    session = browser_sessions.get_session(user)
+    browser_sessions.open_url(session, session.start_url)
+    explain = partial(page_checks.explain_not_signed_out, session.window)
+    browser_sessions.wait_until(session, "the application offers a login", explain, within, HOLD_SECONDS)
+    session.is_signed_in = False

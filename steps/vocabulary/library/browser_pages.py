@@ -1,0 +1,237 @@
+"""Browser steps that open pages, use their controls and read their text."""
+
+from __future__ import annotations
+
+import mimetypes
+from functools import partial
+from http import HTTPStatus
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import pytest
+
+from clusterspec import suites
+from clusterspec.probes.browser import elements, page_checks
+from clusterspec.probes.browser.request_guard import RequestGuard
+from clusterspec.probes.browser.screens import Screen
+from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library.browser_access import ACTOR_OR_VISITOR, HOLD_SECONDS
+from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSessions
+from clusterspec.steps.vocabulary.library.declaration import ACTOR, Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.journey import Journey, SecretWithheld
+from clusterspec.steps.vocabulary.sentences import WITHIN
+
+if TYPE_CHECKING:
+    from playwright.sync_api import FilePayload
+
+_ELEMENT = rf"{quoted('name')}(?: next to {quoted('near')})?"
+
+
+def _reject_blank(arguments: Arguments) -> None:
+    for group in ("name", "text", "file"):
+        if group in arguments and not arguments[group].strip():
+            raise ValueError(f"the {group} is empty; the step needs a value")
+
+
+@library_step(
+    rf"{ACTOR_OR_VISITOR} opens? {quoted('url')}",
+    area="Browser",
+    effect=Effect.READS,
+    examples=['When she opens "/team/notes/issues/new"', 'When a visitor opens "https://wiki.example.org/"'],
+)
+def open_page(
+    journey: Journey, browser_sessions: BrowserSessions, user: str | None, visitor: str | None, url: str
+) -> None:
+    """Open a URL or a path in the user's window. A visitor is not signed in. A network or server error fails."""
+    browser_sessions.select_user("" if visitor else user)
+    url = journey.expand_url(url)
+    browser_sessions.open_url(browser_sessions.get_session(None, url), url)
+
+
+@library_step(
+    rf"{ACTOR} clicks? {_ELEMENT}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=_reject_blank,
+    examples=['When she clicks "Create Issue"', 'When she clicks "Delete" next to "Test {unique}"'],
+)
+def click_element(browser_sessions: BrowserSessions, user: str | None, name: str, near: str | None) -> None:
+    """Click the button, link or text with this whole name, and accept a JavaScript confirmation.
+
+    An ambiguous name fails. In every step that names an element, `next to` selects the row or section with a text.
+    """
+    with browser_sessions.use_element(user, "button or link", name, near) as element:
+        elements.click_and_confirm(element)
+
+
+@library_step(
+    rf"{ACTOR} fills? in {_ELEMENT} with {quoted('value')}(?P<submit> and press(?:es)? Enter)?",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=_reject_blank,
+    examples=[
+        'When she fills in "Title" with "Test {unique}"',
+        'When she fills in "Search" with "etcd" and presses Enter',
+    ],
+)
+def fill_field(
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    name: str,
+    near: str | None,
+    value: str,
+    submit: str | None,
+) -> None:
+    """Replace the text of the field with this label, placeholder or `name` attribute."""
+    with browser_sessions.use_element(user, "field", name, near) as locator:
+        # Unlike a locator, a handle cannot follow a navigation to another host.
+        field = locator.element_handle()
+        url = frame.url if (frame := field.owner_frame()) else ""
+        text = journey.expand_text(value, destination=url)
+        for secret_name in filter(journey.is_secret, placeholders.list_names(value)):
+            field.evaluate("field => field.dataset.clusterspecSecret = ''")  # masks the field in screenshots
+            secret = placeholders.format_value(journey.get_value(secret_name, url))
+            RequestGuard(locator.page, secret, partial(_may_send, journey, secret_name))
+        field.fill(text)
+        if submit:
+            field.press("Enter")
+
+
+def _may_send(journey: Journey, placeholder: str, url: str) -> bool:
+    try:
+        journey.get_value(placeholder, url)
+    except SecretWithheld:
+        return False
+    return True
+
+
+@library_step(
+    rf"{ACTOR} selects? {quoted('text')} (?:in|from) {_ELEMENT}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=_reject_blank,
+    examples=['When she selects "High" in "Priority"'],
+)
+def select_option(
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    text: str,
+    name: str,
+    near: str | None,
+) -> None:
+    """Choose an option of a `<select>` element or of a scripted drop-down list."""
+    with browser_sessions.use_element(user, "list", name, near) as element:
+        if element.evaluate("element => element.localName") == "select":
+            element.select_option(journey.expand_text(text))
+            return
+        element.click()
+    with browser_sessions.use_element(user, "option", text) as option:
+        option.click()
+
+
+@library_step(
+    rf"{ACTOR} (?P<clear>un)?checks? {_ELEMENT}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=_reject_blank,
+    examples=['When she checks "Private"', 'When she unchecks "Notify me"'],
+)
+def set_checkbox(
+    browser_sessions: BrowserSessions, user: str | None, clear: str | None, name: str, near: str | None
+) -> None:
+    """Set a checkbox, a radio button or a switch."""
+    with browser_sessions.use_element(user, "checkbox", name, near) as element:
+        # A styled label often covers the input. Playwright still verifies the resulting state.
+        element.set_checked(not clear, force=True)
+
+
+@library_step(
+    rf"{ACTOR} uploads? {quoted('file')}(?: containing {quoted('content')})? to {_ELEMENT}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=_reject_blank,
+    examples=[
+        'When she uploads "files/photo.jpg" to "Avatar"',
+        'When she uploads "{unique}.txt" containing "Hello" to "Attachment"',
+    ],
+)
+def upload_file(
+    request: pytest.FixtureRequest,
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    file: str,
+    content: str | None,
+    name: str,
+    near: str | None,
+) -> None:
+    """Give a file from the suite's folder, or a generated one, to a file field or to a button that asks for one."""
+    path = Path(journey.expand_text(file))
+    data = _read_suite_file(request, path) if content is None else journey.expand_text(content).encode()
+    media_type = mimetypes.guess_type(path)[0] or "application/octet-stream"
+    payload: FilePayload = {"name": path.name, "mimeType": media_type, "buffer": data}
+    with browser_sessions.use_element(user, "file field", name, near) as element:
+        elements.choose_file(element, payload)
+
+
+def _read_suite_file(request: pytest.FixtureRequest, path: Path) -> bytes:
+    root = next(filter(suites.is_own, request.path.parents), request.config.rootpath).resolve()
+    file = (root / path).resolve()
+    if not (file.is_relative_to(root) and file.is_file()):
+        raise ValueError(f"{path} is not a file in the suite's folder, {root}")
+    return file.read_bytes()
+
+
+@library_step(
+    rf"{ACTOR} sees? {quoted('text')}{WITHIN}",
+    area="Browser",
+    effect=Effect.READS,
+    validate=_reject_blank,
+    examples=['Then she sees "Test {unique}"', 'Then "bob" sees "Completed" within 2 minutes'],
+)
+def check_text_shown(
+    journey: Journey, browser_sessions: BrowserSessions, user: str | None, text: str, within: str | None
+) -> None:
+    """Wait until the page shows a text as whole words, in any case. Text in input fields does not count."""
+    session, text = browser_sessions.get_session(user), _expand_nonblank(journey, text)
+
+    def explain_problem(screen: Screen) -> str:
+        is_shown = session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR and elements.shows_text(
+            session.window.page, text
+        )
+        return "" if is_shown else page_checks.describe_text(screen)
+
+    browser_sessions.wait_until(session, f"the page shows {text!r}", explain_problem, within)
+
+
+@library_step(
+    rf"{ACTOR} do(?:es)? not see {quoted('text')}{WITHIN}",
+    area="Browser",
+    effect=Effect.READS,
+    validate=_reject_blank,
+    examples=['Then she does not see "Site Administration"'],
+)
+def check_text_absent(
+    journey: Journey, browser_sessions: BrowserSessions, user: str | None, text: str, within: str | None
+) -> None:
+    """Wait until a fully loaded page lacks a text. An error page, an empty page or a lost session fails."""
+    session, text = browser_sessions.get_session(user), _expand_nonblank(journey, text)
+
+    def explain_problem(screen: Screen) -> str:
+        if elements.shows_text(session.window.page, text):
+            return "the page shows that text"
+        return page_checks.explain_no_content(
+            session.window, screen, session.opened_url, signed_in=session.is_signed_in
+        )
+
+    browser_sessions.wait_until(
+        session, f"the page does not show {text!r}", explain_problem, within, HOLD_SECONDS
+    )
+
+
+def _expand_nonblank(journey: Journey, written: str) -> str:
+    text = journey.expand_text(written).strip()
+    _reject_blank({"text": text})
+    return text

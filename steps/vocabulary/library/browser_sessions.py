@@ -1,0 +1,319 @@
+"""The browser sessions of a scenario's users, and the waiting and reporting that all browser steps share."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Generator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from functools import partial
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Protocol
+from urllib.parse import urljoin
+
+import pytest
+from pytest_bdd.parser import Scenario
+
+from clusterspec.findings.blame import blaming
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.probes.browser import elements, page_checks, user_login
+from clusterspec.probes.browser.any_login import Outcome
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson
+from clusterspec.probes.browser.page_checks import PageCheck
+from clusterspec.probes.browser.screens import Screen, Window
+from clusterspec.probes.browser.session import authority_of, host_of, strip_query
+from clusterspec.probes.browser.user_login import LoginRequest
+from clusterspec.probes.oidc import offers
+from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.library.journey import Journey, get_item
+from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.people import UserWindows
+from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
+from clusterspec.steps.wiring import Wait
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Locator, Page
+
+UNEXPECTED_PAGE = Rule(
+    "UnexpectedPage",
+    summary="A page in the browser does not show or allow what the scenario expects.",
+    remediation="Compare the screenshot with the step, and read the application's log at the time of the step.",
+)
+_TIMEOUT = "website_answers"
+_POLL_SECONDS = 0.1
+_NO_WAIT = Timeouts(within=0)
+_SIGN_OUT_WORDS = re.compile(r"(?:sign|log)(?:s|g?ed)?[ _-]?(?:out|off)", re.IGNORECASE)
+_MAY_SIGN_OUT = pytest.StashKey[bool]()
+
+
+def pytest_bdd_before_scenario(request: pytest.FixtureRequest, scenario: Scenario) -> None:
+    """Note whether a scenario may sign out, which would end a shared session for other scenarios too."""
+    get_item(request).stash[_MAY_SIGN_OUT] = any(_SIGN_OUT_WORDS.search(step.name) for step in scenario.steps)
+
+
+@dataclass(slots=True)
+class BrowserSession:
+    """One user's window.
+
+    Attributes:
+        start_url: The URL at which the user signed in, or first opened a page.
+        opened_url: The URL that the user last opened.
+
+    """
+
+    window: Window
+    start_url: str
+    opened_url: str
+    is_signed_in: bool = False
+
+
+class BrowserSessions:
+    """Gives each user of a scenario a window. `opened_urls` holds the pages that some user was able to open."""
+
+    def __init__(
+        self, journey: Journey, windows: UserWindows, eventually: Wait, timeouts: Table, *, may_sign_out: bool
+    ) -> None:
+        self._may_sign_out = may_sign_out
+        self.opened_urls: set[str] = set()
+        self._journey, self._windows, self._eventually, self._timeouts = (
+            journey,
+            windows,
+            eventually,
+            timeouts,
+        )
+        self._sessions: dict[str, BrowserSession] = {}
+
+    def select_user(self, user: str | None) -> None:
+        """Make a user the current one. A user without a base URL inherits the previous user's."""
+        base_url, actor = self._journey.current.base_url, self._journey.act_as(user)
+        actor.base_url = actor.base_url or base_url
+
+    def get_session(self, user: str | None, url: str = "") -> BrowserSession:
+        """Return a user's session. With a `url`, the anonymous user gets a window on first use."""
+        name = self._journey.act_as(user).name
+        if name not in self._sessions:
+            if name or not url:
+                raise ValueError(
+                    f'no earlier step has signed "{name}" in' if name else "no earlier step has opened a page"
+                )
+            window = self._windows.open("anonymous", self._journey.sentence.vantage(None))
+            self._register_session(BrowserSession(window, url, url))
+            self._journey.current.base_url = self._journey.current.base_url or urljoin(url, "/")
+        return self._sessions[name]
+
+    def _register_session(self, session: BrowserSession) -> None:
+        self._sessions[self._journey.current.name] = session
+        self._journey.current.get_cookie_header = partial(self._build_cookie_header, session.window)
+
+    def _build_cookie_header(self, window: Window, url: str) -> str:
+        self._windows.register_secrets()
+        # Playwright also returns the host-only cookies of a parent domain, which a browser would not send.
+        return "; ".join(
+            f"{cookie.get('name')}={cookie.get('value')}"
+            for cookie in window.visitor.context.cookies(url)
+            if cookie.get("domain", "").startswith(".")
+            or cookie.get("domain", "").strip("[]") == host_of(url)
+        )
+
+    def prepare_login(
+        self, user: str | None, url: str, *, form: bool = False, button: str = ""
+    ) -> LoginRequest:
+        """Make a user the current one, and load their credentials."""
+        if not (name := self._journey.act_as(user).name):
+            raise ValueError('the step needs a name from [users], as in "alice"')
+        account, url = self._journey.load_account(name), self._journey.expand_url(url)
+        is_local_account = account.allows(url) and len(account.hosts) == 1
+        return LoginRequest(
+            url,
+            account.username,
+            account.password.reveal(),
+            account.allows,
+            account.totp_seed.reveal() if account.totp_seed else "",
+            prefers_form=form or is_local_account,
+            button=self._journey.expand_text(button),
+        )
+
+    def sign_in(self, login: LoginRequest, place: str | None = None, *, fresh: bool = False) -> Window:
+        """Sign the current user in, reusing the run's session unless it must be `fresh`."""
+        name, vantage = self._journey.current.name, self._journey.sentence.vantage(place)
+
+        def require_login(window: Window, has_session: bool) -> None:  # noqa: FBT001 - a callback
+            outcome = self.attempt_login(window, login, has_session=has_session)
+            expected = f"{name} is signed in to {strip_query(login.url)}"
+            self.require(
+                window, LOGIN_NOT_COMPLETED, login.url, expected, outcome, holds=isinstance(outcome, Arrived)
+            )
+
+        if fresh or self._may_sign_out:
+            window = self._windows.open(name, vantage)
+            require_login(window, has_session=False)
+        else:
+            key = [name, strip_query(login.url).rstrip("/"), vantage.name, login.prefers_form, login.button]
+            window = self._windows.open_shared(name, vantage, json.dumps(key), require_login)
+        base_url = urljoin(login.url, "/") if offers.rank("", login.url) else strip_query(login.url)
+        self._journey.current.base_url = base_url
+        self._register_session(BrowserSession(window, base_url, base_url, is_signed_in=True))
+        return window
+
+    def attempt_login(self, window: Window, login: LoginRequest, *, has_session: bool = False) -> Outcome:
+        """Run a login once. Raises CannotObserve if it needs input that the inventory does not provide."""
+        try:
+            outcome = user_login.sign_in(window, login, has_session=has_session)
+        finally:
+            self._windows.register_secrets()
+        if isinstance(outcome, NeedsPerson):
+            needs_seed = "second factor" in outcome.wants and not login.totp_seed
+            hint = f"; for TOTP, set users.{self._journey.current.name}.totp_credential" if needs_seed else ""
+            raise CannotObserve(
+                f"the login to {authority_of(login.url)}", window.visitor.vantage.name, f"{outcome}{hint}"
+            )
+        return outcome
+
+    def require(
+        self, window: Window, rule: Rule, url: str, expected: str, actual: object, *, holds: bool
+    ) -> None:
+        """Record the result of an action that must not be repeated, and fail unless the expectation `holds`."""
+        with blaming(rule, Ref("Host", "", host_of(url))):
+            self._eventually(
+                lambda: actual,
+                lambda _: holds,
+                expected=expected,
+                timeouts=_NO_WAIT,
+                vantage=window.visitor.vantage.name,
+            )
+
+    def open_url(self, session: BrowserSession, url: str) -> None:
+        """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects."""
+        window, session.opened_url = session.window, url
+        actual: PageCheck | NetworkFailure
+        try:
+            window.page.goto(url, wait_until="domcontentloaded")
+            actual = PageCheck(strip_query(window.page.url), window.status)
+        except BrowserError as error:
+            # Chromium reports an error status without a body as a failed navigation.
+            has_status = "ERR_HTTP_RESPONSE_CODE_FAILURE" in str(error) or "ERR_INVALID_AUTH" in str(error)
+            actual = (
+                PageCheck(strip_query(url), window.status) if has_status else window.visitor.failure(error)
+            )
+        has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
+        self.require(window, UNEXPECTED_PAGE, url, f"{strip_query(url)} loads", actual, holds=has_loaded)
+        if window.status < HTTPStatus.BAD_REQUEST:
+            self.opened_urls.add(window.page.url)
+
+    def wait_until(
+        self,
+        session: BrowserSession,
+        expected: str,
+        explain_problem: Callable[[Screen], str],
+        within: str | None = None,
+        hold: float = 0.0,
+    ) -> None:
+        """Poll the page until `explain_problem` has returned "" for `hold` seconds."""
+        window = session.window
+
+        def check_page() -> PageCheck:
+            screen = window.read_screen()
+            try:
+                problem = explain_problem(screen) if screen else page_checks.LOADING
+            except BrowserError:
+                problem = page_checks.LOADING
+            if problem:
+                self._windows.register_secrets()
+            return PageCheck(
+                strip_query(window.page.url), window.status, problem and (window.failure or problem)
+            )
+
+        limit = self._journey.sentence.timeouts(within, _TIMEOUT)
+        with blaming(UNEXPECTED_PAGE, Ref("Host", "", host_of(session.opened_url))):
+            self._eventually(
+                check_page,
+                lambda check: not check.problem,
+                expected=f"{expected} at {urljoin(session.opened_url, '/')}",
+                timeouts=replace(
+                    self._timeouts[limit] if isinstance(limit, str) else limit, every=_POLL_SECONDS, hold=hold
+                ),
+                vantage=window.visitor.vantage.name,
+            )
+
+    @contextmanager
+    def use_element(
+        self, user: str | None, kind: elements.Kind, name: str, near: str | None = None
+    ) -> Generator[Locator]:
+        """Wait for exactly one element with this name. A browser error inside the block fails the step."""
+        session = self.get_session(user)
+        name, row_text = self._journey.expand_text(name), self._journey.expand_text(near or "")
+        matches: list[Locator] = []
+
+        def explain_problem(screen: Screen) -> str:
+            session.window.page.wait_for_load_state("domcontentloaded")
+            matches[:] = elements.find_elements(session.window.page, kind, name, row_text)
+            if len(matches) > 1:
+                return f'{len(matches)} elements have that name; choose one with `next to "TEXT"`'
+            return (
+                ""
+                if matches
+                else f"there is none; {page_checks.describe_controls(screen, buttons=kind != 'field')}"
+            )
+
+        self.wait_until(session, f"the page has one {kind} {name!r}", explain_problem)
+        try:
+            yield matches[0]
+            session.window.wait_for_writes()
+        except BrowserError as error:
+            # Later lines of the message quote the typed text.
+            actual = PageCheck(
+                strip_query(session.window.page.url), session.window.status, str(error).partition("\n")[0]
+            )
+        else:
+            return
+        self.require(
+            session.window,
+            UNEXPECTED_PAGE,
+            session.opened_url,
+            f"the {kind} {name!r} can be used",
+            actual,
+            holds=False,
+        )
+
+
+class SignedInPage(Protocol):
+    """The type of the `signed_in_page` fixture."""
+
+    def __call__(self, user: str, url: str, *, fresh: bool = False) -> Page:
+        """Return a Playwright page on which a user from `[users]` is signed in to the application at `url`.
+
+        `url` may contain placeholders. Pass `fresh=True` if the scenario ends the session.
+        """
+        ...
+
+
+@pytest.fixture
+def browser_sessions(
+    request: pytest.FixtureRequest,
+    journey: Journey,
+    user_windows: UserWindows,
+    eventually: Wait,
+    timeouts: Table,
+) -> BrowserSessions:
+    """Return the browser sessions of this scenario."""
+    return BrowserSessions(
+        journey,
+        user_windows,
+        eventually,
+        timeouts,
+        may_sign_out=get_item(request).stash.get(_MAY_SIGN_OUT, False),
+    )
+
+
+@pytest.fixture
+def signed_in_page(browser_sessions: BrowserSessions) -> SignedInPage:
+    """``signed_in_page("alice", url)``: a signed-in Playwright page, on which the browser steps can continue."""
+
+    def sign_in(user: str, url: str, *, fresh: bool = False) -> Page:
+        return browser_sessions.sign_in(browser_sessions.prepare_login(user, url), fresh=fresh).page
+
+    return sign_in
