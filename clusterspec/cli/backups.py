@@ -98,7 +98,7 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
     status = Status.RED if findings.open else Status.UNKNOWN if gaps else Status.OK
     style, summary = (
         console.Style.for_stream(sys.stdout),
-        f"{table.summary(rows)}; {pluralize(len(findings.open), 'problem')}",
+        f"{table.format_headline(rows)}; {pluralize(len(findings.open), 'problem')}",
     )
     blocks = (
         style.headline(name, summary, status.colour),
@@ -107,6 +107,8 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
         [*style.accepted(cause_of(*pair) for pair in findings.accepted), *style.notes((*notes, *gaps))],
     )
     document = {
+        "headline": summary,
+        "without_backup": table.count_without_backup(rows),
         "cluster": name,
         "taken": snapshot.taken.isoformat(),
         "namespace": snapshot.namespace or None,

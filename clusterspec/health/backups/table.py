@@ -29,7 +29,7 @@ from clusterspec.health.storage.lost_data import CLAIM_MADE_ANEW, VOLUME_DATA_GO
 from clusterspec.jsonobjects import table
 from clusterspec.reports.backups import OBSERVATION
 from clusterspec.reports.model import Observation, Verdict
-from clusterspec.text import join_with_and
+from clusterspec.text import join_with_and, pluralize
 
 State = Literal[
     "backed up", "failing", "not yet", "suspended", "only once", "in part", "no backup",
@@ -118,6 +118,25 @@ def summary(table_rows: Sequence[Row]) -> str:
     """Return how many rows are in each state: "4 backed up, 1 no backup"."""
     states = Counter(row.state for row in table_rows)
     return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no PVC or database"
+
+
+def count_without_backup(table_rows: Sequence[Row]) -> int:
+    """Count the rows that are known to have no complete backup, whether or not one is scheduled."""
+    return sum(
+        all(backup.last_success == "" or backup.part for backup in row.backups)
+        for row in table_rows
+        if row.state not in {"backed up", "holds copies", "unknown"}
+    )
+
+
+def format_headline(table_rows: Sequence[Row]) -> str:
+    """Return "1 of 5 volumes has no backup; 4 backed up". Backup destinations are not counted as volumes."""
+    total, missing = sum(row.state != "holds copies" for row in table_rows), count_without_backup(table_rows)
+    if not missing:
+        return summary(table_rows)
+    headline = f"{missing} of {pluralize(total, 'volume')} {'has' if missing == 1 else 'have'} no backup"
+    other_rows = [row for row in table_rows if row.state != "no backup"]
+    return f"{headline}; {summary(other_rows)}" if other_rows else headline
 
 
 def _build_row(snapshot: Snapshot, dataset: Data) -> Row:

@@ -165,7 +165,7 @@ def test_a_file_without_any_backup_tool_does_not_show_that_there_is_no_backup(ru
         in run("check", [CLAIM])[1]
     )
     status, said = run("backups", [CLAIM, CRON_JOB])
-    assert (status, said.startswith("dump.json: 1 no backup; 1 problem")) == (1, True)
+    assert (status, said.startswith("dump.json: 1 of 1 volume has no backup; 1 problem")) == (1, True)
 
 
 @pytest.mark.parametrize(

@@ -41,7 +41,7 @@ def test_the_table_as_text_and_as_json(shop, capsys):
     status, text = command(shop, capsys)
     lines = [" ".join(line.split()) for line in text.splitlines()]
     assert status == 1
-    assert lines[0] == "snapshot.json: 1 no backup, 1 failing; 1 problem"
+    assert lines[0] == "snapshot.json: 1 of 2 volumes has no backup; 1 failing; 1 problem"
     assert "shop/data web 5Gi failing VolSync web 0 3 * * * 10 days ago" in lines
     document = json.loads(command(shop, capsys, "--output", "json")[1])
     assert [(row["name"], row["state"]) for row in document["data"]] == [
