@@ -42,6 +42,7 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
         "cluster": fingerprint.cluster,
         "key": fingerprint.key,
         "scrubbed": fingerprint.scrubbed,
+        "records_volumes": fingerprint.records_volumes,
         "complete": fingerprint.complete,
         "revisions": [
             {**asdict(revision), "applier": str(revision.applier)} for revision in fingerprint.revisions
@@ -59,7 +60,8 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
 
 
 def _serialize_state(state: State) -> dict[str, object]:
-    return {name: value for name in State.__slots__ if (value := getattr(state, name))}
+    stored = {name: value for name in State.__slots__ if (value := getattr(state, name))}
+    return {**stored, "volume": asdict(state.volume)} if state.volume else stored
 
 
 def _drop_leaking_objects(document: dict[str, Any], redactor: Redactor) -> dict[str, Any]:

@@ -13,8 +13,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 
 from clusterspec import text
-from clusterspec.changes import dependencies, fields, key, revisions
-from clusterspec.changes.dependencies import Dependencies, group_of
+from clusterspec.changes import data_locations, dependencies, fields, key, revisions
+from clusterspec.changes.dependencies import CONTROLLING, Dependencies, group_of
 from clusterspec.changes.key import Key
 from clusterspec.changes.model import Fingerprint, Revision, State
 from clusterspec.findings.ref import Ref
@@ -24,7 +24,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots import files, live
 from clusterspec.health.snapshots.live import Secrets
 from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube import routes
+from clusterspec.kube import flux, routes
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api
@@ -88,12 +88,19 @@ class _FingerprintBuilder:
         self._key = secret
         self._fields: dict[tuple[str, Ref], Mapping[str, str]] = {}
         self._configs_in_args: dict[Ref, list[Ref]] = {}
+        self._data_settings: dict[Ref, dict[str, str]] = {}
+        self._values_digests: dict[Ref, str] = {}
         self._revisions: tuple[Revision, ...] = ()
 
     def read(self, items: Sequence[JsonObject]) -> None:
         declared_objects = [(ref_of(item), item) for item in items if _is_declared(item)]
         config_refs = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
+        by_ref = dict(declared_objects)
         for ref, item in declared_objects:
+            if ref.kind in CONTROLLING and self._key.secret:
+                self._data_settings[ref] = data_locations.read_data_settings(ref, item, by_ref, self._key)
+            elif ref.kind == "HelmRelease" and (digest := _read_values_digest(item)):
+                self._values_digests[ref] = self._key.digest(ref, digest)
             self._fields[str(item.get("apiVersion")), ref] = fields.flatten_object(ref, item, self._key)
             words = sorted(dependencies.words_of_arguments(item))
             candidates = (
@@ -131,6 +138,10 @@ class _FingerprintBuilder:
                 hosts=tuple(dict.fromkeys(map(str, _list_hosts(ref, item)))),
                 group=group_of(item),
                 rollout=RolloutStatus("Deployment", item).revision,
+                volume=data_locations.read_bound_volume(snapshot, ref),
+                mounts=data_locations.read_mounts(ref, item) if ref.kind in CONTROLLING else {},
+                data_settings=self._data_settings.get(ref, {}),
+                values_digest=self._values_digests.get(ref, ""),
             )
         return Fingerprint(
             taken=text.timestamp(snapshot.taken),
@@ -142,6 +153,7 @@ class _FingerprintBuilder:
             revisions=self._revisions,
             controllers=edges.controllers,
             scrubbed=scrubbed,
+            records_volumes=True,
             cluster=str(table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")),
         )
 
@@ -154,6 +166,13 @@ def _is_declared(item: JsonObject) -> bool:
         return False
     is_static_pod = kind == "Pod" and owners == {"Node"}
     return not owners or is_static_pod or kind in _KINDS_RECORDED_WHEN_OWNED
+
+
+def _read_values_digest(release: JsonObject) -> str:
+    released = (
+        flux.field(entry, "configDigest") for entry in tables(table(release, "status").get("history"))
+    )
+    return flux.field(release, "status", "lastAttemptedConfigDigest") or next(released, "")
 
 
 def _list_hosts(ref: Ref, item: JsonObject) -> list[str]:

@@ -32,6 +32,19 @@ def generated_name(name: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
+class BoundVolume:
+    """The PersistentVolume of a PVC. `uid` and `reclaim_policy` are "" if the volume was not read.
+
+    `database_uid` identifies the replicated database of which the PVC holds one instance, if any.
+    """
+
+    name: str
+    uid: str = ""
+    reclaim_policy: str = ""
+    database_uid: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class State:
     """The desired state of one object.
 
@@ -47,6 +60,10 @@ class State:
         hosts: a route's hostnames, or a Service's load balancer addresses.
         group: the API group of a custom resource.
         rollout: the revision of a Deployment, as ``kubectl rollout undo`` takes it.
+        volume: the volume that holds a PVC's data.
+        mounts: a workload's writable persistent volumes, by "CONTAINER:PATH".
+        data_settings: keyed digests of the settings that select where a workload keeps its data.
+        values_digest: a keyed digest of the values that a HelmRelease last tried to release.
 
     """
 
@@ -61,6 +78,10 @@ class State:
     hosts: tuple[str, ...] = ()
     group: str = ""
     rollout: str = ""
+    volume: BoundVolume | None = None
+    mounts: Mapping[str, str] = field(default_factory=dict[str, str])
+    data_settings: Mapping[str, str] = field(default_factory=dict[str, str])
+    values_digest: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +118,7 @@ class Fingerprint:
         controllers: the workloads that act on the custom resources of each API group.
         scrubbed: whether the fingerprint was built from a snapshot, from which most values have been removed.
         cluster: the UID of the namespace kube-system; "" if the user cannot read it.
+        records_volumes: false for the fingerprints of older releases, which lack `State.volume`.
 
     """
 
@@ -108,6 +130,7 @@ class Fingerprint:
     controllers: Mapping[str, tuple[Ref, ...]] = field(default_factory=dict[str, tuple[Ref, ...]])
     scrubbed: bool = False
     cluster: str = ""
+    records_volumes: bool = False
 
     def lacks(self, ref: Ref) -> bool:
         """Whether an object is known not to exist."""

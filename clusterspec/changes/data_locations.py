@@ -1,0 +1,181 @@
+"""Records in a fingerprint where each workload keeps its data, and which volume each PVC is bound to.
+
+Settings may be secret, so only their names and keyed digests of their values are recorded.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator, Mapping
+from itertools import pairwise
+from pathlib import PurePosixPath
+
+from clusterspec.changes.fields import is_name
+from clusterspec.changes.key import Key
+from clusterspec.changes.model import BoundVolume, generated_name
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups import host_paths, inline_volumes
+from clusterspec.health.backups.model import CLAIM
+from clusterspec.health.backups.objects import is_made_by_a_tool, text_at, uid_of
+from clusterspec.health.fields import labels, owner, template
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
+
+_TEMPORARY_OWNERS = frozenset({"Pod", "Job", "Workflow", "PipelineRun", "TaskRun"})
+_SECTION = re.compile(r"\s*\[+([\w.-]{1,60})\]+\s*")
+_ASSIGNMENT = re.compile(r"""(\s*)(?:- |export )?["'<]?([\w.-]{1,80})["']?(?:\s*(?:=>|[=:>])\s*|\s+)(.*)""")
+_OPTION = re.compile(r"(--?[a-zA-Z][\w.-]{0,60})(?:=(.*))?")
+_ABSOLUTE_PATH = re.compile(r"(?:(?<![\w./-])(?!//)|(?<=://))/[\w./-]*")
+_DISPOSABLE = re.compile(
+    r"(?i)cache|(?<![a-z])(?:te?mp(?:dir)?|(?:access)?log(?:s|file|dir|ging)?|pid(?:file)?|sock(?:et)?)(?![a-z])"
+)
+_STORE_SETTING = re.compile(
+    r"(?i)(?:.*[_.-])?(?:pgdata|dbfilename|postgres_db|(?:mysql|mariadb)_database|bucket(?:_?name)?"
+    r"|(?:db|database|sqlite3?)[_.-]*(?:name|type|file|path)"
+    r"|(?:data|storage|uploads?|media|repository)[_.-]*(?:dir(?:ectory)?|folder|path|root|type))"
+)
+"""Settings that select a data store even if their value is not an absolute path."""
+_MAX_LINE_LENGTH = 500
+
+
+def read_bound_volume(snapshot: Snapshot, ref: Ref) -> BoundVolume | None:
+    """Return the volume of a PVC; None for other objects and for unbound, terminating or temporary PVCs."""
+    pvc = snapshot.get(ref)
+    if ref.kind != CLAIM or text_at(pvc, "status.phase") != "Bound" or "deletionTimestamp" in pvc["metadata"]:
+        return None
+    parent = owner(snapshot, ref)
+    if is_made_by_a_tool(snapshot, ref) or (parent and parent.kind in _TEMPORARY_OWNERS):
+        return None
+    name = text_at(pvc, "spec.volumeName")
+    volume = snapshot.get(Ref("PersistentVolume", "", name))
+    return BoundVolume(
+        name,
+        uid_of(volume),
+        text_at(volume, "spec.persistentVolumeReclaimPolicy"),
+        uid_of(snapshot.get(parent)) if parent and "cnpg.io/cluster" in labels(pvc) else "",
+    )
+
+
+def read_mounts(ref: Ref, workload: JsonObject) -> dict[str, str]:
+    """Map each writable mount of a persistent volume, as "CONTAINER:PATH", to the volume and its subPath."""
+    return {
+        f"{container.get('name')}:{path}": location
+        for container in _list_main_containers(workload)
+        for path, location in _resolve_mounts(ref, workload, container).items()
+        if location
+    }
+
+
+def read_data_settings(
+    ref: Ref, workload: JsonObject, objects: Mapping[Ref, JsonObject], key: Key
+) -> dict[str, str]:
+    """Map each setting that selects a data location to a digest of that location. Needs unscrubbed objects."""
+    locations: dict[str, set[str]] = {}
+    for container in _list_main_containers(workload):
+        mounts = _resolve_mounts(ref, workload, container)
+        if not any(mounts.values()):
+            continue
+        for source, name, value in _list_settings(ref, workload, container, objects):
+            if _DISPOSABLE.search(name) or not is_name(name):
+                continue
+            resolved = {_resolve_path(path, mounts) for path in _ABSOLUTE_PATH.findall(value)} - {""}
+            if not resolved and value and _STORE_SETTING.fullmatch(name):
+                resolved = {posixpath.normpath(value.strip("\"',; "))}
+            if resolved:
+                locations.setdefault(f"{name} in {source}" if source else name, set()).update(resolved)
+    return {name: key.digest(ref, *sorted(places)) for name, places in locations.items()}
+
+
+def _list_main_containers(workload: JsonObject) -> list[JsonObject]:
+    return [*tables(table(template(workload), "spec").get("containers"))]
+
+
+def _resolve_mounts(ref: Ref, workload: JsonObject, container: JsonObject) -> dict[str, str]:
+    """Map a container's mount paths to their persistent locations, or to "" if it cannot store data there."""
+    pod = template(workload)
+    volumes = {volume.get("name"): volume for volume in tables(table(pod, "spec").get("volumes"))}
+    claim_templates = {
+        text_at(claim, "metadata.name")
+        for claim in tables(table(workload, "spec").get("volumeClaimTemplates"))
+    }
+    locations: dict[str, str] = {}
+    for mount in tables(container.get("volumeMounts")):
+        volume, source = table(volumes.get(mount.get("name"))), ""
+        if mount.get("name") in claim_templates:
+            source = f"volumeClaimTemplate {mount['name']}"
+        elif claim_name := text_at(volume, "persistentVolumeClaim.claimName"):
+            source = f"PVC {claim_name}"
+        elif (inline := inline_volumes.identify(ref, volume)) and (
+            not inline_volumes.is_host_path(inline) or host_paths.holds_data(ref, pod, volume, mount)
+        ):
+            source = inline.name
+        is_writable = source and not (mount.get("readOnly") or inline_volumes.is_read_only(volume))
+        location = posixpath.normpath(f"{source}/{text_at(mount, 'subPath', 'subPathExpr')}")
+        locations[posixpath.normpath(text_at(mount, "mountPath"))] = location if is_writable else ""
+    return locations
+
+
+def _resolve_path(path: str, mounts: Mapping[str, str]) -> str:
+    """Translate a path in a container to a location on a persistent volume, or return ""."""
+    normalized = PurePosixPath(posixpath.normpath(f"/{path.lstrip('/')}"))
+    mount_path = max(filter(normalized.is_relative_to, mounts), key=len, default="")
+    if not mounts.get(mount_path):
+        return ""
+    relative = str(normalized.relative_to(mount_path))
+    return "" if _DISPOSABLE.search(relative) else posixpath.normpath(f"{mounts[mount_path]}/{relative}")
+
+
+def _list_settings(
+    ref: Ref, workload: JsonObject, container: JsonObject, objects: Mapping[Ref, JsonObject]
+) -> Iterator[tuple[str, str, str]]:
+    """Yield the source, name and value of each setting. The source is a ConfigMap, or "" for the pod template."""
+
+    def read_config_map(reference: JsonObject) -> tuple[str, JsonObject]:
+        config_map = Ref("ConfigMap", ref.namespace, text_at(reference, "name"))
+        return generated_name(config_map), table(objects.get(config_map), "data")
+
+    yield "", "workingDir", text_at(container, "workingDir")
+    yield from (("", name, value) for name, value in _parse_arguments(container))
+    for variable in tables(container.get("env")):
+        if reference := table(variable, "valueFrom", "configMapKeyRef"):
+            source, data = read_config_map(reference)
+            yield source, text_at(variable, "name"), str(data.get(text_at(reference, "key"), ""))
+        else:
+            yield "", text_at(variable, "name"), text_at(variable, "value")
+    for entry in tables(container.get("envFrom")):
+        source, data = read_config_map(table(entry, "configMapRef"))
+        yield from ((source, name, str(value)) for name, value in data.items())
+    # All of the pod's ConfigMaps count, because an init container often copies a file into place.
+    for volume in tables(table(template(workload), "spec").get("volumes")):
+        for projection in (volume, *tables(table(volume, "projected").get("sources"))):
+            source, data = read_config_map(table(projection, "configMap"))
+            for file_name, content in data.items():
+                if not (file_name.endswith(".sh") or str(content).startswith("#!")):
+                    yield from ((source, name, value) for name, value in _parse_file(str(content)))
+
+
+def _parse_file(content: str) -> Iterator[tuple[str, str]]:
+    """Yield the dotted names and values in a file with one setting per line, such as INI, TOML or YAML."""
+    parents: list[tuple[int, str]] = []
+    for line in (line[:_MAX_LINE_LENGTH].partition(" #")[0].rstrip() for line in content.splitlines()):
+        if section := _SECTION.fullmatch(line):
+            parents = [(-1, section[1])]
+        elif assignment := _ASSIGNMENT.fullmatch(line):
+            indent = len(assignment[1])
+            parents = [*(parent for parent in parents if parent[0] < indent), (indent, assignment[2])]
+            yield ".".join(name for _, name in parents), assignment[3]
+
+
+def _parse_arguments(container: JsonObject) -> Iterator[tuple[str, str]]:
+    words = [
+        word
+        for key in ("command", "args")
+        for entry in container.get(key) or ()
+        for word in str(entry).split()
+    ]
+    for previous, word in pairwise(("", *words)):
+        if option := _OPTION.fullmatch(word):
+            yield option[1], option[2] or ""
+        else:
+            yield previous if _OPTION.fullmatch(previous) and "=" not in previous else "args", word

@@ -1,0 +1,308 @@
+"""Finds changes that delete, move or endanger persistent data while all pods stay Ready."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+
+from clusterspec.changes.dependencies import CONTROLLING
+from clusterspec.changes.model import BoundVolume, Difference, Fingerprint, State, generated_name
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.backups import cron_jobs, postgres
+from clusterspec.health.backups.model import CLAIM
+from clusterspec.health.backups.objects import of_kind, text_at, uid_of
+from clusterspec.health.fields import containers, template
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage.binding import claim_of
+from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.text import join_with_and
+
+VOLUME_DELETED = Rule(
+    "VolumeDeleted",
+    summary="A change deleted or replaced a bound PVC, and its volume was not retained.",
+    remediation="Restore the data from a backup; reverting the change does not bring it back.",
+    failing="Flux prunes a PVC whose volume has the reclaim policy Delete.",
+    harmless="The PVC of an ephemeral volume is deleted with its pod.",
+    permanent=True,
+)
+VOLUME_RETAINED = Rule(
+    "VolumeRetained",
+    summary="A change deleted or replaced a bound PVC. Its data remains on a volume that no PVC uses.",
+    remediation="If the data is still needed, bind a PVC to that volume.",
+    failing="Flux prunes a PVC whose volume has the reclaim policy Retain.",
+    harmless="A PVC is renamed and bound to the same volume.",
+    level="warning",
+)
+DATA_LOCATION_CHANGED = Rule(
+    "DataLocationChanged",
+    summary="A change altered where a workload with a persistent volume keeps its data.",
+    remediation="Check that the application still shows its existing data. If not, move the data or revert the change.",
+    failing="Gitea's repository root changes from /data/git to /data/git/repositories.",
+    harmless="A log file moves to another directory of the volume.",
+    level="warning",
+)
+SECOND_WRITER_ADDED = Rule(
+    "SecondWriterAdded",
+    summary="A change lets several pods write to a ReadWriteOnce PVC that had one writer.",
+    remediation="Keep one writer, unless the application supports several instances on the same files.",
+    failing="A Deployment with a ReadWriteOnce PVC is scaled to two replicas.",
+    harmless="A StatefulSet with a PVC per replica is scaled up.",
+    level="warning",
+)
+BACKUP_USER_DIFFERS = Rule(
+    "BackupUserDiffers",
+    summary="After a change, a backup CronJob shares neither a user nor a group with the writer of its PVC.",
+    remediation="Run the backup once to check that it can read the files, or give it the application's user.",
+    failing="An application writes as user 1000, and its backup now runs as user 65534.",
+    harmless="The backup runs as root.",
+    level="warning",
+)
+_IDENTITY_FIELD = re.compile(r"runAsUser|runAsGroup|fsGroup$|supplementalGroups|capabilities|claimName")
+_WRITER_FIELD = re.compile(r"(?i)replicas|volume")
+_LOCATION_FIELD = re.compile(r"^data\b|volume|\.(?:env|args|command|workingDir)")
+_NAMES_SHOWN = 3
+
+Risk = tuple[Finding, list[Difference]]
+"""A finding with the changes that caused it."""
+
+
+def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding | None:
+    """Report a PVC that no longer has the volume to which it was bound."""
+    claim, volume_ref = snapshot.get(pvc), Ref("PersistentVolume", "", former.name)
+    volume = snapshot.get(volume_ref)
+    is_recreated = bool(volume and former.uid and uid_of(volume) != former.uid)
+    if not (claim or snapshot.lacks(pvc)):
+        return None
+    is_in_use = any(
+        _is_bound_to(candidate, former.name)
+        for candidate in (claim, volume and snapshot.get(claim_of(volume)))
+    )
+    if is_in_use and (not is_recreated or former.reclaim_policy == "Retain"):
+        return None
+    # Every instance of a database has all of its data.
+    databases = map(snapshot.get, of_kind(snapshot, postgres.CLUSTER))
+    if former.database_uid and any(
+        uid_of(database) == former.database_uid and table(database, "status").get("readyInstances")
+        for database in databases
+    ):
+        return None
+    is_terminating = "deletionTimestamp" in table(claim, "metadata")
+    event = "is being deleted" if is_terminating else "was recreated" if claim else "was deleted"
+    still_exists = bool(volume) and not is_recreated
+    policy = text_at(volume, "spec.persistentVolumeReclaimPolicy") if still_exists else former.reclaim_policy
+    if policy == "Retain":
+        return Finding.of(VOLUME_RETAINED, pvc, f"the PVC {event}; the data of {volume_ref} is retained")
+    advice = VOLUME_DELETED.remediation
+    if is_terminating:
+        advice = (
+            f"To keep the data, set the reclaim policy of {volume_ref} to Retain before the PVC's pods stop."
+        )
+    if is_recreated or snapshot.lacks(volume_ref):
+        consequence = f"its data was deleted with {volume_ref}"
+    elif policy:
+        consequence = f"the reclaim policy {policy} discards the data of {volume_ref}"
+    else:
+        consequence = (
+            f"its data is lost unless {volume_ref}, which was not read, has the reclaim policy Retain"
+        )
+    return Finding.of(
+        VOLUME_DELETED,
+        pvc,
+        f"the PVC {event}, and {consequence}",
+        remediation=f"{advice} If the loss is intended or repaired, pass --allow-data-loss {pvc.namespace}/{pvc.name}.",
+    )
+
+
+def _is_bound_to(claim: JsonObject, volume_name: str) -> bool:
+    return text_at(claim, "spec.volumeName") == volume_name and "deletionTimestamp" not in table(
+        claim, "metadata"
+    )
+
+
+def find_risks(
+    snapshot: Snapshot, before: Fingerprint, now: Fingerprint, differences: Sequence[Difference]
+) -> Iterator[Risk]:
+    """Yield the warnings about moved data, additional writers and backups that may be unable to read."""
+    writers = _count_writers(now)
+    for findings, fields in (
+        (_find_moved_data(before, now), _LOCATION_FIELD),
+        (_find_second_writers(snapshot, now, _count_writers(before), writers), _WRITER_FIELD),
+        (_find_backup_user_mismatches(snapshot, writers), _IDENTITY_FIELD),
+    ):
+        for finding in findings:
+            causes = [
+                difference
+                for difference in differences
+                if difference.object in finding.related
+                and (
+                    difference.action != "changed"
+                    or any(fields.search(field.path) for field in difference.fields)
+                )
+            ]
+            if causes or finding.rule is DATA_LOCATION_CHANGED:
+                yield finding, causes
+
+
+def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]:
+    has_digests = bool(now.key) and before.key == now.key
+    for ref, old in before.objects.items():
+        new = now.objects.get(ref)
+        if not old.mounts:
+            continue
+        if new is None:
+            yield from _check_replacement(ref, old, before, now)
+            continue
+        settings = _list_changed_settings(old.data_settings, new.data_settings) if has_digests else []
+        # A volume may move to another path together with the settings that point into it.
+        is_relocated = has_digests and old.data_settings and not settings
+        if moves := _describe_moved_mounts(old, new, ignore_paths=bool(is_relocated)):
+            yield Finding.of(DATA_LOCATION_CHANGED, ref, join_with_and(moves, _NAMES_SHOWN), related=(ref,))
+        elif settings:
+            sources = {name.partition(" in ")[2] or ref for name in settings}
+            yield Finding.of(
+                DATA_LOCATION_CHANGED,
+                ref,
+                f"the data location set by {join_with_and(settings, _NAMES_SHOWN)} has changed",
+                related=(source for source in (ref, *new.uses) if generated_name(source) in sources),
+            )
+
+
+def _check_replacement(ref: Ref, old: State, before: Fingerprint, now: Fingerprint) -> Iterator[Finding]:
+    """Report a workload that was renamed or changed its kind, and so left its PVCs behind."""
+    services = (
+        state
+        for service, state in now.objects.items()
+        if service.kind == "Service" and ref in before.objects.get(service, State()).uses
+    )
+    successors = {
+        used for state in services for used in state.uses if used.kind in CONTROLLING and before.lacks(used)
+    }
+    for successor in sorted(successors & now.objects.keys()):
+        # The PVCs of a volumeClaimTemplate are named after their StatefulSet.
+        kept = {
+            location
+            for location in now.objects[successor].mounts.values()
+            if not location.startswith("volumeClaimTemplate")
+        }
+        if abandoned := sorted({*old.mounts.values()} - kept):
+            message = (
+                f"it replaces {ref}, but does not mount the data of {join_with_and(abandoned, _NAMES_SHOWN)}"
+            )
+            yield Finding.of(DATA_LOCATION_CHANGED, successor, message, related=(successor,))
+
+
+def _list_changed_settings(old: Mapping[str, str], new: Mapping[str, str]) -> list[str]:
+    """Return the settings whose location changed. A renamed setting with the same location does not count."""
+    return sorted(
+        {
+            name
+            for side, other in ((old, new), (new, old))
+            for name, digest in side.items()
+            if (other[name] != digest if name in other else digest not in other.values())
+        }
+    )
+
+
+def _describe_moved_mounts(old: State, new: State, *, ignore_paths: bool) -> list[str]:
+    old_mounts, new_mounts = (
+        {(name.partition(":")[2], location) for name, location in state.mounts.items()}
+        for state in (old, new)
+    )
+    added = sorted(new_mounts - old_mounts)
+    moves: list[str] = []
+    for path, location in sorted(old_mounts - new_mounts):
+        if replacement := dict(added).get(path):
+            moves.append(f"{path} is now on {replacement} instead of {location}")
+        elif location not in new.mounts.values():
+            moves.append(f"{path} no longer writes to {location}")
+        elif not ignore_paths:
+            moves += (
+                f"{location} moved from {path} to {other}" for other, source in added if source == location
+            )
+    for path, location in sorted(old_mounts & new_mounts):
+        moves += (
+            f"{source} at {inner} hides a directory of {location}"
+            for inner, source in added
+            if inner.startswith(f"{path}/")
+        )
+    return moves
+
+
+def _count_writers(fingerprint: Fingerprint) -> dict[tuple[Ref, str], Counter[Ref]]:
+    """Return, for each PVC and subPath, how many pods of each workload may write to it."""
+    writers: dict[tuple[Ref, str], Counter[Ref]] = {}
+    for ref, state in fingerprint.objects.items():
+        for location in state.mounts.values():
+            if location.startswith("PVC "):
+                name, _, sub_path = location.removeprefix("PVC ").partition("/")
+                limits = (
+                    fingerprint.objects.get(used, State()).fields.get("spec.maxReplicas")
+                    for used in state.uses
+                )
+                replicas = state.fields.get("spec.replicas") or next(filter(None, limits), "")
+                pods = writers.setdefault((Ref(CLAIM, ref.namespace, name), sub_path), Counter())
+                pods[ref] = int(replicas) if replicas.isdecimal() else 1
+    return writers
+
+
+def _find_second_writers(
+    snapshot: Snapshot,
+    now: Fingerprint,
+    old_writers: Mapping[tuple[Ref, str], Counter[Ref]],
+    new_writers: Mapping[tuple[Ref, str], Counter[Ref]],
+) -> Iterator[Finding]:
+    for (pvc, sub_path), pods in new_writers.items():
+        former = old_writers.get((pvc, sub_path))
+        modes: list[str] = table(snapshot.get(pvc), "spec").get("accessModes") or []
+        if (
+            former
+            and former.total() <= 1 < pods.total()
+            and "ReadWriteOnce" in modes
+            and "ReadWriteMany" not in modes
+        ):
+            for workload in pods - former:
+                autoscalers = (
+                    used for used in now.objects[workload].uses if used.kind == "HorizontalPodAutoscaler"
+                )
+                message = f"{pods.total()} pods can now write to {pvc}, which is ReadWriteOnce"
+                yield Finding.of(SECOND_WRITER_ADDED, workload, message, related=(workload, *autoscalers))
+
+
+def _find_backup_user_mismatches(
+    snapshot: Snapshot, writers: Mapping[tuple[Ref, str], Counter[Ref]]
+) -> Iterator[Finding]:
+    for backup in cron_jobs.backups(snapshot):
+        pairs = ((pvc, writer) for (pvc, _), pods in writers.items() if pvc in backup.data for writer in pods)
+        for pvc, writer in pairs:
+            owners = [*_list_identities(snapshot.get(writer), pvc)]
+            owner_ids = {user for user, _ in owners}
+            # The user of an image is not visible, and root reads all files.
+            for user, groups in () if None in owner_ids else _list_identities(snapshot.get(backup.plan), pvc):
+                if user and user not in owner_ids and all(groups.isdisjoint(shared) for _, shared in owners):
+                    message = (
+                        f"it reads {pvc} as user {user}, but {writer} writes as user {owners[0][0]}, "
+                        "and they share no group"
+                    )
+                    yield Finding.of(BACKUP_USER_DIFFERS, backup.plan, message, related=(backup.plan, writer))
+
+
+def _list_identities(workload: JsonObject, pvc: Ref) -> Iterator[tuple[int | None, set[int]]]:
+    """Yield the user ID and the group IDs of each container that mounts a PVC."""
+    pod = template(workload)
+    volumes = tables(table(pod, "spec").get("volumes"))
+    names = {
+        volume.get("name")
+        for volume in volumes
+        if text_at(volume, "persistentVolumeClaim.claimName") == pvc.name
+    }
+    for container in containers(pod):
+        if any(mount.get("name") in names for mount in tables(container.get("volumeMounts"))):
+            context = {**table(pod, "spec", "securityContext"), **table(container, "securityContext")}
+            groups: list[int] = context.get("supplementalGroups") or []
+            yield (
+                context.get("runAsUser"),
+                {*groups, *(context[key] for key in ("runAsGroup", "fsGroup") if key in context)},
+            )
