@@ -7,6 +7,7 @@ desired state of the cluster's objects.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import takewhile
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
+from clusterspec.verify import state_file
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import (
     COMPARED_WITH,
@@ -34,8 +36,8 @@ _MAX_RUNS = 60
 class Baseline:
     """Selects the last run from before the cluster attempted the target commit.
 
-    Without a target, the baseline is the newest run. If that run is itself a verification and no object has changed
-    since, its baseline is reused.
+    Without a target, the baseline is the newest run in which the objects differed, so a check after the change does
+    not hide it. If a verification has already seen the current objects, its baseline is reused.
 
     Args:
         out: The directory of the saved runs.
@@ -50,14 +52,21 @@ class Baseline:
     ) -> None:
         self._runs_folder, self._cluster, self._target = out, cluster, target
         self._baseline, self._is_chosen = before, before is not None
+        self._state = state_file.VerificationState()
 
     def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
         """Compare a snapshot with the baseline run."""
+        self._state = state_file.load_state(
+            state_file.locate_state(self._runs_folder, uid_of(snapshot) or self._cluster)
+        )
         if not self._is_chosen:
-            self._baseline, self._is_chosen = self._choose_baseline(snapshot, now), True
+            chosen = self._choose_baseline(snapshot, now)
+            self._baseline, self._is_chosen = chosen and self._add_later_runs(chosen), True
         target = self._target
         committed = target.history.get_commit_time(target.commit) if target else ""
-        return Comparison(self._baseline, now, is_of_a_commit=target is not None, committed=committed)
+        comparison = Comparison(self._baseline, now, is_of_a_commit=target is not None, committed=committed)
+        comparison.state = self._state
+        return comparison
 
     def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> BaselineRun | None:
         candidates = self._iter_candidates(snapshot)
@@ -65,15 +74,18 @@ class Baseline:
             return next(
                 (candidate for candidate in candidates if not _includes_commit(candidate, target)), None
             )
-        last = next(candidates, None)
-        if last is None or COMPARED_WITH not in last.run.facts or not _is_same(last.fingerprint, now):
-            return last
-        baseline_id = str(last.run.facts[COMPARED_WITH])
-        return (
-            None
-            if baseline_id == NO_RUN
-            else next((candidate for candidate in candidates if candidate.run.id <= baseline_id), None)
-        )
+        newest_check: BaselineRun | None = None
+        for candidate in candidates:
+            if not _is_same(candidate.fingerprint, now):
+                return candidate if candidate.fingerprint else newest_check or candidate
+            if COMPARED_WITH in candidate.run.facts:
+                baseline_id = str(candidate.run.facts[COMPARED_WITH])
+                # A check after a completed verification is the baseline for a change that no object shows.
+                if baseline_id == NO_RUN or (newest_check and candidate.run.id <= self._state.last_settled):
+                    return newest_check
+                return next((older for older in candidates if older.run.id <= baseline_id), newest_check)
+            newest_check = newest_check or candidate
+        return newest_check
 
     def _iter_candidates(self, snapshot: Snapshot) -> Iterator[BaselineRun]:
         """Yield the saved runs that checked this cluster's objects, newest first."""
@@ -83,11 +95,13 @@ class Baseline:
             run = load_cluster_run(folder, uid, self._cluster)
             if run and run.namespace in {"", snapshot.namespace} and _has_checked_objects(run):
                 fingerprint = changes.of_run(folder)
-                yield BaselineRun(
-                    run,
-                    fingerprint,
-                    (*_find_runs_with_same_state(folders[:index], fingerprint), *folders[index:]),
-                )
+                yield BaselineRun(run, fingerprint, tuple(folders[index:]))
+
+    def _add_later_runs(self, baseline: BaselineRun) -> BaselineRun:
+        later = [folder for folder in store.folders(self._runs_folder) if folder.name > baseline.run.id]
+        return replace(
+            baseline, folders=(*_find_runs_with_same_state(later, baseline.fingerprint), *baseline.folders)
+        )
 
 
 def _has_checked_objects(run: Run) -> bool:

@@ -13,18 +13,20 @@ from functools import cached_property
 from typing import Literal
 
 from clusterspec import changes, text
-from clusterspec.changes import Difference, Fingerprint, origin, suspect_fields
+from clusterspec.changes import Difference, Fingerprint
 from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports import findings
 from clusterspec.reports.findings import identity
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
+from clusterspec.verify import unresolved
 from clusterspec.verify.earlier import BaselineRun
+from clusterspec.verify.state_file import VerificationState
 from clusterspec.websites import promises
 
 Age = Literal["new", "still there", "older"]
-""""new": caused by the change. "still there": also in the baseline. "older": in neither of these groups."""
+""""new": caused by this change or unresolved. "still there": also in the baseline. "older": neither."""
 _SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in SCENARIOS.values())
 _CLOCK_SKEW = timedelta(seconds=30)
 """The tolerated clock skew between the nodes and the API server."""
@@ -41,6 +43,7 @@ class Comparison:
         before: The fingerprint of the baseline run, if known.
         now: The current fingerprint.
         repeated: The baseline's results, if this run repeats its scenarios. Those that passed then must pass now.
+        state: What earlier verifications have left open.
 
     """
 
@@ -56,6 +59,7 @@ class Comparison:
         self._committed = text.moment(committed)
         self.before = earlier.fingerprint if earlier else None
         self.repeated: RunEvaluation | None = None
+        self.state = VerificationState()
         self._baseline_causes = {identity(cause): cause for cause in (earlier.causes if earlier else ())}
         self._already_failing = {
             name for cause in self._baseline_causes.values() for name in (cause.object, *cause.effects)
@@ -89,6 +93,20 @@ class Comparison:
         """The objects that changed since the baseline; empty if that is unknown."""
         return changes.differences(self.before, self.now) if self.before else ()
 
+    @property
+    def removed(self) -> tuple[str, ...]:
+        """The objects that the change removed, PVCs first."""
+        refs = (difference.object for difference in self.differences if difference.action == "removed")
+        return tuple(map(str, sorted(refs, key=lambda ref: ref.kind != "PersistentVolumeClaim")))
+
+    @property
+    def scenarios_to_repeat(self) -> list[str]:
+        """The scenarios that found the open problems. They run even if this change does not affect them."""
+        problems = (
+            problem for problem in self.state.problems if not self.has_snapshot_check(problem.scenarios)
+        )
+        return sorted({scenario for problem in problems for scenario in problem.scenarios})
+
     def touches(self, ref: Ref) -> bool:
         """Whether anything on an object's dependency path has changed or may have changed."""
         if self.before is None or any(difference.object.kind == "Node" for difference in self.differences):
@@ -97,6 +115,35 @@ class Comparison:
 
     def age(self, scenario: str, cause: Cause) -> Age:
         """Classify a scenario's finding as "new", "still there" or "older"."""
+        age = self._compare_with_baseline(scenario, cause)
+        return "new" if age == "new" or self.is_unresolved(scenario, cause) else age
+
+    def is_introduced(self, scenario: str, cause: Cause) -> bool:
+        """Whether a finding began with this change, as opposed to being left unresolved by it."""
+        return self._compare_with_baseline(scenario, cause) == "new"
+
+    def is_unresolved(self, scenario: str, cause: Cause) -> bool:
+        """Whether a problem came with a failed or unverified change, or is on an object that was edited."""
+        if cause.warning and not (scenario == promises.STILL_SERVED and cause.since):
+            return False
+        if any(problem.matches(scenario, cause) for problem in self.state.problems):
+            return True
+        # An alert keeps firing for minutes after its cause is fixed.
+        if not cause.object or cause.suspect or scenario == promises.URGENT_ALERTS:
+            return False
+        if self.before and not cause.warning and unresolved.is_edited(self.before, self.now, cause):
+            return True
+        return self.find_unverified_change(scenario, cause) is not None
+
+    def find_unverified_change(self, scenario: str, cause: Cause) -> tuple[Fingerprint, Fingerprint] | None:
+        """Return the states before and after an earlier, unverified change that is responsible for a problem."""
+        if self.earlier is None:
+            return None
+        return unresolved.find_unverified_change(
+            self.earlier, self.now, scenario, cause, self.state.last_settled
+        )
+
+    def _compare_with_baseline(self, scenario: str, cause: Cause) -> Age:
         # A URL that stopped working is a problem only in the first run that notices it.
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
@@ -128,23 +175,16 @@ class Comparison:
     def _has_spread(self, cause: Cause) -> bool:
         """Whether a pre-existing cause now also breaks an object that the change touched."""
         changed_objects = {
-            str(difference.object) for difference in self.differences if _affects_behaviour(difference)
+            str(difference.object)
+            for difference in self.differences
+            if unresolved.affects_behaviour(difference)
         }
         return any(
             effect in changed_objects and effect not in self._already_failing for effect in cause.effects
         )
 
     def _is_on_a_changed_path(self, cause: Cause) -> bool:
-        if self.before is None:
-            return True
-        subject = origin.as_ref(cause.object)
-        attempted_revisions = [
-            [revision.attempted for revision in side.revisions if revision.applier == subject]
-            for side in (self.before, self.now)
-        ]
-        return attempted_revisions[0] != attempted_revisions[1] or any(
-            map(_affects_behaviour, origin.find_changes(self.before, self.now, cause))
-        )
+        return self.before is None or unresolved.has_changed_path(self.before, self.now, cause)
 
     def _began_before_the_change(self, cause: Cause) -> bool:
         began = text.moment(cause.since)
@@ -157,9 +197,3 @@ class Comparison:
             )
         change_times = [text.moment(difference.at) for difference in self.differences]
         return all(moment is not None and began < moment - _CLOCK_SKEW for moment in change_times)
-
-
-def _affects_behaviour(difference: Difference) -> bool:
-    return not difference.fields or not all(
-        suspect_fields.is_inert(difference, field) for field in difference.fields
-    )

@@ -44,6 +44,9 @@ class BaselineRun:
     fingerprint: Fingerprint | None
     folders: tuple[Path, ...] = ()
     _loaded: dict[Path, Run | None] = field(default_factory=dict[Path, "Run | None"], repr=False)
+    _fingerprints: dict[Path, Fingerprint | None] = field(
+        default_factory=dict[Path, "Fingerprint | None"], repr=False
+    )
 
     @property
     def causes(self) -> list[Cause]:
@@ -78,7 +81,10 @@ class BaselineRun:
         folder = next(
             (folder for folder, run in runs if any(candidate is result for candidate in run.scenarios)), None
         )
-        old_fingerprint, baseline_fingerprint = folder and changes.of_run(folder), self.fingerprint
+        old_fingerprint, baseline_fingerprint = (
+            self.load_fingerprint(folder) if folder else None,
+            self.fingerprint,
+        )
         if not (old_fingerprint and baseline_fingerprint):
             return False
         failing_refs = [*map(origin.as_ref, filter(None, (cause.object, *cause.affects, *cause.hosts)))]
@@ -90,6 +96,18 @@ class BaselineRun:
             str(difference.object) in blamed_text
             for difference in changes.differences(old_fingerprint, baseline_fingerprint)
         )
+
+    def iter_runs(self) -> Iterator[tuple[Path, Run]]:
+        """Yield this cluster's runs from before the change with their folders, newest first."""
+        return ((folder, run) for folder in self.folders if (run := self._load(folder)))
+
+    def load_fingerprint(self, folder: Path) -> Fingerprint | None:
+        """Return the fingerprint of a saved run, if it has one."""
+        if folder not in self._fingerprints:
+            self._fingerprints[folder] = (
+                self.fingerprint if folder.name == self.run.id else changes.of_run(folder)
+            )
+        return self._fingerprints[folder]
 
     def _load(self, folder: Path) -> Run | None:
         if folder not in self._loaded:

@@ -1,0 +1,130 @@
+"""Reports what a change did to persistent data, with the responsible commit."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import islice
+
+from clusterspec.changes import Blame, Checkout, Difference, Fingerprint, data_risks, origin
+from clusterspec.changes.model import BoundVolume
+from clusterspec.findings import catalogue
+from clusterspec.findings.ref import Ref
+from clusterspec.health.settings.acceptance import Acceptance, find_matching_entries
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.reports.causes import cause_of
+from clusterspec.reports.digest import Entry
+from clusterspec.reports.findings import identity
+from clusterspec.reports.model import Cause
+from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.watch import ClusterObservation
+
+_CHANGES_SHOWN = 3
+_MAX_UNVERIFIED_RUNS = 20
+_MAX_ALLOWED_LOSSES = 1000
+Binding = tuple[str, BoundVolume]
+"""A PVC and its volume."""
+
+
+@dataclass(frozen=True, slots=True)
+class DataReview:
+    """The findings about data, and the new values of the `VerificationState` fields with the same names."""
+
+    problems: tuple[Entry, ...]
+    warnings: tuple[Entry, ...]
+    notes: tuple[str, ...]
+    volumes: tuple[Binding, ...]
+    allowed_losses: tuple[Binding, ...]
+
+
+def review_data(
+    observation: ClusterObservation,
+    checkout: Checkout,
+    accepted: Sequence[Acceptance],
+    allowed: Collection[str],
+) -> DataReview:
+    """Find lost and endangered data. ``allowed`` holds the PVCs, as "namespace/name", that may be lost."""
+    snapshot, comparison = observation.snapshot, observation.comparison
+    volumes, allowed_losses = [*_list_bindings(comparison.now)], [*comparison.state.allowed_losses]
+    risks: list[data_risks.Risk] = []
+    notes: list[str] = []
+    for name, volume in _list_expected_volumes(comparison):
+        pvc = Ref.read(name)
+        finding = data_risks.check_volume(snapshot, pvc, volume)
+        if finding is None:
+            volumes += [] if snapshot.get(pvc) or snapshot.lacks(pvc) else [(name, volume)]
+        elif f"{pvc.namespace}/{pvc.name}" in allowed or is_suppressed(snapshot, cause_of(finding), accepted):
+            allowed_losses.append((name, volume))
+            notes.append(f"The removal of {pvc} is intended.")
+        else:
+            volumes += [] if finding.warning else [(name, volume)]
+            risks.append((finding, [change for change in comparison.differences if change.object == pvc]))
+    if comparison.before and comparison.differences:
+        risks += data_risks.find_risks(snapshot, comparison.before, comparison.now, comparison.differences)
+    problems: list[Entry] = []
+    warnings: list[Entry] = []
+    for finding, differences in {identity(risk[0]): risk for risk in risks}.values():
+        cause = describe_change(cause_of(finding), differences, origin.blame_of(differences, checkout))
+        if finding.rule in {data_risks.VOLUME_DELETED, data_risks.VOLUME_RETAINED}:
+            cause = replace(cause, revert="")  # a revert would start the application on an empty volume
+        if not is_suppressed(snapshot, cause, accepted):
+            (warnings if cause.warning and not snapshot.expectations.strict else problems).append(
+                Entry(cause, ())
+            )
+    return DataReview(
+        tuple(problems),
+        tuple(warnings),
+        tuple(notes),
+        tuple(volumes),
+        tuple(allowed_losses[-_MAX_ALLOWED_LOSSES:]),
+    )
+
+
+def _list_expected_volumes(comparison: Comparison) -> list[Binding]:
+    """Return the volumes that the baseline, the last verification or any run between them has seen."""
+    state, earlier = comparison.state, comparison.earlier
+    fingerprints = [comparison.before]
+    if earlier:
+        folders = (folder for folder in earlier.folders if folder.name > state.last_settled)
+        unverified = filter(None, map(earlier.load_fingerprint, islice(folders, _MAX_UNVERIFIED_RUNS)))
+        fingerprints += (
+            other for other in unverified if other.cluster and other.cluster == comparison.now.cluster
+        )
+    seen = (
+        binding
+        for fingerprint in reversed(fingerprints)
+        if fingerprint
+        for binding in _list_bindings(fingerprint)
+    )
+    # The newest record wins, because the reclaim policy can change.
+    newest = {(name, volume.name, volume.uid): (name, volume) for name, volume in (*state.volumes, *seen)}
+    allowed = {(name, volume.name, volume.uid) for name, volume in state.allowed_losses}
+    return [binding for key, binding in newest.items() if key not in allowed]
+
+
+def _list_bindings(fingerprint: Fingerprint) -> Iterator[Binding]:
+    for ref, state in fingerprint.objects.items():
+        if state.volume:
+            yield str(ref), state.volume
+        elif not (fingerprint.records_volumes or state.owner) and "spec.volumeName" in state.fields:
+            yield str(ref), BoundVolume(state.fields["spec.volumeName"])
+
+
+def is_suppressed(snapshot: Snapshot, cause: Cause, accepted: Sequence[Acceptance]) -> bool:
+    """Whether the user has accepted a finding or disabled its rule."""
+    rule = catalogue.rule_of(cause.rule or cause.reason)
+    entries = find_matching_entries(cause.object, cause.reason, accepted, rule, cause.slug)
+    is_accepted = any(entry.expires >= snapshot.taken.date() for entry in entries)
+    return is_accepted or snapshot.expectations.is_disabled(cause.reason, rule, cause.slug)
+
+
+def describe_change(cause: Cause, differences: Sequence[Difference], blame: Blame) -> Cause:
+    """Return a finding with the changes and the commit that caused it."""
+    edits = [f"{difference.object}: {difference.what}" for difference in differences[:_CHANGES_SHOWN]]
+    when = differences[0].when if differences and not blame.range else ""
+    return replace(
+        cause,
+        change="; ".join(filter(None, (*edits, when, str(blame)))),
+        commit=blame.commit.id if blame.commit else "",
+        revert=blame.revert,
+    )

@@ -1,0 +1,100 @@
+"""Stores what one verification leaves for the next, in one file per cluster.
+
+Saved runs cannot serve this purpose: frequent checks prune them, and they do not contain the verdict of ``verify``.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, field
+from functools import cache
+from pathlib import Path
+
+from pydantic import TypeAdapter
+
+from clusterspec import text
+from clusterspec.changes.model import BoundVolume
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import store
+from clusterspec.reports.findings import identity, is_among
+from clusterspec.reports.model import Cause
+from clusterspec.state.formats import Format
+
+_FOLDER = "verify"
+FORMAT = Format("verification state")
+
+
+@dataclass(frozen=True, slots=True)
+class OpenProblem:
+    """A problem that made a verification red and has not been fixed.
+
+    Attributes:
+        cause: The finding, with the change to which it was first attributed.
+        scenarios: The ids of the scenarios that reported it.
+        baseline: The id of the run with which that verification compared.
+        last_seen: The id of the newest run at the time when the problem was last observed.
+        original_specs: A digest of each responsible object before the change, by which a revert is recognized.
+
+    """
+
+    cause: Cause
+    scenarios: tuple[str, ...] = ()
+    baseline: str = ""
+    last_seen: str = ""
+    original_specs: Mapping[str, str] = field(default_factory=dict[str, str])
+
+    def matches(self, scenario: str, cause: Cause) -> bool:
+        """Whether a finding is this problem. The reason may differ, as it does for a crashing pod."""
+        if cause.object and is_among(cause, [self.cause]):
+            return True
+        if cause.warning:
+            return False
+        has_same_subject = identity(cause)[0] == identity(self.cause)[0] or (
+            cause.reason == self.cause.reason and cause.object in self.cause.effects
+        )
+        return has_same_subject and scenario in self.scenarios and cause.latent == self.cause.latent
+
+
+@dataclass(frozen=True, slots=True)
+class VerificationState:
+    """The content of the state file.
+
+    Attributes:
+        last_settled: The id of the newest run at the end of the last verification in which the cluster settled.
+        volumes: The PVCs that are expected to keep their volumes, including those whose loss is not yet allowed.
+        allowed_losses: The PVCs and volumes whose loss the user has allowed.
+
+    """
+
+    last_settled: str = ""
+    problems: tuple[OpenProblem, ...] = ()
+    volumes: tuple[tuple[str, BoundVolume], ...] = ()
+    allowed_losses: tuple[tuple[str, BoundVolume], ...] = ()
+
+
+def locate_state(out: Path, cluster: str) -> Path:
+    """Return the state file of a cluster, given its UID or name. ``out`` holds the saved runs."""
+    return out / _FOLDER / f"{text.slug(cluster)}.json"
+
+
+def load_state(file: Path) -> VerificationState:
+    """Read the state; it is empty if the file is missing or damaged. Raises `formats.Newer`."""
+    state = FORMAT.recall(file, _build_adapter().validate_python)
+    return state or VerificationState()
+
+
+def require_readable(out: Path) -> None:
+    """Raise `formats.Newer` if a newer release wrote a state file, whose open problems would be overlooked."""
+    for file in (out / _FOLDER).glob("*.json"):
+        load_state(file)
+
+
+@cache
+def _build_adapter() -> TypeAdapter[VerificationState]:
+    return TypeAdapter(VerificationState)
+
+
+def save_state(file: Path, state: VerificationState, redactor: Redactor) -> None:
+    """Replace the state file. Raises OSError or `SecretFound`."""
+    store.write(file, json.dumps(FORMAT.add_version(asdict(state))), redactor, list)

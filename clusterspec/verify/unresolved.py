@@ -1,0 +1,104 @@
+"""Decides whether a problem that the baseline already had is nevertheless the result of a change.
+
+That is so if an earlier verification reported it, if it came with a change that nobody verified, or if its object has
+been edited since. Otherwise a wrong repair, or a check between a change and ``verify``, would turn the verdict green.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import timedelta
+from itertools import islice
+from pathlib import Path
+
+from clusterspec import text
+from clusterspec.changes import Difference, Fingerprint, diff, origin, suspect_fields
+from clusterspec.findings import catalogue
+from clusterspec.reports.model import Cause, Run, Scenario, Verdict
+from clusterspec.verify.earlier import COMPARED_WITH, DECIDED, BaselineRun, has_checked_host
+from clusterspec.verify.state_file import OpenProblem
+from clusterspec.websites import promises
+
+_MAX_RUNS = 60
+_MAX_FAILURE_DELAY = timedelta(minutes=10)
+"""A check during a rollout or a rule's grace period passes, although the change has already done its harm."""
+
+
+def affects_behaviour(difference: Difference) -> bool:
+    """Whether a change is more than cosmetic."""
+    return not difference.fields or not all(
+        suspect_fields.is_inert(difference, field) for field in difference.fields
+    )
+
+
+def has_changed_path(before: Fingerprint, after: Fingerprint, cause: Cause) -> bool:
+    """Whether a finding's object, its dependencies or the revision that it applies have changed."""
+    subject = origin.as_ref(cause.object)
+    old_revisions, new_revisions = (
+        [revision.attempted for revision in side.revisions if revision.applier == subject]
+        for side in (before, after)
+    )
+    return old_revisions != new_revisions or any(
+        map(affects_behaviour, origin.find_changes(before, after, cause))
+    )
+
+
+def is_edited(before: Fingerprint, after: Fingerprint, cause: Cause) -> bool:
+    """Whether a finding's object was edited. A missing object stands for the objects that refer to it."""
+    subject, rule = origin.as_ref(cause.object), catalogue.rule_of(cause.reason)
+    refs = [subject]
+    if rule and rule.check == "references" and subject not in after.objects:
+        refs += (ref for ref, state in after.objects.items() if subject in state.uses)
+    return any(map(affects_behaviour, filter(None, (diff.difference(before, after, ref) for ref in refs))))
+
+
+def list_failures(result: Scenario) -> tuple[Cause, ...]:
+    """Return a scenario's problems. A URL that stopped working is only a warning from the second run on."""
+    regressions = result.warnings if result.id == promises.STILL_SERVED else ()
+    return (*result.diagnosis, *result.accepted, *(cause for cause in regressions if cause.since))
+
+
+def covers(run: Run, cause: Cause) -> bool:
+    """Whether a run was not limited to a namespace that excludes a finding."""
+    subject = origin.as_ref(cause.object)
+    return run.namespace in {"", subject.namespace} or subject.kind == "Host"
+
+
+def find_unverified_change(
+    earlier: BaselineRun, now: Fingerprint, scenario: str, cause: Cause, last_settled: str
+) -> tuple[Fingerprint, Fingerprint] | None:
+    """Return the states before and after the unverified change that caused a problem or edited its object."""
+    problem = OpenProblem(cause, (scenario,))
+    first_failure: Path | None = None
+    began, was_problem = text.moment(cause.since), not cause.warning
+    passes: list[Path] = []
+    for folder, run, result in _iter_results(earlier, scenario, cause):
+        started = text.moment(run.started)
+        if matching := [old for old in list_failures(result) if problem.matches(scenario, old)]:
+            if passes:
+                break
+            first_failure, began = folder, text.moment(matching[0].since) or started
+            was_problem = was_problem or not matching[0].warning
+        else:
+            passes.append(folder)
+            if not (began and started) or began - started > _MAX_FAILURE_DELAY:
+                break
+        if COMPARED_WITH in run.facts and run.id <= last_settled:
+            break
+    after = earlier.load_fingerprint(first_failure) if first_failure else earlier.fingerprint
+    if after is None or not was_problem:
+        return None
+    for before in filter(None, map(earlier.load_fingerprint, passes)):
+        if has_changed_path(before, after, cause):
+            return before, after
+    return (after, now) if first_failure and is_edited(after, earlier.fingerprint or now, cause) else None
+
+
+def _iter_results(earlier: BaselineRun, scenario: str, cause: Cause) -> Iterator[tuple[Path, Run, Scenario]]:
+    """Yield the results that could have shown a finding, newest first."""
+    for folder, run in islice(earlier.iter_runs(), _MAX_RUNS):
+        for result in run.scenarios if covers(run, cause) else ():
+            # A check is unsupported until the cluster has an object of its kind.
+            has_result = result.verdict in DECIDED or result.verdict is Verdict.UNSUPPORTED
+            if result.id == scenario and has_result and has_checked_host(result, cause.affects):
+                yield folder, run, result
