@@ -15,6 +15,7 @@ from clusterspec.kube import argocd
 from clusterspec.reports.model import NotJudged
 from clusterspec.verify.change import Change
 from clusterspec.verify.consumers import Delivery
+from clusterspec.verify.flux_releases import is_running
 from clusterspec.verify.watch import ClusterObservation
 
 
@@ -36,8 +37,17 @@ class Outcome:
 
 def classify_deliveries(observation: ClusterObservation) -> Outcome:
     """Classify the consumers by their state in the last observation."""
-    stopped = [delivery for delivery in observation.deliveries if delivery.stage in {"failed", "held"}]
-    applied = [delivery for delivery in observation.deliveries if delivery.stage in {"applied", "checking"}]
+    stopped = [
+        delivery
+        for delivery in observation.deliveries
+        if delivery.stage in {"failed", "held"}
+        or (is_running(delivery) and delivery.object not in observation.pending)
+    ]
+    applied = [
+        delivery
+        for delivery in observation.deliveries
+        if delivery.stage in {"applied", "checking"} and not is_running(delivery)
+    ]
     affected = [
         delivery for delivery in stopped if delivery.may_be_concerned or _is_redeclared(observation, delivery)
     ]

@@ -4,8 +4,7 @@ A `Delivery` is the sync state of one GitOps object. Its stage is, for example, 
 change will be picked up later) or "held" (waiting will not help, as with a suspended object).
 
 Each ``_check_*`` function returns a `Lag`, a (stage, reason) pair, or None if it finds no delay. `Derived` wraps the
-chart's source object, and its ``maker`` is the upstream object that it is built from. A `Setting` is an edited
-ConfigMap or Secret in ``valuesFrom``.
+chart's source object, and its ``maker`` is the upstream object that it is built from.
 """
 
 from __future__ import annotations
@@ -18,8 +17,9 @@ from clusterspec.kube import flux
 from clusterspec.kube.flux_artifacts import Derived
 from clusterspec.verify.change import NOTHING, union_files
 from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.flux_inputs import Content, Inputs, Setting
+from clusterspec.verify.flux_inputs import Content, Inputs
 from clusterspec.verify.flux_sources import Lag
+from clusterspec.verify.flux_values import EditedValues, find_edited_values, find_unreleased
 
 _ONLY_NEW_VERSIONS = "its chart is only released with a new version in Chart.yaml"
 
@@ -32,14 +32,14 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
         chart_paths = chart.chart_files if release.chart.kind == "HelmChart" else (".",)
         is_oci_chart = "OCIRepository" in {release.chart.kind, chart.maker.kind}
         content = Content() if is_oci_chart else inputs.content(release.chart, chart_paths)
-        settings = [*inputs.settings(release.values_from)]
+        edited_values = [*find_edited_values(inputs, release)]
         source_files, source_lag = inputs.find_source_edits(release.chart)
         files = union_files(
             (
                 content.files,
                 source_files,
                 inputs.find_spec_edits(ref),
-                *(setting.edit.files for setting in settings),
+                *(values.files for values in edited_values),
             )
         )
         if files == NOTHING:
@@ -50,10 +50,15 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
             or inputs.lag(content)
             or _check_chart_version(inputs, chart, content)
             or _check_dependencies(inputs, release)
-            or _check_release(ref, release, chart, content, settings)
+            or _check_release(inputs, ref, chart, content, edited_values)
             or ("applied", _ONLY_NEW_VERSIONS if content.files is None and chart.needs_new_version else "")
         )
         yield Delivery(ref, str(release.chart), stage, reason, chart_paths[0], files)
+
+
+def is_running(delivery: Delivery) -> bool:
+    """Whether a delivery is that of a HelmRelease whose install or upgrade has not ended."""
+    return delivery.object.kind == "HelmRelease" and delivery.stage == "checking"
 
 
 def _check_chart_version(inputs: Inputs, chart: Derived, content: Content) -> Lag | None:
@@ -85,8 +90,9 @@ def _check_dependencies(inputs: Inputs, release: flux.HelmRelease) -> Lag | None
 
 
 def _check_release(
-    ref: Ref, release: flux.HelmRelease, chart: Derived, content: Content, settings: Sequence[Setting]
+    inputs: Inputs, ref: Ref, chart: Derived, content: Content, edited_values: Sequence[EditedValues]
 ) -> Lag | None:
+    release = flux.HelmRelease(inputs.snapshot.get(ref))
     reason = release.ready.get("reason")
     if release.is_under_way:
         return "checking", "it is being released"
@@ -97,10 +103,9 @@ def _check_release(
         release.reconciled if release.has_failed else None,
     )
     last_attempt = max(filter(None, attempts), default=None)
-    for setting in settings:
-        if setting.written and not (last_attempt and last_attempt >= setting.written):
-            command = f"flux reconcile helmrelease {ref.name} -n {ref.namespace}"
-            return "behind", f"it has made no release with the new values of {setting.object} (`{command}`)"
+    if unreleased := find_unreleased(inputs, ref, edited_values, last_attempt):
+        command = f"flux reconcile helmrelease {ref.name} -n {ref.namespace}"
+        return "behind", f"it has made no release with the new values of {unreleased} (`{command}`)"
     # An artifact generated from several sources may report the revision of one that did not change.
     is_revision_reliable = (
         release.chart.kind != "ExternalArtifact" or not content.files or chart.revision.endswith(chart.digest)

@@ -31,7 +31,7 @@ from clusterspec.kube.rollouts import KINDS, RolloutStatus
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SILENT, SYSTEM, Clock, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Cause, Scenario
-from clusterspec.verify import delivery, rollouts
+from clusterspec.verify import delivery, flux_releases, rollouts
 from clusterspec.verify.change import UNKNOWN, Change
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.delivery import Delivery
@@ -263,7 +263,14 @@ class Watch:
         comparison = self._compare(snapshot, fingerprint)
         self._update_change(snapshot, comparison)
         scenarios = verdicts.scenarios(snapshot, self._accepted, datetime.now(UTC).date())
+        introduced = [
+            cause
+            for result in scenarios
+            for cause in result.diagnosis
+            if comparison.is_introduced(result.id, cause)
+        ]
         stuck = _find_stuck(snapshot)
+        stuck -= self._find_running_releases(snapshot, stuck, introduced)
         starting = ((ref, reason) for ref, reason in _find_starting(snapshot) if ref not in stuck)
         pending = {
             **unfetched,
@@ -276,7 +283,7 @@ class Watch:
         observation = ClusterObservation(
             snapshot, comparison, scenarios, pending, stuck, tuple(deliveries), change=self._change
         )
-        problems = [cause for cause in comparison.new(scenarios) if cause.object not in pending]
+        problems = [cause for cause in introduced if cause.object not in pending]
         # Wait for all syncs first, because a later Kustomization may create a missing object.
         is_delivered = not unfetched and all(str(state.object) not in pending for state in deliveries)
         if is_delivered and any(_is_permanent(snapshot, cause) for cause in problems):
@@ -286,7 +293,38 @@ class Watch:
             for cause in problems
             if self._may_recover(observation, cause)
         }
+        retried |= {
+            cause.object: "it failed before this change, and may still recover"
+            for cause in comparison.new(scenarios)
+            if cause not in introduced
+            and cause.object not in pending
+            and self._may_be_repaired(observation, cause)
+        }
         return replace(observation, pending={**pending, **retried}, is_final=not (pending or retried))
+
+    def _find_running_releases(
+        self, snapshot: Snapshot, stuck: Collection[Ref], introduced: Sequence[Cause]
+    ) -> set[Ref]:
+        """Return the affected HelmReleases in progress that have no new failure. Helm may still roll them back."""
+        if all(ref.kind != "HelmRelease" for ref in stuck):
+            return set()
+        appliers = revisions.appliers(snapshot)
+        failing = {Ref.read(name) for cause in introduced for name in (cause.object, *cause.effects)}
+        running = {
+            state.object
+            for state in self._list_deliveries(snapshot, stuck)
+            if flux_releases.is_running(state)
+        }
+        return running - failing - {appliers[ref] for ref in failing if ref in appliers}
+
+    def _may_be_repaired(self, observation: ClusterObservation, cause: Cause) -> bool:
+        """Whether an attempted fix may still take effect, because its controller is in back-off."""
+        ref, now, rule = Ref.read(cause.object), self._clock.now(), findings_catalogue.rule_of(cause.reason)
+        if (rule and (rule.permanent or rule.check == "references")) or not observation.comparison.touches(
+            ref
+        ):
+            return False
+        return now - self._failed_at.setdefault(cause.object, now) < 3 * _RETRY_SECONDS
 
     def _find_unlisted_kinds(self, snapshot: Snapshot, comparison: Comparison) -> Pending:
         """Return the kinds to list again, because a restarting API server makes some list requests fail."""

@@ -4,6 +4,7 @@ Two stand-ins act only when they are called, since source-watcher and helm-contr
 They write what the source of source-watcher 2 and of helm-controller 1.6 writes.
 """
 
+import base64
 import gzip
 import hashlib
 import io
@@ -43,6 +44,7 @@ _KINDS = {
     "ExternalArtifact": (flux_stories.SOURCE, "externalartifacts"),
     "GitRepository": (flux_stories.SOURCE, "gitrepositories"),
     "ConfigMap": ("v1", "configmaps"),
+    "Secret": ("v1", "secrets"),
 }
 _MERGE = "application/merge-patch+json"
 
@@ -214,6 +216,23 @@ class Flux:
             self._await(lambda: self.shows(*step.witness), f"{step.witness} is applied")
             self._await(lambda: all(map(self._has_ended, self.list("Kustomization"))), "all rests")
 
+    def await_spec(self, name, generation):
+        """Wait until kustomize-controller has written this generation of a HelmRelease."""
+        self._await(
+            lambda: self.get("HelmRelease", name).get("metadata", {}).get("generation") == int(generation),
+            f"{name} is applied",
+        )
+
+    def await_applied(self, name):
+        self._await(
+            lambda: self._has_ended(self.get("Kustomization", name)), f"{name} has passed its health checks"
+        )
+
+    def await_next_second(self):
+        """Status times have a precision of one second."""
+        started = _now()
+        self._await(lambda: _now() > started, "the next second has begun")
+
     def shows(self, name, says):
         return self.get("ConfigMap", name).get("data", {}).get("says") == says
 
@@ -273,7 +292,7 @@ class Flux:
             self._make("HelmChart", chart, spec={"interval": "1h", **spec["chart"]["spec"]})
             self._await(lambda: self._is_ready(self.get("HelmChart", chart)), "the chart is packed")
             artifact = self.get("HelmChart", chart)["status"]["artifact"]
-            texts = (self.get("ConfigMap", one["name"])["data"]["values.yaml"] for one in spec["valuesFrom"])
+            texts = map(self._read_values, spec["valuesFrom"])
             values = _digest(json.dumps([*map(yaml.safe_load, texts), spec.get("values")]).encode())
             history = release.get("status", {}).get("history", [])
             wanted = {"chartVersion": artifact["revision"], "configDigest": values}
@@ -294,6 +313,10 @@ class Flux:
                 "helmChart": f"{self.namespace}/{chart}",
             }
         self.server.set_status(self._path("HelmRelease", name), status)
+
+    def _read_values(self, reference):
+        values = self.get(reference["kind"], reference["name"])["data"]["values.yaml"]
+        return base64.b64decode(values) if reference["kind"] == "Secret" else values
 
     def _wake(self, kind, name):
         now = str(time.time_ns())

@@ -1,0 +1,171 @@
+"""Determines whether a HelmRelease has been released with the edited values of its ``valuesFrom``.
+
+Secrets are usually not read, so the time at which one was written is known only as a span. A release within that span
+counts if its digest of the values differs from the baseline's. A producer is an object, such as an ExternalSecret,
+from which a controller writes a Secret.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from clusterspec import text
+from clusterspec.changes import fields
+from clusterspec.durations import duration
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups.objects import texts_at
+from clusterspec.health.fields import owner
+from clusterspec.health.references.index import References
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.kube import flux
+from clusterspec.verify.change import NOTHING, Files
+from clusterspec.verify.flux_inputs import Inputs, Setting
+
+_NOT_ABOUT_VALUES = re.compile(
+    r"(?:^|\.)(?:metadata|refresh\w+|resyncInterval|suspend|secretStoreRef|vaultAuthRef|(?:creation|deletion)Policy)\b"
+)
+_TEMPLATE_KEY = "spec.target.template.data."
+_SECRET_NAME_FIELDS = ("spec.secretTemplates.name", "spec.managedSecretReference.secretName")
+"""Where a SopsSecret and an InfisicalSecret name their Secrets."""
+
+
+@dataclass(frozen=True, slots=True)
+class EditedValues:
+    """A ConfigMap or Secret in ``valuesFrom`` that was written between ``earliest`` and ``latest``, where known."""
+
+    object: Ref
+    files: Files
+    earliest: datetime | None
+    latest: datetime | None
+
+
+def find_edited_values(inputs: Inputs, release: flux.HelmRelease) -> Iterator[EditedValues]:
+    """Yield the values that the change has edited, directly or through a producer."""
+    snapshot = inputs.snapshot
+    for ref, key in release.values_from:
+        written = text.moment(fields.last_write(snapshot.get(ref))[0])
+        for setting in inputs.settings([(ref, key)]):
+            span = (written, written) if written else _estimate_write(inputs, setting)
+            yield EditedValues(ref, setting.edit.files, *span)
+        for setting in inputs.settings((producer, "") for producer in _list_producers(snapshot, ref)):
+            if not _may_change_values(inputs, setting, key):
+                continue
+            if written and _has_synced(snapshot.get(setting.object)):
+                yield EditedValues(ref, setting.edit.files, written, written)
+            else:
+                yield EditedValues(ref, setting.edit.files, setting.written, None)
+
+
+def find_unreleased(
+    inputs: Inputs, ref: Ref, edited: Sequence[EditedValues], last_attempt: datetime | None
+) -> Ref | None:
+    """Return a ConfigMap or Secret whose new values a HelmRelease has not used yet."""
+    # `flux reconcile` makes helm-controller read the values, but equal values lead to no release.
+    requested = text.moment(flux.HelmRelease(inputs.snapshot.get(ref)).last_request)
+    has_new_digest = _has_new_values_digest(inputs, ref)
+    for values in edited:
+        if values.earliest is None or (requested and requested >= (values.latest or values.earliest)):
+            continue
+        if last_attempt and last_attempt >= values.earliest:
+            is_released = has_new_digest is not False or bool(values.latest and last_attempt >= values.latest)
+        else:
+            # A later commit to the same Kustomization moves the span past the release.
+            is_estimate = values.earliest != values.latest
+            is_released = has_new_digest and is_estimate and _is_only_edit(inputs, ref, edited)
+        if not is_released:
+            return values.object
+    return None
+
+
+def _has_new_values_digest(inputs: Inputs, ref: Ref) -> bool | None:
+    comparison = inputs.change.comparison
+    if not (comparison and comparison.before and comparison.before.key == comparison.now.key):
+        return None
+    old, new = comparison.before.objects.get(ref), comparison.now.objects.get(ref)
+    return old.values_digest != new.values_digest if old and new and old.values_digest else None
+
+
+def _is_only_edit(inputs: Inputs, ref: Ref, edited: Sequence[EditedValues]) -> bool:
+    """Whether one commit to one object is all that can have changed a release's values."""
+    change, files = inputs.change, edited[0].files
+    if len(edited) > 1 or inputs.find_spec_edits(ref) != NOTHING or not (files and change.history):
+        return False
+    paths = (f":(top,literal){file}" for file in files)
+    return (
+        len(change.history.git_output("rev-list", f"{change.since}..{change.commit}", "--", *paths).split())
+        == 1
+    )
+
+
+def _estimate_write(inputs: Inputs, setting: Setting) -> tuple[datetime | None, datetime | None]:
+    """Return the span of the reconciliation that wrote an object, or no times if it changed nothing.
+
+    kustomize-controller stamps its history after the health checks. With ``wait: true``, that is after the release.
+    """
+    kustomization = flux.Kustomization(inputs.snapshot.get(setting.applier or setting.object))
+    fetched = flux.Source(inputs.snapshot.get(kustomization.source)).fetched
+    history = kustomization.history
+    if not history or history[0].revision != kustomization.attempted:
+        return fetched, kustomization.reconciled
+    entry = tables(table(kustomization.item, "status").get("history"))[0]
+    ended = text.moment(flux.field(entry, "firstReconciled"))
+    previous = history[1].last if history[1:] else None
+    baseline = text.moment(inputs.change.before.taken) if inputs.change.before else None
+    if ended and ended == history[0].last:
+        return (ended - duration(entry.get("lastReconciledDuration"))).replace(microsecond=0), ended
+    if ended and previous and previous > ended:
+        # A revert reuses the entry of the earlier, identical content.
+        ended = history[0].last
+    elif ended and baseline and ended < baseline:
+        return None, None
+    # A later reconciliation has overwritten the duration.
+    return fetched if fetched and ended and fetched <= ended else previous or baseline, ended
+
+
+def _list_producers(snapshot: Snapshot, secret: Ref) -> list[Ref]:
+    """Return the objects from which a Secret is written, and the ConfigMaps that hold their templates."""
+    if secret.kind != "Secret":
+        return []
+    candidates = (
+        owner(snapshot, secret),
+        Ref("OnePasswordItem", secret.namespace, secret.name),
+        *snapshot.derived(References).makers.get(secret, ()),
+        *(
+            ref
+            for kind in ("SopsSecret", "InfisicalSecret")
+            for ref, item in snapshot.of(kind, secret.namespace).items()
+            if secret.name in texts_at(item, *_SECRET_NAME_FIELDS)
+        ),
+    )
+    # The edit of a SealedSecret is already found, key by key, as an edit of its Secret.
+    producers = {ref for ref in candidates if ref and ref in snapshot.objects and ref.kind != "SealedSecret"}
+    templates = {
+        Ref("ConfigMap", secret.namespace, name)
+        for producer in producers
+        for name in texts_at(snapshot.get(producer), "spec.target.template.templateFrom.configMap.name")
+    }
+    return sorted(producers | templates)
+
+
+def _may_change_values(inputs: Inputs, producer: Setting, key: str) -> bool:
+    differences = inputs.change.comparison.differences if inputs.change.comparison else ()
+    paths = [
+        field.path for change in differences if change.object == producer.object for field in change.fields
+    ]
+    return any(
+        path == f"{_TEMPLATE_KEY}{key}"
+        if path.startswith(_TEMPLATE_KEY)
+        else not _NOT_ABOUT_VALUES.search(path)
+        for path in paths or producer.edit.keys
+    )
+
+
+def _has_synced(producer: JsonObject) -> bool:
+    """Whether a producer reports its current generation. External Secrets writes "GENERATION-HASH"."""
+    synced = flux.field(producer, "status", "syncedResourceVersion").partition("-")[0]
+    generation = synced or flux.field(producer, "status", "observedGeneration")
+    return bool(generation) and generation == flux.field(producer, "metadata", "generation")
