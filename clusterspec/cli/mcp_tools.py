@@ -164,12 +164,18 @@ class Verify(Tool):
     timeout_seconds: int = Field(
         default=600, ge=1, le=_MAX_SECONDS, description="How long to wait for the cluster to settle."
     )
+    allow_data_loss: list[Annotated[str, Field(pattern=r"^[a-z0-9-]{1,63}/[a-z0-9.-]{1,253}$")]] = Field(
+        default=[],
+        max_length=100,
+        description="PVCs, as namespace/name, whose data the user has agreed to delete.",
+    )
 
     def command(self, setting: ServerConfig) -> Command:
         """Build the command without an inventory, whose scenarios would create objects."""
         in_git = any((folder / ".git").exists() for folder in (setting.folder, *setting.folder.parents))
         options = (
             *("--profile=none", f"--timeout={self.timeout_seconds}s", f"--run-dir={setting.out}"),
+            *(f"--allow-data-loss={pvc}" for pvc in self.allow_data_loss),
             *_format_option("revision", self.revision),
             *_format_option("repository", setting.folder if in_git else None),
             *setting.websites("--network=websites"),
@@ -200,6 +206,7 @@ class Verify(Tool):
                 **_STRING_ARRAY,
                 "description": "New problems that the change did not cause.",
             },
+            "removed": {**_STRING_ARRAY, "description": "The objects that the change removed."},
             "observed": {
                 "type": "string",
                 "description": "The checks on which the verdict is based, and those that were skipped.",
@@ -216,7 +223,7 @@ class Verify(Tool):
 class Backups(Tool):
     """List each PVC and database with its backups. Red if a backup fails, is overdue or was removed.
 
-    Call this before a change that may delete or migrate data.
+    Call this before a change that may delete or migrate data. Green does not mean backed up: read `headline`.
     """
 
     namespace: _Namespace = ""
@@ -234,6 +241,8 @@ class Backups(Tool):
             "description": "A row for each PVC and database, with the `state` of its backup.",
         }
         properties = {
+            "headline": {"type": "string"},
+            "without_backup": {"type": "integer", "description": "How many volumes have no complete backup."},
             "data": data,
             "problems": _OBJECT_ARRAY,
             "warnings": _OBJECT_ARRAY,

@@ -7,6 +7,7 @@ This module defines and validates the options; `verifying` implements the workfl
 from __future__ import annotations
 
 import argparse
+import re
 import shutil
 
 from clusterspec.cli import check, parsing, run
@@ -14,7 +15,7 @@ from clusterspec.cli.output import CommandResult, Failure
 
 _HELP_DETAILS = """\
 Waits until Flux or Argo CD has applied the revision and the rollouts have finished, then checks the cluster.
-The result is red only for problems that are new since the last saved run, and unknown if the cluster has not settled.
+The result is red for new problems and lost data until they are fixed, and unknown if the cluster has not settled.
 
 examples:
   git push && clusterspec verify --revision HEAD
@@ -70,6 +71,14 @@ def add(commands: parsing.Commands) -> None:
         choices=("exercised", "answered", "ready"),
         help="make the result unknown if a changed object has weaker evidence than this (default: exercised)",
     )
+    parser.add_argument(
+        "--allow-data-loss",
+        action="append",
+        default=[],
+        type=_parse_pvc,
+        metavar="NAMESPACE/NAME",
+        help="this PVC was deleted or recreated on purpose (repeatable)",
+    )
     run.add_suite(parser)
     parser.add_argument(
         "--commit-status",
@@ -88,6 +97,12 @@ def add(commands: parsing.Commands) -> None:
     check.add_expectations(parser)
     check.add_levels(parser)
     check.add_verbosity(parser)
+
+
+def _parse_pvc(value: str) -> str:
+    if not re.fullmatch(r"[a-z0-9-]+/[a-z0-9.-]+", value):
+        raise argparse.ArgumentTypeError(f"{value!r} is not a PVC in the form NAMESPACE/NAME")
+    return value
 
 
 def _run_verify(args: argparse.Namespace) -> CommandResult:

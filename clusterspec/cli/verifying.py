@@ -39,9 +39,11 @@ from clusterspec.reports.digest import digest
 from clusterspec.reports.model import Scenario
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.state.formats import Newer
 from clusterspec.suites import INVENTORY
-from clusterspec.verify import command, delivery, verdict
+from clusterspec.verify import command, delivery, state_file, verdict
 from clusterspec.verify.baseline import Baseline
+from clusterspec.verify.carry_over import CarryOver
 from clusterspec.verify.commit_statuses import Forge, State
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, VERIFIED, BaselineRun
@@ -185,6 +187,10 @@ def _format_verification(verification: Verification, style: console.Style) -> li
 def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification, Path | None]:
     """Return the verdict and the HTML report of the last run on which it is based."""
     args = request.given
+    try:
+        state_file.require_readable(check.out)
+    except Newer as error:
+        raise Failure(str(error)) from None
     poller = Poller(check.api, check.namespace)
     _require_gitops(request, poller)
     baseline_run, command_error = _run_with_baseline(request, check) if args.passed else (None, "")
@@ -206,12 +212,21 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
         _preload_network_modules if args.network or request.inventory else None,
     )
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
-        return _evaluate_change(
+        verification, page = _evaluate_change(
             request,
             check,
             verdict.Evidence(observation, (), (), request.history, target, command_error),
             Path(folder),
         )
+    carry_over = CarryOver(
+        observation,
+        check.out,
+        check.access.cluster_name,
+        request.history,
+        check.owner.accepted,
+        args.allow_data_loss,
+    )
+    return carry_over.complete(verification, check.redactor), page
 
 
 def _preload_network_modules() -> None:
@@ -299,8 +314,8 @@ def _run_changed_cron_jobs(
 
 
 def _may_differ(comparison: Comparison) -> bool:
-    """Return whether objects have changed since the baseline, or there is no baseline to compare with."""
-    return comparison.before is None or bool(comparison.differences)
+    """Return whether objects may have changed since the baseline, or an open problem may have been fixed."""
+    return comparison.before is None or bool(comparison.differences or comparison.scenarios_to_repeat)
 
 
 def _check_network(

@@ -98,6 +98,7 @@ def _run_scenarios(
     plugins: Sequence[object] = (),
 ) -> ScenarioRun:
     options = [*options, "--without-refresh", "--quick-first"]
+    options += (f"--also-select={scenario}" for scenario in comparison.scenarios_to_repeat)
     for name, fingerprint in (("before", comparison.before), ("now", comparison.now)):
         if comparison.before and fingerprint:
             changes.save(fingerprint, folder / name)

@@ -3,7 +3,7 @@
 ``verify`` passes these hidden pytest options. ``--touched`` is given twice and names the fingerprint files (summaries
 of the cluster's desired state) from before and after the change. ``--with-websites`` also selects the scenarios that
 check all websites. ``--slow-from`` deselects scenarios expected to take longer than this many seconds, and
-``--slow-ones`` names a file that receives their ids.
+``--slow-ones`` names a file that receives their ids. ``--also-select`` adds a scenario by its id.
 """
 
 from __future__ import annotations
@@ -34,6 +34,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     declare = partial(parser.getgroup("clusterspec").addoption, help=argparse.SUPPRESS)
     declare("--touched", action="append", type=Path)
     declare("--with-websites", action="store_true")
+    declare("--also-select", action="append", default=[])
     declare("--quick-first", action="store_true")
     declare("--slow-from", type=float)
     declare("--slow-ones", type=Path)
@@ -94,7 +95,10 @@ def _select_affected(
     dependencies = ScenarioDependencies(after, flatten_inventory(inventory), before)
     changed = (difference.object for difference in changes.differences(before, after))
     affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
-    always_selected_ids = _WEBSITE_SCENARIOS if config.getoption("with_websites") else ()
+    always_selected_ids = {
+        *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
+        *config.getoption("also_select"),
+    }
     return [
         item
         for item, scenario in records.items()

@@ -34,6 +34,7 @@ from clusterspec.verify.revision import History, Target
 from clusterspec.verify.watch import ClusterObservation
 
 _NAMES_SHOWN = 5
+_REMOVED_SHOWN = 20
 _WEBSITE_KINDS = frozenset({"Host", "Name"})
 
 
@@ -53,6 +54,7 @@ class Verification(Digest):
         failed_command: the error of the verified command; "" if it succeeded or there was none.
         coverage: the evidence for each changed object.
         lacks_coverage: whether the result is unknown only because the required coverage was not reached.
+        removed: the objects that the change removed.
 
     """
 
@@ -67,6 +69,7 @@ class Verification(Digest):
     has_settled: bool = False
     coverage: Coverage = field(default_factory=Coverage)
     lacks_coverage: bool = False
+    removed: tuple[str, ...] = ()
 
     @property
     def headline(self) -> str:
@@ -109,6 +112,7 @@ class Verification(Digest):
             "mended": _format_causes(self.mended),
             "still_there": _format_causes(self.still_there),
             "unrelated": _format_causes(self.unrelated),
+            "removed": _shorten_names(self.removed, _REMOVED_SHOWN),
             "observed": self.observed,
             "coverage": self.coverage.to_json(),
             "pending": list(self.pending[:_NAMES_SHOWN]),
@@ -124,6 +128,8 @@ class Verification(Digest):
         yield from (
             f"{label}: {'; '.join(_format_causes(causes))}" for label, causes in kinds.items() if causes
         )
+        if self.removed:
+            yield f"removed: {'; '.join(_shorten_names(self.removed, _REMOVED_SHOWN))}"
         label = "not applied" if self.has_settled else "not settled"
         yield from (f"{label}: {pending}" for pending in self.pending[:_NAMES_SHOWN])
         if rest := self.pending[_NAMES_SHOWN:]:
@@ -136,8 +142,12 @@ def _format_causes(causes: Sequence[Cause]) -> list[str]:
         f"{cause.object}: {format_reason(cause.reason)}" if cause.object else cause.message
         for cause in causes
     ]
-    more = len(names) - _NAMES_SHOWN
-    return [*map(text.first_line, names[:_NAMES_SHOWN]), *([f"{more:,} more"] if more > 0 else ())]
+    return _shorten_names(names, _NAMES_SHOWN)
+
+
+def _shorten_names(names: Sequence[str], limit: int) -> list[str]:
+    more = len(names) - limit
+    return [*map(text.first_line, names[:limit]), *([f"{more:,} more"] if more > 0 else ())]
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,6 +208,7 @@ def decide(evidence: Evidence) -> Verification:
         pending=pending,
         failed_command=failed_command,
         observed=observed.summarize_coverage(observation.snapshot, evidence.scenarios, evidence.left_out),
+        removed=observation.comparison.removed,
         has_settled=not observation.pending,
         coverage=measure_coverage(
             observation.snapshot,
