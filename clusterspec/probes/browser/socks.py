@@ -15,7 +15,7 @@ import struct
 import threading
 from typing import TYPE_CHECKING, cast
 
-from clusterspec.probes import deadlines
+from clusterspec.probes import contacts, deadlines
 from clusterspec.probes.outcomes import (
     CannotObserve,
     NetworkFailure,
@@ -141,6 +141,7 @@ class Relay:
             try:
                 with self._lock:
                     self._failures.pop((host, port), None)
+                contacts.record_request(host)
                 _send_reply(client, _GRANTED)
                 _relay_bytes(client, server)
             finally:
