@@ -25,6 +25,7 @@ from clusterspec.regressions.rules import NEW_ERROR_LOGGED
 from clusterspec.regressions.signals import Signal, Signals, hash_text, poll_until
 
 _TAIL_LINES = 300
+_MAX_SIBLINGS = 10
 _MAX_KNOWN_ERRORS = 100
 _WATCH_SECONDS = 21
 _QUIET_PERIOD = timedelta(seconds=5)
@@ -80,11 +81,15 @@ class _ContainerErrors:
         except NotRead as error:
             return Signal(self._name, (self._workload,), "unknown", error.why.value)
 
-    def _read_errors(self) -> Errors:
+    def _read_errors(self, pod: Ref | None = None) -> Errors:
         last_read = text.moment(self._memory.get("read", ""))
         since = {"sinceTime": text.timestamp(last_read - _RECENT_PERIOD)} if last_read else {}
         log = self._context.logs.read(
-            self._run, tailLines=_TAIL_LINES, limitBytes=600_000, timestamps="true", **since
+            Run(pod or self._run.pod, self._run.container),
+            tailLines=_TAIL_LINES,
+            limitBytes=600_000,
+            timestamps="true",
+            **since,
         )
         errors = defaultdict[str, list[Line]](list)
         for line in lines.list_own_errors(lines.parse_timestamped(log)):
@@ -100,6 +105,7 @@ class _ContainerErrors:
                 for digest in errors
                 if errors[digest][-1].at > self._settled - _RECENT_PERIOD and len(errors[digest]) > 1
             ),
+            "pod": self._run.pod.name,
             "read": text.timestamp(self._settled),
         }
         if recurring := self._watch({digest: errors[digest] for digest in new}):
@@ -108,13 +114,21 @@ class _ContainerErrors:
             # A new version or log format rewords the errors that a container has always had.
             earlier = self._memory.get("recent", "").split()
             may_be_reworded = bool(earlier) and errors.keys().isdisjoint(earlier)
-            if "reported" in self._memory or not may_be_reworded:
+            if "reported" in self._memory or (not may_be_reworded and self._has_comparable_baseline(digest)):
                 return replace(signal, state="broken", memory={"reported": " ".join(recurring)})
             return replace(signal, memory=memory)
         for digest, subject in () if "reported" in self._memory else new.items():
             if self._is_notable(errors[digest][-1]):
                 return replace(self._report(subject, errors[digest], "has logged"), memory=memory)
         return Signal(self._name, (self._workload,), "works", memory=memory)
+
+    def _has_comparable_baseline(self, digest: str) -> bool:
+        """Rule out an old error of only some replicas, such as the leader, whose logs were never read."""
+        pods = self._context.snapshot.derived(Pods).alive(self._workload)
+        siblings = [ref for ref, pod in pods if ref != self._run.pod and is_ready(pod)]
+        return self._memory.get("pod") == self._run.pod.name or all(
+            digest in self._read_errors(sibling) for sibling in siblings[:_MAX_SIBLINGS]
+        )
 
     def _find_subject(self, digest: str, occurrences: list[Line]) -> Ref | None:
         """Return the object that links a new error to the change; None if the error is old or unrelated."""
@@ -160,7 +174,7 @@ class _ContainerErrors:
         )
 
     def _watch(self, errors: Errors) -> Errors:
-        """Return the errors that recur after the recovery period, while no request of ours provokes them."""
+        """Return the errors that recur after the recovery period."""
         thresholds = {
             digest: max(occurrences[-1].at, self._settled + _RECOVERY_PERIOD)
             for digest, occurrences in errors.items()

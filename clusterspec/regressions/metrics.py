@@ -35,7 +35,8 @@ _URL_SECRETS = re.compile(r"(?<=//)[^/\s]*@|\?[^\s\"]*")
 
 def observe_metrics(context: Context, before: Signals) -> Iterator[Signal]:
     """Query each Prometheus. After a change, wait for it to reload and to scrape the affected targets."""
-    if context.snapshot.namespace:
+    images = (image for pod in context.snapshot.of("Pod") for image in context.list_images(pod))
+    if context.snapshot.namespace or not any(image.endswith("prometheus") for image in images):
         return
     for server in firing.find_prometheus_servers(context.api):
         yield from PrometheusSignals(context, server, before).observe()

@@ -61,6 +61,16 @@ def test_only_a_new_lasting_error_near_the_change_is_a_problem(
     assert message not in str(run.result), "only the redacted logs of a snapshot may be quoted"
 
 
+@pytest.mark.parametrize(("failing_pods", "finding"), [("ab", NEW), ("a", f"{NEW} (warning)")])
+def test_an_error_of_only_one_new_replica_may_be_old(world, failing_pods, finding):
+    run, log = Runs(world, errors.observe_errors), wiki_log(QUEUE, ONGOING)
+    assert run(*workload(), logs=wiki_log(), at=EARLIER) == []
+    *objects, pod = workload(image="wiki:2")
+    pods = [{**pod, "metadata": {**pod["metadata"], "name": name}} for name in "ab"]
+    logs = SimpleNamespace(read=lambda run, **_: log.read(run) if run.pod.name in failing_pods else "")
+    assert run(*objects, *pods, logs=logs, at=SETTLED) == [finding]
+
+
 def test_a_reported_error_is_followed_until_it_stops_and_is_new_again_afterwards(world):
     run = Runs(world, errors.observe_errors)
     steps = [

@@ -85,3 +85,15 @@ def test_a_refused_layer_names_the_limit_and_leaves_no_project(harbor, images):
 def test_only_the_projects_of_ended_runs_are_swept(harbor, images):
     assert list(images.sweep()) == [LEFT]
     assert harbor.deleted == [f"{LEFT}/repositories/pushed", LEFT]
+
+
+def test_a_lost_upload_points_to_the_replicas_and_not_to_the_size_limit(harbor, images, monkeypatch):
+    def request(vantage, method, url, **options):
+        if method == "PUT":
+            return http.Response(404, body=b'{"errors": [{"code": "BLOB_UPLOAD_INVALID"}]}')
+        return harbor.request(vantage, method, url, **options)
+
+    monkeypatch.setattr(http, "request", request)
+    with pytest.raises(Found) as raised:
+        images.make(1, "amd64")
+    assert "replicas, give them the same `http.secret`" in raised.value.findings[0].remediation
