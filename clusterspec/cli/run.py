@@ -43,6 +43,16 @@ def add(commands: parsing.Commands) -> None:
         action="store_true",
         help="only test the prerequisites of a run and report the missing ones",
     )
+    parser.add_argument(
+        "--create-canaries", action="store_true", help="create the selected canaries that have no record yet"
+    )
+    parser.add_argument(
+        "--reset-canary",
+        action="append",
+        default=[],
+        metavar="SCENARIO",
+        help="replace this scenario's canary with a new one (repeatable)",
+    )
 
 
 def add_suite(parser: parsing.Parser) -> None:
@@ -163,7 +173,10 @@ def _run_scenarios(args: argparse.Namespace) -> CommandResult:
         *("-q", "--no-header"),
         *session.build_pytest_options(args),
         *([f"--repository={args.repository}"] if args.repository else []),
+        *(["--create-canaries"] if args.create_canaries else []),
+        *(f"--reset-canary={selector}" for selector in args.reset_canary),
     ]
+    args.scenarios = args.scenarios or args.reset_canary
     session_result = session.run(
         [*arguments, *build_selection_options(args)], cache=None if args.no_report else cache
     )

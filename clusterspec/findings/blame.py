@@ -29,8 +29,13 @@ def blaming(rule: Rule, subject: Ref, remediation: str | None = None) -> Generat
     except AssertionError as failure:
         if not isinstance(failure, Found) and get_attached_finding(failure) is None:
             message = str(failure).partition("\n")[0]
-            setattr(failure, _FINDING_ATTRIBUTE, Finding.of(rule, subject, message, remediation=remediation))
+            attach_finding(failure, Finding.of(rule, subject, message, remediation=remediation))
         raise
+
+
+def attach_finding(failure: AssertionError, finding: Finding) -> None:
+    """Attach a finding to a failure, in place of any earlier one."""
+    setattr(failure, _FINDING_ATTRIBUTE, finding)
 
 
 def get_attached_finding(failure: BaseException) -> Finding | None:

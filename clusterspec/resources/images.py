@@ -103,13 +103,13 @@ class Images(NamedResourceFactory[str]):
             raise CannotObserve(f"the registry {self._host}", self._vantage.name, str(system_info))
         return "auth_mode" in (parse_json_object(system_info.body) or {})
 
-    def make(self, megabytes: int, architecture: str) -> str:
+    def make(self, megabytes: int, architecture: str, name: str = "") -> str:
         """Push an image, register it for cleanup, and return its reference by digest.
 
         Raises `Found` (a failed check) if the registry rejects the image, or `CannotObserve` if the push cannot be
         tested.
         """
-        harbor, name = self._is_harbor, self.run.new_name()
+        harbor, name = self._is_harbor, name or self.run.new_name()
         repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _build_layer(megabytes)
         blob, rootfs = gzip.compress(layer, 0, mtime=0), {"type": "layers", "diff_ids": [digest(layer)]}
         # The label makes the image unique, so no node has it cached.
@@ -137,6 +137,27 @@ class Images(NamedResourceFactory[str]):
             _MANIFEST_MEDIA_TYPE,
         )
         return f"{self._host}/{repository}@{digest(manifest)}"
+
+    def has_image(self, reference: str) -> bool:
+        """Return whether the manifest and the blobs of an image from `make` are intact. Raises CannotObserve."""
+        repository, _, manifest_digest = reference.partition("/")[2].partition("@")
+
+        def download(kind: str, expected_digest: str) -> Response:
+            statuses = (*_SUCCESS_OR_NOT_FOUND, *http.REDIRECTS)
+            return self._request_expecting("GET", f"/v2/{repository}/{kind}/{expected_digest}", statuses)
+
+        # Without this request, a proxy's 404 response would count as a missing image.
+        self._request_expecting("GET", "/v2/", (HTTPStatus.OK,))
+        manifest = download("manifests", manifest_digest).body
+        if digest(manifest) != manifest_digest:
+            return False
+        document = json.loads(manifest)
+        for descriptor in (document["config"], *document["layers"]):
+            blob = download("blobs", descriptor["digest"])
+            # A registry with an object store redirects to a blob that it has.
+            if blob.status not in http.REDIRECTS and digest(blob.body) != descriptor["digest"]:
+                return False
+        return True
 
     def _push(
         self, method: str, path: str, body: bytes = b"", kind: str = "application/octet-stream"

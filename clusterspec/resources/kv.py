@@ -50,7 +50,7 @@ class ScratchKv:
         self, name: str, values: dict[str, str], after: int | None = None
     ) -> int | NetworkFailure:
         """Write a secret. If `after` is set, Vault writes only if that is the current version."""
-        reply = _call_kv_api(self._servers, "create_or_update_secret", self.path(name), values, after)
+        reply = call_kv_api(self._servers, "create_or_update_secret", self.path(name), values, after)
         return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
 
 
@@ -88,7 +88,7 @@ class KvFolders(NamedResourceFactory[ScratchKv]):
         return [] if reply is None else list(reply["data"]["keys"])
 
     def _call(self, method: str, path: str) -> Any:
-        reply = _call_kv_api(self._servers, method, path)
+        reply = call_kv_api(self._servers, method, path)
         if isinstance(reply, VaultRefused) and reply.status == _NOT_FOUND:
             return None
         if isinstance(reply, NetworkFailure):
@@ -96,8 +96,11 @@ class KvFolders(NamedResourceFactory[ScratchKv]):
         return reply
 
 
-def _call_kv_api(servers: VaultServers, method: str, *arguments: object) -> Any:
+def call_kv_api(servers: VaultServers, method: str, *arguments: object, **options: object) -> Any:
+    """Call a method of hvac's KV version 2 client, and return its response or a `NetworkFailure`."""
     return vault.ask(
         servers.client(),
-        lambda client: getattr(client.secrets.kv.v2, method)(*arguments, mount_point=servers.engine),
+        lambda client: getattr(client.secrets.kv.v2, method)(
+            *arguments, mount_point=servers.engine, **options
+        ),
     )

@@ -69,7 +69,16 @@ class Zones(NamedResourceFactory[ScratchZone]):
 
     def make(self) -> ScratchZone:
         """Generate a zone name and register it for clean-up. `ScratchZone.fill` creates the zone on the server."""
-        return ScratchZone(f"{self._note(self.run.new_name())}{SUFFIX}", self._send)
+        return self.open_zone(self._note(self.run.new_name()))
+
+    def open_zone(self, name: str) -> ScratchZone:
+        """Return the zone with this first label, without registering it for clean-up."""
+        return ScratchZone(f"{name}{SUFFIX}", self._send)
+
+    def list_record_data(self, name: str) -> set[str]:
+        """Return the data of the records in the zone with this first label; empty if there is no such zone."""
+        rrsets = self._send("GET", f"/zones/{name}{SUFFIX}")["rrsets"] if name in self._found() else ()
+        return {record["content"] for rrset in rrsets for record in rrset["records"]}
 
     def _found(self) -> list[str]:
         """List the temporary zones that exist on the server, without their suffix, for clean-up."""

@@ -200,6 +200,7 @@ class Run:
 
     def _plant_sentinels(self) -> str:
         planted = sentinels.plant(self.site.rebuild, self.site.guard(self.journal).protect)
+        sentinels.keep_canary_records(self.site.inventory)
         self.journal.write("sentinels", planted=planted)
         return f"{len(planted)} planted"
 

@@ -11,11 +11,15 @@ from __future__ import annotations
 import secrets
 import subprocess
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, nullcontext, suppress
 from typing import get_args
 
+from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild, Sentinel, SentinelName
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning import canaries
+from clusterspec.provisioning.rebuild import live
 
 Variables = Mapping[str, str] | Callable[[Sequence[str]], AbstractContextManager[Mapping[str, str]]] | None
 _TIMEOUT_SECONDS = 600
@@ -39,6 +43,17 @@ def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
             )
         planted[name] = text
     return planted
+
+
+def keep_canary_records(inventory: Inventory) -> None:
+    """Copy the canary records to this machine, so that the first run on the new cluster requires the old data."""
+    cluster = inventory.cluster
+    if cluster.canaries and cluster.identity:
+        # A cluster that is rebuilt because it is broken may not respond.
+        with suppress(CannotObserve):
+            canaries.copy_records(
+                live.api(inventory), canaries.get_state_folder(cluster.name), cluster.identity
+            )
 
 
 def find_lost_sentinels(

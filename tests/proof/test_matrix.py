@@ -157,6 +157,10 @@ def _prove(kept: Kept, batch: Batch, names: list[Name], workers: int) -> None:
     """Run these scenarios with the faults in the lab, and judge the run."""
     modules, only = sorted({f"steps/{name.feature}.py" for name in names}), set(map(str, names))
     _settle(kept, batch)
+    if canaries := [str(name) for name in names if "canary" in SCENARIOS[name].tags]:
+        # A canary can only notice a loss if it existed before the fault.
+        before = kept.specification("steps/platform/canaries.py", only=canaries)
+        assert before.code == 0, before.end
     outcome = kept.specification(*modules, faults=[each.slug for each in batch], only=only, workers=workers)
     _judge(outcome, batch)
     assert set(outcome.verdicts) == only, outcome.end

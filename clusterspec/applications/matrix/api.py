@@ -12,6 +12,7 @@ import hashlib
 import hmac
 import json
 import secrets
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
@@ -40,7 +41,7 @@ from clusterspec.probes.oidc.walk import Page, Walker, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Generator, Mapping
     from pathlib import Path
 
     from clusterspec.applications.application import Administration
@@ -200,6 +201,16 @@ def remove(administration: Administration, username: str) -> None:
     profile_path = f"{_CLIENT_API}/profile/{quote(user)}"
     if administration.call("GET", profile_path, expected=range(1000))[0] == NOT_FOUND:
         return
+    with open_temporary_admin(administration) as headers:
+        try:
+            _remove_room_and_files(administration, user, headers)
+        finally:
+            _deactivate(administration, user, headers)
+
+
+@contextmanager
+def open_temporary_admin(administration: Administration) -> Generator[Mapping[str, str]]:
+    """Register an administrator, yield the headers with its token, and deactivate it afterwards."""
     register_path = "/_synapse/admin/v1/register"
     _, challenge = administration.call("GET", register_path)
     temporary_admin = f"clusterspec-helper-{secrets.token_hex(4)}"
@@ -211,12 +222,9 @@ def remove(administration: Administration, username: str) -> None:
     token = administration.secret(f"the token of {temporary_admin}", str(created["access_token"]))
     headers = {"Authorization": f"Bearer {token.reveal()}"}
     try:
-        _remove_room_and_files(administration, user, headers)
+        yield headers
     finally:
-        try:
-            _deactivate(administration, user, headers)
-        finally:
-            _deactivate(administration, created["user_id"], headers)
+        _deactivate(administration, created["user_id"], headers)
 
 
 def _deactivate(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
