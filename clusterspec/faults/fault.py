@@ -30,6 +30,7 @@ _WEBSITE_FEATURE = "networking/websites"
 _MONITORING_FEATURES = tuple(
     f"observability/{feature}" for feature in ("alerts", "grafana", "logs", "metrics", "strangers", "traces")
 )
+_MONITORING_CANARIES = ("alertmanager-canary", "log-store-canary", "prometheus-canary")
 _HEALTH_FEATURE = "platform/health"
 """The feature that fails when any other object is unhealthy, even an unused one."""
 
@@ -135,7 +136,9 @@ class Fault:
             if self.harmless
             else (_WORKLOAD_SCENARIO, _LISTENER_SCENARIO, _RISK_SCENARIOS, _WEBSITE_FEATURE)
         )
-        monitoring_patterns = _MONITORING_FEATURES if self.watched and not self.harmless else ()
+        monitoring_patterns = (
+            (*_MONITORING_FEATURES, *_MONITORING_CANARIES) if self.watched and not self.harmless else ()
+        )
         return not any(
             map(
                 scenario.matches,

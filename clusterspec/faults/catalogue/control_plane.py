@@ -71,7 +71,7 @@ QUORUM_LOST = Fault(
     object="EtcdMember {name of second control-plane node}",
     # The remaining member still lists all three members, which matches the inventory.
     must_fail=(*_SCENARIOS_NEEDING_API, "etcd-client-certificate", "nodes/high_availability"),
-    may_fail=("vps-route-over-tailnet", "storage/restore"),
+    may_fail=("vps-route-over-tailnet", "storage/restore", "platform/canaries"),
     shows=symptoms.API_SILENT,
     alone=True,
 )
@@ -111,6 +111,7 @@ API_VIP_UNHELD = Fault(
         "api-answers[every control-plane node]",
         "anonymous-request-refused[the API at every control-plane node, the cluster's secrets]",
         "anonymous-request-refused[the API at every control-plane node, its own health]",
+        "platform/canaries",
     ),
     shows=symptoms.API_SILENT,
     alone=True,

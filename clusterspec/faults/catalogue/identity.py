@@ -89,6 +89,7 @@ IDENTITY_PROVIDER_503 = Fault(
         _WEBSITES_ANSWER_VISITOR_SCENARIO,
         "networking/vps_proxy_resilience",
         "workloads-have-pods",
+        "identity-provider-canary",
     ),
     shows=symptoms.detect_provider_status(503),
 )
@@ -289,6 +290,7 @@ PROVIDER_CERTIFICATE_UNTRUSTED = Fault(
         "dns/external_dns",
         "bootstrap/second_run",
         "workloads-have-pods",
+        "identity-provider-canary",
     ),
     shows=symptoms.detect_certificate_chain("identity", by=""),
     alone=True,

@@ -48,6 +48,7 @@ PUBLIC_HOST_FEATURES = (
     "new-image-through-cache",
     "platform/git_server",
     "platform/image_push",
+    *(f"{name}-canary" for name in ("gitea", "identity-provider", "matrix", "registry")),
     VAULT_UI,
 )
 """Features that need DNS or that use an application through its public hostname."""
@@ -77,7 +78,7 @@ PRIMARY_ABSENT = Fault(
         SECONDARY_RECORDS_SCENARIO,
         NEW_NAME,
     ),
-    may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods"),
+    may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods", "powerdns-canary"),
     shows=symptoms.detect_no_pods("powerdns"),
     alone=True,
 )

@@ -50,7 +50,7 @@ POD_ROUTE_MISSING = Fault(
         "pod-to-pod[the first worker, second worker]",
         _POD_TO_SERVICE_SCENARIO,
     ),
-    may_fail=(*_LOAD_BALANCED_SCENARIOS, "storage/restore"),
+    may_fail=(*_LOAD_BALANCED_SCENARIOS, "storage/restore", "platform/canaries"),
 )
 CONTROLLER_WITHOUT_POD_ROUTES = Fault(
     slug="controller_without_pod_routes",
@@ -131,7 +131,14 @@ COREDNS_ABSENT = Fault(
         "bootstrap/second_run",  # a second bootstrap repairs this fault
     ),
     # Pods find PowerDNS, Vault, the identity provider and the Git server by their names.
-    may_fail=(*PUBLIC_HOST_FEATURES, "gitops/*", "secrets/*", "workloads-have-pods", "storage/restore"),
+    may_fail=(
+        *PUBLIC_HOST_FEATURES,
+        "gitops/*",
+        "secrets/*",
+        "workloads-have-pods",
+        "storage/restore",
+        "platform/canaries",
+    ),
     shows=symptoms.detect_no_pods("coredns"),
 )
 METRICS_SERVER_ABSENT = Fault(

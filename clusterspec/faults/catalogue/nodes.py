@@ -86,7 +86,7 @@ WORKER_POWERED_OFF = Fault(
         "units-converge-without-help",
         *_SCENARIOS_NEEDING_SECOND_WORKER,
     ),
-    may_fail=("storage/restore",),
+    may_fail=("storage/restore", "platform/canaries"),
     shows=symptoms.not_ready("second worker"),
     alone=True,
 )
@@ -102,7 +102,7 @@ KUBELET_PAUSED = Fault(
         "nodes-have-roles",
         *_SCENARIOS_NEEDING_SECOND_WORKER,
     ),
-    may_fail=("storage/restore",),
+    may_fail=("storage/restore", "platform/canaries"),
     shows=symptoms.not_ready("second worker"),
     alone=True,
 )
@@ -118,7 +118,7 @@ KUBELET_UNDEAD = Fault(
     cause="zombie-kubelet",
     object="Node {name of second worker}",
     must_fail=_SCENARIOS_NEEDING_SECOND_WORKER,
-    may_fail=("storage/restore",),
+    may_fail=("storage/restore", "platform/canaries"),
     shows=symptoms.detect_missing_node_metrics("second worker"),
     alone=True,
 )
@@ -152,7 +152,7 @@ NODE_ADDRESS_CHANGED = Fault(
         "node-card-single-ipv4",
         "node-single-ipv4",
     ),
-    may_fail=("nodes/*", "networking/*", "observability/*"),
+    may_fail=("nodes/*", "networking/*", "observability/*", "platform/canaries"),
     alone=True,
 )
 NODE_CORDONED = Fault(

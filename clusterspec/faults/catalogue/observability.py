@@ -90,7 +90,12 @@ PROMETHEUS_ABSENT = Fault(
         "notifications-steady",
         "no-critical-alert",
     ),
-    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "workloads-have-pods", "observability/strangers"),
+    may_fail=(
+        _BOOTSTRAP_RERUN_FEATURE,
+        "workloads-have-pods",
+        "observability/strangers",
+        "prometheus-canary",
+    ),
     shows=detect_finding(
         "NoReadyPod", lambda target: prometheus.find_down_targets(monitoring.prometheus(target))
     ),
@@ -249,7 +254,7 @@ LOG_STORE_FULL = Fault(
     cause="StoreFull",
     object="* {logs.service}*",
     must_fail=("logs-have-room", "no-critical-alert", *_LOG_DELIVERY_SCENARIOS),
-    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "namespaces-logged", "pods-logged"),
+    may_fail=(_BOOTSTRAP_RERUN_FEATURE, "namespaces-logged", "pods-logged", "log-store-canary"),
     shows=detect_firing_alert("StoreFull"),
     watched=False,
 )

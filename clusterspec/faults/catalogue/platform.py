@@ -50,6 +50,7 @@ REGISTRY_DOWN = Fault(
         # This feature injects the same fault itself.
         "platform/cache_down",
         "workloads-have-pods",
+        "registry-canary",
     ),
     shows=symptoms.detect_no_pods("registry"),
 )

@@ -56,6 +56,7 @@ VAULT_SERVER_SEALED = Fault(
         _VAULT_CHANGE_REACHES_PODS_SCENARIO,
         "identity/*",
         _BOOTSTRAP_RERUN_FEATURE,
+        "vault-canary",
     ),
 )
 VAULT_SEALED = Fault(
@@ -78,7 +79,14 @@ VAULT_SEALED = Fault(
         "vault-restore",
     ),
     # The third server stays Ready as a standby, and serves the static pages of the UI.
-    may_fail=(VAULT_UI, "identity/*", "networking/public_path", "certificates/*", _BOOTSTRAP_RERUN_FEATURE),
+    may_fail=(
+        VAULT_UI,
+        "identity/*",
+        "networking/public_path",
+        "certificates/*",
+        _BOOTSTRAP_RERUN_FEATURE,
+        "vault-canary",
+    ),
     shows=symptoms.detect_unsynced_secrets("{secret store}", ready=False),
 )
 STORE_UNAUTHENTICATED = Fault(
