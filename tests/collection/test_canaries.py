@@ -129,6 +129,8 @@ def test_malformed_scenarios_are_rejected_before_anything_runs(suite):
         "needs the step": ("And the canary is checked in every run", ""),
         "has no creating step": ("When a note is stored", ""),
         "has no Then after": ("Then the note exists", "When a note is stored"),
+        "checks the response to a creating step": ("the note exists", "the response status is 200"),
+        "uses {unique} before": ("Given the", 'Given the base URL is "http://localhost/{unique}"\nAnd the'),
         "must be @conformance": ("@conformance", "@bootstrap"),
     }
     for number, edit in enumerate(mistakes.values()):
