@@ -13,7 +13,7 @@ from tests.apiserver import wiki as application
 
 MANUAL = (paths.ROOT / "docs/your-scenarios.md").read_text(encoding="utf-8")
 FILES = dict(re.findall(r"^`(\S+)`:\n\n```\w+\n(.*?)```", MANUAL, re.DOTALL | re.MULTILINE))
-(EXTRA,) = re.findall(r"```toml\n(.*?)```", MANUAL, re.DOTALL)
+EXTRA, API_INVENTORY = re.findall(r"```toml\n(.*?)```", MANUAL, re.DOTALL)
 EXAMPLE = ("wiki-runs", "wiki-answers", "wiki-certificate", "wiki-admin-needs-login", "wiki-search")
 OF_THE_PLATFORM = "nodes-without-pressure"
 URL, SERVER = "{extra.wiki.url}", 'at the name server "{extra.test.names}"'

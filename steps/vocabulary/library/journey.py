@@ -124,10 +124,6 @@ class Journey:
             self._saved_secrets.append(Secret(name, placeholders.format_value(value)))
             self._secret_hosts[name] = secret_for
 
-    def has_value(self, name: str) -> bool:
-        """Return whether a value has been saved under this name."""
-        return name in self._values
-
     def is_secret(self, name: str) -> bool:
         """Return whether a placeholder stands for a credential or a saved secret."""
         return name in self._secret_hosts or bool(get_credential_name(name))
