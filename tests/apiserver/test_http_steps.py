@@ -133,9 +133,10 @@ CASES = {
     "clean": (
         'Given afterwards, she sends DELETE to "/clean/last?status=404"\n'
         + BASIC
-        + 'And afterwards, she sends DELETE to "/clean/{id}"\nAnd afterwards, she sends DELETE to "/clean/second"\n'
+        + 'And afterwards, she sends DELETE to "/clean/{id}?status=500"\n'
+        'And afterwards, she sends DELETE to "/clean/second"\n'
         'When "bob" sends POST to "/create?status=500"\nThen the response field "id" is saved as "id"\n'
-        'And afterwards, she sends DELETE to "/clean/{late}"\n'
+        'And afterwards, she sends DELETE to "/clean/{late}"\nAnd the base URL is "{extra.app.other}"\n'
         + OK
         + 'And the response body is saved as "late"',
         "fail: HTTP 500",

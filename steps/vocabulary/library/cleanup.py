@@ -5,15 +5,22 @@ from __future__ import annotations
 import contextlib
 import inspect
 import sys
-from collections.abc import Generator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass, field
 
 import pytest
 from pytest_bdd.parser import Step
 from pytest_bdd.utils import get_required_args
 
-from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, LIBRARY, Effect, library_step
-from clusterspec.steps.vocabulary.library.journey import JOURNEY, Actor, Journey, NotSaved, get_item
+from clusterspec.steps.vocabulary.library.declaration import (
+    AFTERWARDS,
+    LIBRARY,
+    Effect,
+    LibraryParser,
+    library_step,
+)
+from clusterspec.steps.vocabulary.library.http_requests import send_request
+from clusterspec.steps.vocabulary.library.journey import JOURNEY, Journey, NotSaved, get_item
 
 _OPEN_BLOCK = pytest.StashKey["_Block | None"]()
 
@@ -23,25 +30,34 @@ class _Block:
     """Consecutive `afterwards` steps, with the user, base URL and headers that applied where they were written."""
 
     request: pytest.FixtureRequest
-    journey: Journey
-    actor: Actor
-    base_url: str
-    headers: dict[tuple[str, str], str]
+    restore_context: Callable[[], None]
     steps: list[tuple[str, dict[str, object]]] = field(default_factory=list[tuple[str, dict[str, object]]])
 
     def run(self) -> None:
-        self.journey.current = self.actor
-        self.actor.base_url = self.base_url or self.actor.base_url
-        self.journey.headers.update(self.headers)
-        try:
-            for text, attachments in self.steps:
+        self.restore_context()
+        # Requests are independent of each other, but a click or a check relies on the step before it.
+        are_independent = all(_find_step(text)[1] is send_request for text, _ in self.steps)
+        failures: list[str] = []
+        for text, attachments in self.steps:
+            try:
                 _run_step(self.request, text, attachments)
-        except NotSaved as error:
-            self.request.getfixturevalue("record")("skipped clean-up", str(error))
+                continue
+            except NotSaved as error:
+                self.request.getfixturevalue("record")(f"skipped clean-up: {text}", str(error))
+            except Exception as error:  # noqa: BLE001 - reported after the remaining steps
+                failures.append(f"{text}: {error}")
+            if not are_independent:
+                break
+        if failures:
+            raise AssertionError("\n".join(failures))
+
+
+def _find_step(text: str) -> tuple[LibraryParser, Callable[..., object]]:
+    return next((parser, function) for parser, function in LIBRARY.items() if parser.is_matching(text))
 
 
 def _run_step(request: pytest.FixtureRequest, text: str, attachments: dict[str, object]) -> None:
-    parser, function = next(entry for entry in LIBRARY.items() if entry[0].is_matching(text))
+    parser, function = _find_step(text)
     offered = {**(parser.parse_arguments(text) or {}), **attachments}
     arguments = {name: offered[name] for name in inspect.signature(function).parameters if name in offered}
     fixtures = {
@@ -72,9 +88,9 @@ def defer_step(
     """
     stash = get_item(request).stash
     if (block := stash.get(_OPEN_BLOCK, None)) is None:
-        block = _Block(request, journey, journey.current, journey.current.base_url, dict(journey.headers))
+        block = _Block(request, journey.capture_context())
         stash[_OPEN_BLOCK] = block
-        journey.add_cleanup(deferred_step, block.run)
+        journey.add_cleanup("afterwards", block.run)
     attachments = (("docstring", docstring), ("datatable", datatable))
     block.steps.append((deferred_step, {name: content for name, content in attachments if content}))
 

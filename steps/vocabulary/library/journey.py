@@ -6,19 +6,26 @@ import secrets
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any, cast
+from typing import Any, Protocol, cast
 from urllib.parse import urlsplit
 
 import pytest
 
 from clusterspec.inventory.users import get_origin, is_allowed
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.secret import Secret, redacted
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import Comparison, parse_comparison
 from clusterspec.steps.vocabulary.sentences import Sentence
 
 JOURNEY = pytest.StashKey["Journey"]()
+
+
+class Secret(Protocol):
+    """A value that is redacted in all output, and that its text form does not show."""
+
+    name: str
+
+    def reveal(self) -> str: ...
 
 
 class NotSaved(LookupError):
@@ -72,7 +79,12 @@ def get_credential_name(placeholder: str) -> str:
 class Journey:
     """Resolves the arguments of library steps, and holds what one step leaves for the next."""
 
-    def __init__(self, sentence: Sentence, read_credential: Callable[[str], str]) -> None:
+    def __init__(
+        self,
+        sentence: Sentence,
+        read_credential: Callable[[str], str],
+        make_secret: Callable[[str, str], Secret],
+    ) -> None:
         self.sentence = sentence
         self.current = Actor("")
         self.cleanups: list[tuple[str, Callable[[], object]]] = []
@@ -80,6 +92,7 @@ class Journey:
         self.headers: dict[tuple[str, str], str] = {}
         """The request headers as written, by user ("" for all users) and lower-case name."""
         self._read_credential = read_credential
+        self._make_secret = make_secret
         self._actors = {"": self.current}
         # The first character is a letter, so the value is valid as a DNS label and as an identifier.
         self._values: dict[str, object] = {"unique": f"u{secrets.token_hex(5)}"}
@@ -99,6 +112,19 @@ class Journey:
         for actor in self._actors.values():
             actor.base_url = url
 
+    def capture_context(self) -> Callable[[], None]:
+        """Return a function that restores the current user, base URLs and headers, for a deferred step."""
+        current, base_url, headers = self.current, self.current.base_url, dict(self.headers)
+        base_urls = {name: actor.base_url for name, actor in self._actors.items()}
+
+        def restore() -> None:
+            self.current = current
+            self.headers.update(headers)
+            for name, actor in self._actors.items():
+                actor.base_url = base_urls.get(name, base_url) or actor.base_url
+
+        return restore
+
     def load_account(self, user: str) -> Account:
         """Load a user's secrets. Raises LeftOut if the inventory has no such user."""
         table = self.sentence.inventory.users[user]
@@ -110,7 +136,7 @@ class Journey:
         if name not in self._credentials:
             if not (value := self._read_credential(name).rstrip("\r\n")):
                 raise ValueError(f"the credential {name} is empty")
-            self._credentials[name] = Secret(name, value)
+            self._credentials[name] = self._make_secret(name, value)
         return self._credentials[name]
 
     def save(self, name: str, value: object, *, secret_for: Sequence[str] | None = None) -> None:
@@ -121,7 +147,7 @@ class Journey:
             self.sentence.values[name] = value
         else:
             self.sentence.values.pop(name, None)
-            self._saved_secrets.append(Secret(name, placeholders.format_value(value)))
+            self._saved_secrets.append(self._make_secret(name, placeholders.format_value(value)))
             self._secret_hosts[name] = secret_for
 
     def is_secret(self, name: str) -> bool:
@@ -130,7 +156,10 @@ class Journey:
 
     def hide_secrets(self, text: str) -> str:
         """Replace this scenario's secrets in a text that is about to be truncated."""
-        return redacted(text, (*self._credentials.values(), *self._saved_secrets))
+        known = (*self._credentials.values(), *self._saved_secrets)
+        for secret in sorted(known, key=lambda secret: -len(secret.reveal())):
+            text = text.replace(secret.reveal(), f"[redacted: {secret.name}]")
+        return text
 
     def get_value(self, name: str, destination: str = "") -> object:
         """Return a placeholder's value. A secret needs a `destination` URL that may receive it."""
@@ -191,16 +220,6 @@ def require_allowed(secret_name: str, url: str, hosts: Sequence[str], setting: s
             "this machine",
             f"{secret_name} was not sent to {get_origin(url)}: {setting} allows {', '.join(hosts) or 'no host'}",
         )
-
-
-@pytest.fixture
-def journey(request: pytest.FixtureRequest, sentence: Sentence) -> Journey:
-    """Return the state that the library steps of this scenario share."""
-    state = Journey(
-        sentence, lambda name: request.getfixturevalue("credential")(name).read_text(encoding="utf-8")
-    )
-    get_item(request).stash[JOURNEY] = state
-    return state
 
 
 def get_item(request: pytest.FixtureRequest) -> pytest.Item:
