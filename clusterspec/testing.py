@@ -33,9 +33,10 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
 from clusterspec.runner.verdicts import NotRun, Unsupported
+from clusterspec.steps.vocabulary.library.browser_sessions import SignedInPage
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence
-from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
+from clusterspec.steps.wiring import CredentialFile, OnNode, Scratch, Wait
 
 __all__ = [
     "FIXTURES",
@@ -48,11 +49,13 @@ __all__ = [
     "LeftOut",
     "NetworkFailure",
     "NotRun",
+    "OnNode",
     "Recorder",
     "Ref",
     "Rule",
     "Scratch",
     "Sentence",
+    "SignedInPage",
     "Timeouts",
     "Unsupported",
     "Vantage",
@@ -73,6 +76,7 @@ __all__ = [
 FIXTURES = (
     *("api", "inventory", "workstation", "internet", "vps", "sentence", "trusted_roots"),
     *("eventually", "holds", "record", "attach", "scratch", "credential", "know"),
+    *("signed_in_page", "node_host", "vault_client"),
 )
 """The names of the fixtures that a step of yours may have as parameters."""
 PROBES = (dns, http, kubernetes, lookup, pages, resources, tcp, tls)
