@@ -19,7 +19,7 @@ LOOKUP = {"id": 7, "text": AWKWARD, "dot": ".", "extra.url": "https://wiki.test/
 
 
 def parse_steps(folder, text):
-    (folder / "a.feature").write_text(f"Feature: A\nScenario: A\n{text}\n", encoding="utf-8")
+    (folder / "a.feature").write_text(f"Feature: A\nScenario: A\nGiven a step\n{text}\n", encoding="utf-8")
     return FeatureParser(str(folder), "a.feature").parse().scenarios["A"].render({}).steps
 
 
