@@ -104,6 +104,7 @@ class PrometheusSignals:
         targets = [*self._read_targets()]
         yield from targets
         yield from self._find_lost_targets(targets)
+        yield from self._read_sample_counts(targets)
         yield from self._read_rules()
         yield from self._read_alert_inputs(targets)
         pods = self._context.snapshot.derived(Pods).of
@@ -191,6 +192,31 @@ class PrometheusSignals:
                 signal.name, signal.objects, state, "it has no target", rule=SIGNAL_LOST, advice=advice
             )
 
+    def _read_sample_counts(self, targets: list[Signal]) -> Iterator[Signal]:
+        """A target is also up if its response is empty, or if relabelling drops every sample."""
+        samples = prometheus.query(
+            self._server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)"
+        )
+        for sample in samples:
+            job = sample.labels.get("job", "")
+            if sources := tuple(
+                ref for target in targets if target.memory["job"] == job for ref in target.objects
+            ):
+                detail = f"a scrape stores {text.pluralize(int(sample.value), 'sample')}"
+                signal = self._build_signal(f"the samples of the job {job}", sources, "works", detail)
+                if sample.value:
+                    yield signal
+                elif previous := self._before.get(signal.name):
+                    # A program that has merely restarted may have nothing to report yet.
+                    is_lost = previous.lost or self._is_reconfigured(*signal.objects)
+                    yield replace(signal, state="broken" if is_lost else "unknown")
+
+    def _is_reconfigured(self, *refs: Ref) -> bool:
+        return any(
+            not change.fields or any(_CONFIGURING_FIELD.search(field.path) for field in change.fields)
+            for change in self._context.scope.find_changes(*refs)
+        )
+
     def _read_rules(self) -> Iterator[Signal]:
         errors = dict[str, str]()
         for rule in (rule for group in rules.groups(self._server) for rule in tables(group.get("rules"))):
@@ -268,15 +294,10 @@ class PrometheusSignals:
             for job, _ in series.list_exposing_targets(self._server, selector.metric)
         ):
             return None
-        changes = self._context.scope.find_changes(*previous.objects)
         # After a mere restart, a gauge may be missing until it is first set.
-        is_reconfigured = any(
-            not change.fields or any(_CONFIGURING_FIELD.search(field.path) for field in change.fields)
-            for change in changes
-        )
-        if previous.lost or (is_reconfigured and exporters):
+        if previous.lost or (exporters and self._is_reconfigured(*previous.objects)):
             return "broken"
-        return "suspect" if changes else None
+        return "suspect" if self._context.scope.find_changes(*previous.objects) else None
 
 
 def _get_pod(target: JsonObject) -> Ref:

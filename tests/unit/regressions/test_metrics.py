@@ -17,6 +17,7 @@ LOST = "Deployment shop/wiki: SignalLost"
 class Prometheus:
     health: str = "up"
     scraped: str = "2999-01-01T00:00:00Z"
+    sample_count: int = 9
     has_pool: bool = True
     has_rule: bool = True
     has_series: bool = True
@@ -24,7 +25,9 @@ class Prometheus:
     rule_file: str = "- alert: QueueFull"
     object = Ref("Pod", "shop", "prometheus-1")
 
-    def json(self, path, **_query):
+    def json(self, path, query="", **_options):
+        if "scrape_samples" in query:
+            return {"data": {"result": [{"metric": {"job": "pods"}, "value": [0, self.sample_count]}]}}
         target = {
             "scrapePool": "pods",
             "labels": {"job": "pods"},
@@ -56,6 +59,8 @@ class Prometheus:
         (Prometheus("down"), "wiki:1", [f"{LOST} (warning)"]),
         (Prometheus("down", "2000-01-01T00:00:00Z"), "wiki:2", []),
         (Prometheus("unknown", "0001-01-01T00:00:00Z"), "wiki:2", []),
+        (Prometheus(sample_count=0), "wiki:2", [LOST]),
+        (Prometheus(sample_count=0), "wiki:1", []),
         (Prometheus(""), "wiki:2", [LOST]),
         (Prometheus("", has_pool=False, has_series=False), "wiki:2", []),
         (Prometheus("", has_series=False), None, []),
