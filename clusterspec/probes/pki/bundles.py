@@ -21,8 +21,13 @@ def merge_with_system_cas(file: Path) -> Generator[Path]:
         extra_cas = x509.load_pem_x509_certificates(file.read_bytes())
     except ValueError:
         raise ValueError("it has no certificate in PEM format") from None
+    trusted_pem = memory.read(authorities.trusted())
+    if all(certificate.public_bytes(Encoding.PEM) in trusted_pem for certificate in extra_cas):
+        # Keep the parent's bundle. Forked workers would share a new one, and the first to exit would delete it.
+        yield authorities.trusted()
+        return
     with NamedTemporaryFile(prefix="clusterspec-authorities-", suffix=".pem") as bundle:
         bundle.writelines(certificate.public_bytes(Encoding.PEM) for certificate in extra_cas)
-        bundle.write(memory.read(authorities.trusted()))
+        bundle.write(trusted_pem)
         bundle.flush()
         yield Path(bundle.name)
