@@ -30,13 +30,12 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.inventory import Inventory
 from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.probes.cluster import labs
-from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Progress
 from clusterspec.provisioning import credentials, kubeconfig
 from clusterspec.reports import console, store
 from clusterspec.reports.digest import digest
-from clusterspec.reports.model import Scenario
+from clusterspec.reports.model import Scenario, Verdict
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state.formats import Newer
@@ -211,11 +210,15 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
         _make_progress_printer(),
         _preload_network_modules if args.network or request.inventory else None,
     )
+    job_results = _run_changed_cron_jobs(args, check, observation) if args.run_cronjobs else []
+    if any(result.verdict is Verdict.PASS for result in job_results):
+        # A completed Job supersedes the CronJob's earlier failure, and may have changed the cluster.
+        observation = watch.settle(args.timeout, _make_progress_printer())
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
         verification, page = _evaluate_change(
             request,
             check,
-            verdict.Evidence(observation, (), (), request.history, target, command_error),
+            verdict.Evidence(observation, (), job_results, request.history, target, command_error),
             Path(folder),
         )
     carry_over = CarryOver(
@@ -246,13 +249,12 @@ def _evaluate_change(
         if args.network and observation.is_final
         else ((), None)
     )
-    change_scenarios = _run_changed_cron_jobs(args, check, observation) if args.run_cronjobs else ()
     facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
     facts |= {VERIFIED: evidence.target.commit} if evidence.target else {}
     recorded = check.record(
         observation.snapshot,
         comparison.now,
-        (*network_scenarios, *change_scenarios),
+        (*network_scenarios, *evidence.scenarios),
         version=check.version(),
         facts=facts,
     )
@@ -309,8 +311,7 @@ def _run_changed_cron_jobs(
     if observation.pending:
         return []
     cron_jobs = cron_runs.find_changed_cron_jobs(observation.snapshot, observation.comparison)
-    uncached_api = Api(check.access.path, check.api.vantage)
-    return cron_runs.run_cron_jobs(uncached_api, cron_jobs, args.timeout, _make_progress_printer())
+    return cron_runs.run_cron_jobs(check.api, cron_jobs, args.timeout, _make_progress_printer())
 
 
 def _may_differ(comparison: Comparison) -> bool:

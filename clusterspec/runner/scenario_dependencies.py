@@ -26,6 +26,7 @@ from clusterspec.diagnosis.known_issue import fill_template
 from clusterspec.faults import catalogue, fault
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import needs
+from clusterspec.probes.contacts import read_contact
 from clusterspec.reports.model import Scenario
 from clusterspec.runner.change_scope import ChangeScope
 from clusterspec.tracing.failed_step import Failure
@@ -82,9 +83,9 @@ class ScenarioDependencies:
         if _HEALTH_TAG in scenario.tags:
             return []
         start_points = (
-            *(Start(Ref.read(name), _NAMED, is_subject=True) for name in scenario.subjects),
+            *(Start(read_contact(name), _NAMED, is_subject=True) for name in scenario.subjects),
             *self._find_in_steps(scenario),
-            *(Start(Ref.read(name), _NEEDED) for name in scenario.contacted if is_journey(scenario)),
+            *(Start(read_contact(name), _NEEDED) for name in scenario.contacted if is_journey(scenario)),
             *(Start(ref, _NAMED, is_subject=True) for ref in self._find_in_titles(scenario)),
             *(Start(ref, _NEEDED, is_subject=True) for ref in self._find_by_needs(scenario)),
             *(

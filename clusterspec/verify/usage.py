@@ -16,6 +16,7 @@ from clusterspec.changes.suspects import Starts
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import Pods
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.probes.contacts import read_contact
 from clusterspec.reports.model import Scenario
 from clusterspec.websites import promises, served
 
@@ -52,7 +53,7 @@ class Usage:
     def add_scenario(self, scenario: Scenario, find_starts: Starts) -> None:
         """Count a scenario whose result says something about the change."""
         workloads = self._snapshot.derived(Pods).workload
-        contacted = [workloads.get(ref, ref) for ref in map(Ref.read, scenario.contacted)]
+        contacted = [workloads.get(ref, ref) for ref in map(read_contact, scenario.contacted)]
         subjects = [start.ref for start in find_starts(scenario) if start.is_subject]
         websites = [ref for ref in contacted if ref.kind == "Host" and ref.name not in self._addresses]
         if scenario.is_custom or scenario.subjects:

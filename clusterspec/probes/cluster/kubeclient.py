@@ -11,7 +11,7 @@ import kubernetes.client
 import urllib3
 
 from clusterspec.kube.ports import API_PORT
-from clusterspec.probes import memory
+from clusterspec.probes import contacts, memory
 from clusterspec.probes.cluster import kubeauth
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network.pools import Burst, dial_from
@@ -50,6 +50,7 @@ def _configure(configuration: Any, kubeconfig: Kubeconfig, address: str | None) 
     cluster = kubeconfig.cluster
     scheme = kubeconfig.server.partition("://")[0]
     configuration.host = kubeconfig.server if address is None else f"{scheme}://{_add_default_port(address)}"
+    contacts.ignore_api_server(configuration.host)
     configuration.retries = False
     configuration.connection_pool_maxsize = _POOL_SIZE
     configuration.verify_ssl = cluster.get("insecure-skip-tls-verify") is not True

@@ -179,7 +179,9 @@ class _AnnounceCredentialsMixin:
         headers: dict[str, str] = kwargs.get("headers") or {}
         sent.announce_request(headers, kwargs.get("body"))
         path = kwargs.get("url") or request[1]
-        contacts.record_request(headers.get("Host") or cast("Any", self).host, path)
+        pool: Any = self
+        host = f"[{pool.host}]" if ":" in pool.host else pool.host
+        contacts.record_request(headers.get("Host") or f"{host}:{pool.port}", path)
         return cast("Any", super()).urlopen(*request, **kwargs)
 
 

@@ -76,6 +76,9 @@ JOURNEY = make_scenario(is_custom=True, contacted=(HOST,))
     ("scenario", "level"),
     [
         pytest.param(JOURNEY, "exercised", id="journey"),
+        pytest.param(
+            make_scenario(is_custom=True, contacted=("Host web.shop.svc",)), "exercised", id="Service"
+        ),
         pytest.param(make_scenario(is_custom=True, contacted=("Pod shop/web-0",)), "exercised", id="pod"),
         pytest.param(
             make_scenario(is_custom=True, subjects=("Deployment shop/web",)), "ready", id="only read"

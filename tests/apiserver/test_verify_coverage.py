@@ -1,0 +1,141 @@
+"""Change coverage of `clusterspec verify`, with a real API server and websites on loopback.
+
+The tests stand in for Flux, the kubelet and the Job controller.
+"""
+
+import contextlib
+import json
+import threading
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from clusterspec import suites
+from clusterspec.changes import key
+from tests.apiserver.objects import condition
+from tests.apiserver.site import ago
+from tests.apiserver.test_verify_network import Home
+from tests.unit.probes.servers import Authority
+from tests.unit.websites.shop import AUTH, Shop
+from tests.unit.websites.world import WIKI, World
+
+JOBS = "/apis/batch/v1/namespaces/shop/jobs"
+FEATURE = f"""\
+@conformance @smoke
+Feature: The shop
+  @id:wiki-journey
+  Scenario: An article can be read
+    Given the base URL is "{{extra.site.url}}"
+    When the client sends GET to "/article"
+    Then the response body contains "Welcome"
+
+  @id:wiki-runs
+  Scenario: The pods run
+    Then the Deployment "shop/wiki" is available
+
+  @id:other-journey
+  Scenario: The other application responds
+    When the client sends GET to "https://{AUTH}/"
+    Then the response status is 200
+"""
+HEALTHY = Shop(answers=(("/article", (200, {}, b"Welcome")),))
+
+
+@pytest.fixture(scope="module")
+def cluster(apiserver, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("coverage")
+    with contextlib.ExitStack() as stack:
+        yield Home(apiserver, folder, World(Authority.made(folder, "own"), stack))
+
+
+@pytest.fixture
+def home(cluster, monkeypatch):
+    monkeypatch.setenv(key.VARIABLE, "k" * key.SHORTEST_CHARACTERS)
+    cluster.push(HEALTHY, "restore the shop")
+    cluster.run("check", "--network=websites")
+    return cluster
+
+
+def index_coverage(result):
+    return {entry["object"]: entry for entry in result["coverage"]["objects"]}
+
+
+@contextlib.contextmanager
+def finish_jobs(server, *conditions, **status):
+    """Give every new Job a final status."""
+    stop = threading.Event()
+    status |= {"startTime": ago(2), "conditions": [condition(name, "True") for name in conditions]}
+
+    def reconcile():
+        while not stop.wait(0.5):
+            for job in server.request("GET", JOBS)["items"]:
+                if not job["status"]:
+                    server.set_status(f"{JOBS}/{job['metadata']['name']}", status)
+
+    controller = threading.Thread(target=reconcile)
+    controller.start()
+    try:
+        yield
+    finally:
+        stop.set()
+        controller.join()
+
+
+def test_an_anonymous_request_and_old_pods_are_gaps(home):
+    callback = "https://{wiki}/callback?"
+    home.push(replace(HEALTHY, paths=("/", "/api"), callback=callback, registered=callback), "add an API")
+    result = home.verify("--network=websites")
+    assert (result["exit_status"], result["coverage"]["summary"]) == (
+        0,
+        "3 of 3 changed objects were not tested",
+    )
+    coverage = index_coverage(result)
+    assert coverage["HTTPRoute shop/wiki"]["evidence"] == "answered"
+    assert coverage["ConfigMap shop/wiki"]["evidence"] == "not-run"
+    assert "rollout restart deployment/wiki" in coverage["ConfigMap shop/wiki"]["next"]
+
+
+def test_a_changed_cron_job_runs_only_on_request(home):
+    server = home.server
+    server.kubectl("-n", "shop", "create", "cronjob", "report", "--image=app:1", "--schedule=0 0 29 2 *")
+    untested = home.run("verify", "--network=websites", "--require-coverage")
+    assert (untested["exit_status"], server.request("GET", JOBS)["items"]) == (2, [])
+    assert "--run-cronjobs" in index_coverage(untested)["CronJob shop/report"]["next"]
+
+    with finish_jobs(server, "FailureTarget", "Failed", failed=1):
+        (problem,) = home.run("verify", "--network=websites", "--run-cronjobs")["problems"]
+    assert (problem["object"], problem["reason"]) == ("CronJob shop/report", "ChangedCronJobFailed")
+
+    server.kubectl("-n", "shop", "set", "image", "cronjob/report", "report=app:2")
+    with finish_jobs(server, "SuccessCriteriaMet", "Complete", succeeded=1, completionTime=ago(0)):
+        fixed = home.run("verify", "--network=websites", "--run-cronjobs", "--require-coverage")
+    assert (fixed["verdict"], fixed["coverage"]["complete"]) == ("green", True), fixed
+    assert len(server.request("GET", JOBS)["items"]) == 2
+
+
+def test_the_journey_of_the_changed_application_tests_it_and_gets_the_commit(home):
+    suite = home.folder / "suite"
+    (suite / "features").mkdir(parents=True)
+    (suite / "conftest.py").write_text(f'pytest_plugins = ["{suites.PLUGIN}"]\n')
+    (suite / "features/shop.feature").write_text(FEATURE)
+    (suite / "inventory.toml").write_text(
+        f'[cluster]\nname = "home"\nprovider = "existing"\nkubeconfig = "admin"\nca_file = "{home.authority.file}"\n'
+        f'[credentials.admin]\nfile = "{home.server.kubeconfig}"\n[extra.site]\nurl = "https://{WIKI}"\n'
+    )
+    options = "--network=websites", "--inventory=suite/inventory.toml", "--profile=smoke"
+    home.push(replace(HEALTHY, paths=("/", "/api")), "add an API")
+    home.server.kubectl("-n", "shop", "label", "deployment/wiki", "team=docs")
+    result = home.verify(*options, "--require-coverage")
+    assert result["verdict"] == "green", result
+    assert [entry["scenarios"] for entry in result["coverage"]["objects"]] == [["wiki-journey"]] * 2
+    results = json.loads(Path(result["report"]).with_name("run.json").read_text())
+    contacted = {scenario["id"]: scenario["contacted"] for scenario in results["scenarios"]}
+    assert (contacted["wiki-runs"], "other-journey" in contacted) == ([], False)
+
+    broken = Shop(("/", "/api", "/v2"), answers=(("/article", (200, {}, b"Empty")),))
+    commit = home.push(broken, "add a second API")
+    home.push(broken, "another change", level="debug")
+    (problem,) = home.verify(*options)["problems"]
+    assert problem["commit"] == commit, problem
+    assert "HTTPRoute shop/wiki" in problem["change"]
