@@ -25,6 +25,11 @@ _CLASS_BY_RESOURCE = {
     "certificates.cert-manager.io": "ClusterIssuer",
     "externalsecrets.external-secrets.io": "ClusterSecretStore",
 }
+_BACKGROUND_KINDS = frozenset(
+    {"CronJob", "Job", "HorizontalPodAutoscaler", "ScaledObject", "VerticalPodAutoscaler"}
+    | {"AlertmanagerConfig", "PodMonitor", "Probe", "PrometheusRule", "ScrapeConfig", "ServiceMonitor"}
+)
+"""Kinds that belong to a workload or match its Service, but take no part in answering a request."""
 _PUBLISHED_RESOURCES = frozenset({"ingresses.networking.k8s.io", "httproutes.gateway.networking.k8s.io"})
 
 
@@ -115,7 +120,9 @@ class Usage:
                 ref = queue.pop()
                 state = self._fingerprint.objects.get(ref, State())
                 called = (service for service in state.calls if service.namespace == ref.namespace)
-                further = {*state.uses, *called} - reached
+                further = {
+                    used for used in (*state.uses, *called) if used.kind not in _BACKGROUND_KINDS
+                } - reached
                 reached |= further
                 # A request reads a Secret, but does not make its producer contact an issuer or a secret store.
                 queue += further if ref.kind != "Secret" else ()

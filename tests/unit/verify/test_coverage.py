@@ -124,6 +124,8 @@ def test_configuration_has_not_run_until_its_pods_restart():
 def test_a_cron_job_needs_a_job_from_after_the_change(created, state, level):
     site = make_site()
     container(write(site.item("CronJob"))["spec"]["jobTemplate"])["image"] = "example.org/app:2"
+    # Charts often give a CronJob's pods the labels that the application's Service selects.
+    site.item("CronJob")["spec"]["jobTemplate"]["spec"]["template"]["metadata"] = {"labels": {"app": "web"}}
     metadata = {"creationTimestamp": created, **site.owned("CronJob", "backup")}
     site.add("Job", "backup-1", {"conditions": [condition(state, "True")]}, metadata)
     assert measure_levels(site, JOURNEY) == {"CronJob": level}
