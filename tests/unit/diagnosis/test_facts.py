@@ -37,6 +37,7 @@ LEFT_OUT = {
     "probes.browser.forms.Fields": "within one probe",
     "probes.browser.screens.Screen": "within one probe",
     "probes.browser.site.Held": "holds cookies",
+    "probes.browser.user_login.LoginRequest": "holds a password",
     "probes.cluster.forwarding.Forwarded": "a way to look",
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",
     "probes.cluster.labs.Guard": "a way to look",
