@@ -162,10 +162,8 @@ def test_an_old_failure_of_a_scenario_is_no_excuse_once_its_path_has_changed(ima
             replace(run, id=f"2026010{number + 1}T000000Z-000000", scenarios=(*run.scenarios, *more))
         )
         runs.keep(fingerprint, recorder.folder, Redactor())
-    assert (
-        Baseline(tmp_path, "home", None).compare(*taken(shop(image="example.org/app:3"))).age("own", cause)
-        == age
-    )
+    comparison = Baseline(tmp_path, "home", None).compare(*taken(shop(image=image, revision=NEW)))
+    assert comparison.age("own", cause) == age
 
 
 def test_green_says_what_was_observed_and_left_out(tmp_path):
