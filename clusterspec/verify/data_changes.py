@@ -8,7 +8,6 @@ from itertools import islice
 
 from clusterspec.changes import Blame, Checkout, Difference, Fingerprint, data_risks, origin
 from clusterspec.changes.model import BoundVolume
-from clusterspec.changes.shared_volumes import find_sharing_risks
 from clusterspec.findings import catalogue
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.acceptance import Acceptance, find_matching_entries
@@ -62,10 +61,6 @@ def review_data(
             risks.append((finding, [change for change in comparison.differences if change.object == pvc]))
     if comparison.before and comparison.differences:
         risks += data_risks.find_risks(snapshot, comparison.before, comparison.now, comparison.differences)
-        risks += (
-            (finding, [change for change in comparison.differences if change.object == finding.object])
-            for finding in find_sharing_risks(snapshot, comparison.before, comparison.differences)
-        )
     problems: list[Entry] = []
     warnings: list[Entry] = []
     for finding, differences in {identity(risk[0]): risk for risk in risks}.values():
