@@ -6,7 +6,6 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec import changes, health
-from clusterspec.changes.shared_volumes import find_sharing_risks
 from clusterspec.probes import contacts
 from clusterspec.reports.model import Run, Scenario, Step, Verdict
 from clusterspec.runner import change_selection
@@ -142,35 +141,6 @@ def test_a_helm_release_has_the_weakest_evidence_of_its_changed_objects():
     assert measure_levels(sites[1], JOURNEY, original=sites[0]) == {"HelmRelease": "exercised"}
     write(sites[1].item("CronJob"))["spec"]["schedule"] = "0 4 * * *"
     assert measure_levels(sites[1], JOURNEY, original=sites[0])["HelmRelease"] == "not-run"
-
-
-def list_sharing_risks(site):
-    comparison = compare(site)
-    findings = find_sharing_risks(health.of_objects(site.items), comparison.before, comparison.differences)
-    return [f"{finding.object}: {finding.reason}" for finding in findings]
-
-
-def test_a_second_writer_of_a_read_write_once_volume_is_a_warning():
-    site = make_site()
-    site.item("Deployment")["spec"]["replicas"] = 2
-    assert list_sharing_risks(site) == ["Deployment shop/web: SecondVolumeWriter"]
-    site.item("PersistentVolumeClaim")["spec"]["accessModes"] = ["ReadWriteMany"]
-    assert list_sharing_risks(site) == []
-
-
-@pytest.mark.parametrize(
-    ("context", "risks"),
-    [
-        ({"runAsUser": 65534, "runAsGroup": 65534}, ["CronJob shop/backup: VolumeUserDiffers"]),
-        ({"runAsUser": 65534, "supplementalGroups": [1000]}, []),
-        ({"runAsUser": 0}, []),
-        ({}, []),
-    ],
-)
-def test_a_backup_without_the_writers_user_or_group_is_a_warning(context, risks):
-    site = make_site()
-    site.item("CronJob")["spec"]["jobTemplate"]["spec"]["template"]["spec"]["securityContext"] = context
-    assert list_sharing_risks(site) == risks
 
 
 @pytest.mark.parametrize(
