@@ -41,7 +41,7 @@ class Handler(BaseHTTPRequestHandler):
             SimpleNamespace(method=self.command, path=url.path, query=query, headers=self.headers, body=body)
         )
         count = sum(request.path == url.path for request in log)
-        self.send_response(int(query.get("status", 200)))
+        self.send_response(int(query.get("status", 503 if url.path == "/down" else 200)))
         if "to" in query:
             self.send_header("Location", query["to"])
         if url.path == "/session":
@@ -285,3 +285,20 @@ def test_mistakes_are_reported_before_anything_runs(suite, servers):
     assert [message for message in MISTAKES.values() if message not in output] == [], output
     assert refused["exit_status"] != 0
     assert len(servers[0].requests) == request_count
+
+
+def test_a_failed_write_is_traced_to_its_cause_in_the_cluster(suite, servers, apiserver):
+    backend = {"service": {"name": "gone", "port": {"number": 80}}}
+    rule = {"host": "localhost", "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
+    ingress = {"metadata": {"name": "shop"}, "spec": {"rules": [rule]}}
+    ingresses = "/apis/networking.k8s.io/v1/namespaces/default/ingresses"
+    apiserver.request("POST", ingresses, ingress)
+    url = f"http://localhost:{servers[0].server_port}/down"
+    try:
+        failed = run_cases(suite, {"down": f'When she sends POST to "{url}"\n{OK}'})
+    finally:
+        apiserver.request("DELETE", f"{ingresses}/shop")
+    assert "observed HTTP 503" in failed["said"]
+    assert f"expected: the status of POST {url} is 200" in failed["said"]
+    assert "default/gone" in json.dumps(failed["roots"]), failed["said"]
+    assert [request.method for request in servers[0].requests if request.path == "/down"].count("POST") == 1
