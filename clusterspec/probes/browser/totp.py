@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+import warnings
 
 import pyotp
 
@@ -16,7 +17,10 @@ def parse_seed(seed: str) -> pyotp.TOTP:
     """Parse a base32 seed or an otpauth:// URI. The ValueError for a malformed seed does not quote it."""
     try:
         is_uri = seed.startswith("otpauth://")
-        generator = pyotp.parse_uri(seed.strip()) if is_uri else pyotp.TOTP("".join(seed.split()))
+        with warnings.catch_warnings(
+            action="ignore"
+        ):  # pyotp warns about short seeds, which the server chose
+            generator = pyotp.parse_uri(seed.strip()) if is_uri else pyotp.TOTP("".join(seed.split()))
         if isinstance(generator, pyotp.TOTP) and generator.byte_secret() and generator.interval > 0:
             return generator
     except ValueError:

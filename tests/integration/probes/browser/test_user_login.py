@@ -27,7 +27,7 @@ from tests.unit.probes import logins
 from tests.unit.probes.logins import FIELDS, FRONT, Web, page
 from tests.unit.probes.sites import Asked, Said, Sites, sites
 
-SEED = "JBSWY3DPEHPK3PXP"
+SEED = "JBSWY3DPEHPK3PXP" * 2
 DIGIT = '<input name="otp" inputmode="numeric" maxlength="1" oninput="form.checkValidity() && form.submit()" required>'
 
 

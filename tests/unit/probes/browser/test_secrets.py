@@ -61,3 +61,7 @@ def test_cookies(name: str, value: str, *, http_only: bool, is_secret: bool) -> 
 )
 def test_storage(name: str, value: str, tokens: list[str]) -> None:
     assert stored_secrets.find_tokens(name, value) == tokens
+
+
+def test_a_short_seed_is_accepted() -> None:
+    assert totp.parse_seed(SEED[:16]).byte_secret() == b"1234567890"
