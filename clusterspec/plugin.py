@@ -54,3 +54,4 @@ def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
     pytest.register_assert_rewrite("clusterspec.steps")
     imports.install()
     register(pluginmanager, (*MACHINERY, *SHARED_STEPS, "clusterspec.compat.fixtures"))
+    register(pluginmanager, ("clusterspec.compat.replaced_steps",))

@@ -81,4 +81,4 @@ Feature: PowerDNS is the domain's primary name server
   @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address
   Scenario: The PowerDNS API has only a ClusterIP Service and is closed at the DNS VIP
     Then the API's only Service has type ClusterIP
-    And the DNS VIP accepts connections from the VPS on port 53, but not on the API's port
+    And port 8081 of "{vips.dns}" is blocked from the VPS but port 53 is open

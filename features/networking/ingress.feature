@@ -18,7 +18,8 @@ Feature: One ingress controller serves every website
   @needs:services.ingress @needs:vips.ingress
   Scenario Outline: <place> reaches the ingress controller
     Then the ingress controller's Service has the ingress VIP
-    And it accepts connections from <place> on ports 80 and 443
+    And port 80 of "{vips.ingress}" is open from <place>
+    And port 443 of "{vips.ingress}" is open from <place>
 
     Examples:
       | place                      |

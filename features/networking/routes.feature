@@ -15,7 +15,7 @@ Feature: The VPS reaches the VIPs through the tailnet, and the API VIP is not pu
   Scenario: The VPS reaches the VIPs through the tailnet
     Then the VPS's routes to all VIPs use the tailnet
     But its route to the public internet does not
-    And the API VIP accepts its connection
+    And port 6443 of "{vips.api}" is open from the VPS
 
   @id:api-vip-unreachable-from-internet
   @needs:vantages.internet @needs:vantages.vps.address @needs:vips.api

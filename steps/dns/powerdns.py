@@ -23,9 +23,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import corefile, dns, powerdns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.powerdns import Pod
-from clusterspec.probes.network import tcp
-from clusterspec.probes.network.tcp import Connected
-from clusterspec.probes.outcomes import NetworkFailure, Refused, TimedOut, Unreachable
+from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, POWERDNS_SETTING_DIFFERS
 from clusterspec.steps.vocabulary import subjects
@@ -260,19 +258,4 @@ def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
         assert api_services == [("ClusterIP", ())], (
             f"the PowerDNS API's Service types and external addresses are {format_value(api_services)}; "
             "expected one ClusterIP Service without an external address"
-        )
-
-
-@then("the DNS VIP accepts connections from the VPS on port 53, but not on the API's port")
-def api_is_not_at_vip(vps: Vantage, names: Names, record: Recorder) -> None:
-    connections = {port: tcp.connect(vps, names.primary, port) for port in (DNS_PORT, powerdns.API_PORT)}
-    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
-        assert isinstance(record("connections to the DNS VIP", connections, vps)[DNS_PORT], Connected), (
-            f"port {DNS_PORT}: {connections[DNS_PORT]}"
-        )
-    # If no Service exposes the port, the node refuses the connection, drops the packet or reports the VIP
-    # unreachable.
-    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
-        assert isinstance(connections[powerdns.API_PORT], Refused | TimedOut | Unreachable), (
-            f"the API's port: {connections[powerdns.API_PORT]}"
         )

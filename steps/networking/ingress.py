@@ -18,8 +18,6 @@ from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NOT_OURS
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.network import tcp
-from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
@@ -44,15 +42,12 @@ from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, Some, existing
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import Websites, request_at
-from clusterspec.steps.wiring import Target, Wait
+from clusterspec.steps.wiring import Wait
 from clusterspec.websites import routes
 from clusterspec.websites.browser import describe_response
 
 scenarios("networking/ingress.feature")
 
-PORTS = (80, 443)
-# The inventory's name for each client machine (vantage point), keyed by the wording of the step.
-VANTAGES = {"the operator's workstation": "workstation", "the VPS": "vps"}
 Answers = tuple[Handshake | NetworkFailure, Response | NetworkFailure]
 """The outcome of a TLS handshake, and the response to a plain HTTP request, both for one host."""
 
@@ -106,18 +101,6 @@ def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
         assert [service.name for service in services if vip in service.external_addresses], (
             f"no Service of the ingress controller has the address {vip}"
         )
-
-
-@then(parsers.parse("it accepts connections from {place} on ports 80 and 443"))
-def vip_accepts_connections(target: Target, inventory: Planned, record: Recorder, place: str) -> None:
-    vantage = target.vantages[VANTAGES[place]]
-    connections = {port: tcp.connect(vantage, str(inventory.vips.ingress), port) for port in PORTS}
-    with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(inventory.vips.ingress)):
-        assert not [
-            outcome
-            for outcome in record("the ingress VIP", connections, vantage).values()
-            if not isinstance(outcome, Connected)
-        ], f"connections to the ingress VIP failed; results by port: {format_value(connections)}"
 
 
 @when("a client requests an unknown host", target_fixture="answers")

@@ -24,7 +24,6 @@ from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import (
     API_VIP_PUBLIC,
-    VIP_NOT_REACHED,
     VPS_NOT_REACHED,
     VPS_ROUTE_DIFFERS,
 )
@@ -80,13 +79,6 @@ def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Record
             f"the VPS's route to the internet has source address {format_value(route.source)}; expected "
             f"{format_value(expected)}"
         )
-
-
-@then("the API VIP accepts its connection")
-def vps_reaches_vip(vps: Vantage, inventory: Planned, record: Recorder) -> None:
-    outcome = record("a connection to the API VIP", tcp.connect(vps, str(inventory.vips.api), API_PORT), vps)
-    with blaming(VIP_NOT_REACHED, subjects.host(inventory.vips.api)):
-        assert isinstance(outcome, Connected), f"the connection from the VPS to the API VIP failed: {outcome}"
 
 
 @then("the public internet reaches the VPS")
