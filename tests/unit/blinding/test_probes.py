@@ -208,7 +208,8 @@ def is_wrong(got: Got, outcome: Outcome) -> bool:
         audits = got.name.endswith(
             (".audit.settings", ".audit.list_token_expiries", ".audit.list_robot_expiries")
         )
-        caught = (OSError, *UNEXPECTED) if got.name.endswith(".remove") else (OSError,) if audits else ()
+        writes = got.name.endswith((".remove", ".open_temporary_admin"))
+        caught = (OSError, *UNEXPECTED) if writes else (OSError,) if audits else ()
         return not isinstance(got.value, (CannotObserve, Failed, *caught))
     return not failed(got.value, outcome)
 
