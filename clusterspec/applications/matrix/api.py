@@ -12,7 +12,7 @@ import hashlib
 import hmac
 import json
 import secrets
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
@@ -208,9 +208,8 @@ def remove(administration: Administration, username: str) -> None:
             _deactivate(administration, user, headers)
 
 
-@contextmanager
-def open_temporary_admin(administration: Administration) -> Generator[Mapping[str, str]]:
-    """Register an administrator, yield the headers with its token, and deactivate it afterwards."""
+def open_temporary_admin(administration: Administration) -> AbstractContextManager[Mapping[str, str]]:
+    """Register an administrator. The context provides the headers with its token, and deactivates it on exit."""
     register_path = "/_synapse/admin/v1/register"
     _, challenge = administration.call("GET", register_path)
     temporary_admin = f"clusterspec-helper-{secrets.token_hex(4)}"
@@ -221,10 +220,17 @@ def open_temporary_admin(administration: Administration) -> Generator[Mapping[st
     _, created = administration.call("POST", register_path, body)
     token = administration.secret(f"the token of {temporary_admin}", str(created["access_token"]))
     headers = {"Authorization": f"Bearer {token.reveal()}"}
+    return _deactivate_on_exit(administration, created["user_id"], headers)
+
+
+@contextmanager
+def _deactivate_on_exit(
+    administration: Administration, user: str, headers: Mapping[str, str]
+) -> Generator[Mapping[str, str]]:
     try:
         yield headers
     finally:
-        _deactivate(administration, created["user_id"], headers)
+        _deactivate(administration, user, headers)
 
 
 def _deactivate(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
