@@ -22,6 +22,7 @@ from clusterspec.jsonobjects import JsonObject, part
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import RUN, Api, refusal
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.settings.recorded import CANARY_PREFIX
 from clusterspec.state.formats import Document, Format, Newer, Unreadable
 
 FORMAT = Format("canary record", indented=True, private=True)
@@ -64,7 +65,7 @@ def get_state_folder(cluster_name: str) -> Path:
 
 def format_data_name(unique: object) -> str:
     """Return the name of a built-in canary's data. It does not match the names that clean-up removes."""
-    return f"canary-clusterspec-{unique}"
+    return f"{CANARY_PREFIX}{unique}"
 
 
 def _format_record_name(scenario: str) -> str:

@@ -17,6 +17,8 @@ from clusterspec.kube.fields import SCRATCH
 
 Settings = Mapping[str, Mapping[str, str]]
 """Setting values by object name, then by key. Nested keys are joined with dots."""
+CANARY_PREFIX = "canary-clusterspec-"
+"""Begins the name of the data of each built-in canary."""
 DECLARED = "declared by"
 """Marks an object written only by GitOps or the product itself. Its changes are not drift."""
 HIDDEN = "(a secret)"
@@ -93,7 +95,11 @@ def _strip_signature(text: str) -> str:
 
 def exclude_scenario_objects(settings: Settings) -> dict[str, Mapping[str, str]]:
     """Return the settings without the objects that scenarios create."""
-    return {name: values for name, values in sorted(settings.items()) if not SCRATCH.search(name)}
+    return {
+        name: values
+        for name, values in sorted(settings.items())
+        if not SCRATCH.search(name) and CANARY_PREFIX not in name
+    }
 
 
 def differences(accepted: Settings, present: Settings) -> list[Finding]:

@@ -7,7 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.provisioning.canaries import CanaryRecord, CanaryStore, copy_records
+from clusterspec.probes.settings.recorded import exclude_scenario_objects
+from clusterspec.provisioning.canaries import CanaryRecord, CanaryStore, copy_records, format_data_name
 from clusterspec.state.formats import Newer, Unreadable
 from tests.collection.fake_notes import ConfigMapApi
 
@@ -75,3 +76,8 @@ def test_a_rebuild_keeps_the_records_that_other_machines_created(open_store, tmp
     shutil.rmtree(tmp_path / "laptop")
     copy_records(open_store().api, tmp_path / "laptop", "old")
     assert open_store(cluster="rebuilt").load() == FIRST
+
+
+def test_the_user_of_a_canary_is_not_drift():
+    users = {f"Keycloak user platform/{name}": {} for name in ("canary", format_data_name("u1"))}
+    assert list(exclude_scenario_objects(users)) == ["Keycloak user platform/canary"]
