@@ -211,6 +211,22 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
+metadata: {name: clusterspec-secrets, namespace: dns-system}
+rules:
+- apiGroups: ['']
+  resources: [secrets]
+  resourceNames: [powerdns-api-key]
+  verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: clusterspec-secrets, namespace: dns-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: clusterspec-secrets}
+subjects:
+- {kind: ServiceAccount, name: clusterspec, namespace: clusterspec}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
 metadata: {name: clusterspec-secrets, namespace: gitea}
 rules:
 - apiGroups: ['']
