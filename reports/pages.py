@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import sys
 from collections.abc import Iterable
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+import jinja2
 from jinja2 import Environment, FileSystemLoader, StrictUndefined, Template
+from jinja2.bccache import Bucket, FileSystemBytecodeCache
 from markupsafe import Markup
 
 from clusterspec import text
@@ -46,10 +50,31 @@ def hash_of(code: str) -> str:
     return base64.b64encode(hashlib.sha256(code.encode()).digest()).decode("ascii")
 
 
+class _TemplateCache(FileSystemBytecodeCache):
+    """Keeps compiled templates beside Python's bytecode, because compiling them is a large part of a short run."""
+
+    def __init__(self) -> None:
+        super().__init__(str(_TEMPLATES.with_name("__pycache__")), "template-%s.pyc")
+
+    def get_source_checksum(self, source: str) -> str:
+        # The compiled code also depends on Jinja's version and on the options in this file.
+        return super().get_source_checksum(f"{jinja2.__version__}{Path(__file__).read_text('utf-8')}{source}")
+
+    def load_bytecode(self, bucket: Bucket) -> None:
+        with suppress(Exception):  # a damaged file is compiled again
+            super().load_bytecode(bucket)
+
+    def dump_bytecode(self, bucket: Bucket) -> None:
+        if not sys.dont_write_bytecode:
+            with suppress(OSError):  # the installation may be read-only
+                super().dump_bytecode(bucket)
+
+
 @cache
 def _environment() -> Environment:
     environment = Environment(
         loader=FileSystemLoader(_TEMPLATES),
+        bytecode_cache=_TemplateCache(),
         autoescape=True,
         undefined=StrictUndefined,
         trim_blocks=True,
