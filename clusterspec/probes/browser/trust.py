@@ -39,10 +39,14 @@ def create_trust_store(home: Path, roots: Path | None) -> None:
     store = home / STORES[0]
     store.mkdir(parents=True)
     _run_certutil(store, "-N", "--empty-password")
+    # A system bundle can add dozens of CAs, so one process imports them all.
+    commands: list[str] = []
     for number, root in enumerate(authorities.certificates(roots).values()):
-        _run_certutil(
-            store, "-A", "-n", f"root {number}", "-t", "C,,", "-a", stdin=root.decode("ascii", "replace")
-        )
+        file = store / f"root-{number}.pem"
+        file.write_bytes(root)
+        commands.append(f'-A -n "root {number}" -t C,, -a -i "{file}"\n')
+    (store / "commands").write_text("".join(commands), encoding="utf-8")
+    _run_certutil(store, "-B", "-i", str(store / "commands"))
 
 
 def export_private_cas(folder: Path) -> Path | None:
@@ -84,11 +88,11 @@ def _find_certutil() -> str:
     return path
 
 
-def _run_certutil(store: Path, *arguments: str, stdin: str = "") -> None:
+def _run_certutil(store: Path, *arguments: str) -> None:
     argv = [_find_certutil(), "-d", f"sql:{store}", *arguments]
     process = subprocess.run(
         argv,
-        input=stdin,
+        input="",
         capture_output=True,
         text=True,
         timeout=deadlines.compute_cap(_CERTUTIL_TIMEOUT_SECONDS),
