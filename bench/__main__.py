@@ -17,7 +17,18 @@ import sys
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from bench import builds, check, decisions, fleet, logins, observability, snapshot, transfers, websites
+from bench import (
+    builds,
+    check,
+    decisions,
+    fleet,
+    journey,
+    logins,
+    observability,
+    snapshot,
+    transfers,
+    websites,
+)
 from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import tools
@@ -29,6 +40,7 @@ PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]
     "decisions": decisions.measure,
     "fleet": fleet.measure,
     "first-login": logins.first,
+    "journey": journey.measure,
     "logins": logins.measure,
     "observability": observability.measure,
     "transfers": transfers.measure,
@@ -43,6 +55,7 @@ def main() -> int:
     parser.add_argument("--runs", type=int, default=3, help="number of measurements (3)")
     parser.add_argument("--inventory", type=Path, help="inventory of a running lab")
     parser.add_argument("--repository", type=Path, help="repository checkout for the decisions benchmark")
+    parser.add_argument("--baseline-python", type=Path, help="a Python with pytest-playwright, for journey")
     parser.add_argument("--recorded", type=Path, help="recorded run for fleet (default: the newest)")
     parser.add_argument("--clusters", type=int, default=1000, help="clusters to simulate (default: 1000)")
     parser.add_argument("--nights", type=int, default=90, help="nightly runs to simulate (default: 90)")
