@@ -13,12 +13,12 @@ def run_cases(folder, cases, *options, conftest=""):
     A key holds steps joined by SEPARATOR. Its value is "VERDICT" or "VERDICT: text that the result contains".
     """
     scenarios = "".join(
-        f"  @id:case-{number}{' @disruptive' * ('is restarted' in steps)}\n  Scenario: Case {number}\n"
-        + "".join(f"    Then {step}\n" for step in steps.split(SEPARATOR))
+        f"  @id:case-{number} @{'disruptive' if 'is restarted' in steps else 'conformance'}\n"
+        f"  Scenario: Case {number}\n" + "".join(f"    Then {step}\n" for step in steps.split(SEPARATOR))
         for number, steps in enumerate(cases)
     )
     (folder / "features").mkdir(exist_ok=True)
-    (folder / "features/cases.feature").write_text(f"@conformance\nFeature: Cases\n{scenarios}")
+    (folder / "features/cases.feature").write_text(f"Feature: Cases\n{scenarios}")
     (folder / "conftest.py").write_text(f'{conftest}\npytest_plugins = ["clusterspec.plugin"]\n')
     command = [
         sys.executable,

@@ -80,7 +80,8 @@ def _can_fail(node: ast.AST) -> bool:
     if isinstance(node, ast.Raise) and node.exc:
         return _name(getattr(node.exc, "func", node.exc)) == "AssertionError"
     if isinstance(node, ast.Call) and _name(node.func).lstrip("_") in WAITS:
-        return not any(map(_needs_no_blame, node.args[1:2]))
+        is_comparison = len(node.args) == 1 and not node.keywords  # Comparison.holds(value)
+        return not is_comparison and not any(map(_needs_no_blame, node.args[1:2]))
     if isinstance(node, ast.Call):
         return _name(node.func) == "fail"
     return isinstance(node, ast.Assert)
