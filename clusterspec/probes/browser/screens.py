@@ -264,6 +264,12 @@ class Window:
             self._pending.clear()
             self._request_counts.clear()
         self._request_counts[strip_query(request.url)] += 1
+        # Playwright reports no end for the script of a shared worker, which only its name gives away.
+        if (
+            request.resource_type == "script"
+            and "worker" in strip_query(request.url).rpartition("/")[2].lower()
+        ):
+            return
         if _is_page_navigation(request) or request.resource_type in {"script", "xhr", "fetch"}:
             self._pending[request] = time.monotonic()
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol
-from urllib.parse import urljoin
+from urllib.parse import urljoin, urlsplit
 
 import pytest
 from pytest_bdd.parser import Scenario
@@ -128,7 +128,8 @@ class BrowserSessions:
         account, url = self._journey.load_account(name), self._journey.expand_url(url)
         is_local_account = account.allows(url) and len(account.hosts) == 1
         return LoginRequest(
-            url,
+            # Spell the URL as the browser does, so that the login recognizes its start page.
+            urlsplit(url)._replace(path=urlsplit(url).path or "/").geturl(),
             account.username,
             account.password.reveal(),
             account.allows,

@@ -79,3 +79,14 @@ def test_a_name_must_match_completely_and_may_be_ambiguous(servers: Sites, chrom
             for name in ("Delete", "Edit", "home")
         ]
     assert list(map(len, matches)) == [0, 2, 1]
+
+
+def test_a_shared_worker_does_not_keep_the_page_loading(servers: Sites, chromium: Browser) -> None:
+    script = f"{FRONT}eventsource.sharedworker.js"
+    servers.answer = Web({FRONT: page("Notes"), script: Said("onconnect = () => {}")})
+    with chromium.visitor(servers) as visitor:
+        window = Window(visitor)
+        visitor.page.goto(FRONT)
+        with visitor.page.expect_request(script):
+            visitor.page.evaluate("url => { window.events = new SharedWorker(url) }", script)
+        assert not window.is_loading
