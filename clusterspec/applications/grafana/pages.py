@@ -30,7 +30,9 @@ if TYPE_CHECKING:
     from playwright.sync_api import Page
 
 _ERROR_SELECTOR = "[data-testid='data-testid Alert error'], [role=alert]"
-_ADMINISTRATOR, _VIEWER = "Admin", "Viewer"
+_ADMINISTRATOR = "Admin"
+_ROLES = frozenset({_ADMINISTRATOR, "Editor", "Viewer", "None"})
+"""All values of Grafana's `RoleType`."""
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
@@ -59,12 +61,17 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """Return whether the user has the Admin role in an organization. All other users must be Viewers."""
+    """Return whether the user is a server administrator, or has the Admin role in an organization."""
     del site
+    status, user = fetch_json(page, "/api/user")
+    if status != OK or not isinstance(user, dict):
+        return report_stuck(page, f"reading the user's profile returned HTTP {status} without a profile")
+    if user.get("isGrafanaAdmin"):
+        return True
     status, organizations = fetch_json(page, "/api/user/orgs")
     memberships = organizations if status == OK and isinstance(organizations, list) else []
     roles = {str(membership.get("role")) for membership in memberships}
-    if roles and roles <= {_ADMINISTRATOR, _VIEWER}:
+    if roles and roles <= _ROLES:
         return _ADMINISTRATOR in roles
     return report_stuck(
         page,

@@ -11,7 +11,7 @@ is a PEM file of trusted CAs (None for the system trust store).
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
-from urllib.parse import urlencode
+from urllib.parse import urlencode, urlsplit
 
 from clusterspec.probes.oidc.relying_party import (
     CODE,
@@ -42,6 +42,15 @@ if TYPE_CHECKING:
 
 _API = "/api/v2.0"
 ERRORS: Mapping[str, str] = {"state mismatch": STATE, "invalid_grant": CODE}
+ONBOARDING_REQUIRED = (
+    "Harbor asks the new user to choose a username instead of creating the account, "
+    "because automatic onboarding (`oidc_auto_onboard`) is off"
+)
+
+
+def is_onboarding_url(url: str) -> bool:
+    """Return whether this is the page to which Harbor sends a new user without automatic onboarding."""
+    return urlsplit(url).path == "/oidc-onboard"
 
 
 def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
@@ -59,7 +68,7 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
         return user
     if response.location and user:
         return SignedIn(user)
-    message = errors(response.json)
+    message = ONBOARDING_REQUIRED if is_onboarding_url(response.location) else errors(response.json)
     return Refusal(response.status, message, user, reason(message, ERRORS))
 
 

@@ -1,6 +1,7 @@
 """Browser automation for the Harbor portal in OIDC mode (implements `Pages`).
 
-Based on src/portal (sign-in.component.html) and API v2.0 (swagger.yaml, users/current). The lab does not run Harbor.
+Based on src/portal (sign-in.component.html, auth-user-activate.service.ts) and API v2.0 (swagger.yaml, users/current).
+The lab does not run Harbor.
 
 The SSO scenarios call these functions with a Playwright page and a `Site`, which holds the URLs of the application.
 `site.shows(page)` tests whether the browser is on one of its pages. A login results in `Greeted` (the user is signed
@@ -10,11 +11,14 @@ response. `Held` contains the session cookies or token, saved so that they can b
 
 from __future__ import annotations
 
+import time
 from typing import TYPE_CHECKING
 from urllib.parse import urljoin
 
+from clusterspec.applications.harbor.api import ONBOARDING_REQUIRED, is_onboarding_url
+from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import strip_query
+from clusterspec.probes.browser.session import SECONDS, strip_query
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
@@ -32,19 +36,40 @@ if TYPE_CHECKING:
     from playwright.sync_api import Page
 
 _BUTTON = "#log_oidc"
+_POLL_MILLISECONDS = 100
 _API = "/api/v2.0"
 _CURRENT_USER = f"{_API}/users/current"
 
 
 def begin(page: Page, site: Site) -> Page | Stuck:
-    """Start a login. Without a session the portal shows its login page; with `primary_auth_mode` it redirects."""
-    stuck = site.front(page)
-    if stuck:
-        return stuck
-    if site.shows(page):
-        page.locator(_BUTTON).wait_for()
-        with page.expect_navigation(wait_until="domcontentloaded"):
-            page.locator(_BUTTON).click(no_wait_after=True)
+    """Start a login. The portal shows a button; with `primary_auth_mode`, its script redirects after it has loaded."""
+    # Count documents rather than compare hosts, because a provider with a session redirects straight back to Harbor.
+    loaded_urls: list[str] = []
+
+    def record_load(loaded_page: Page) -> None:
+        loaded_urls.append(loaded_page.url)
+
+    page.on("domcontentloaded", record_load)
+    try:
+        if stuck := site.front(page):
+            return stuck
+        deadline = time.monotonic() + SECONDS
+        while site.shows(page) and len(loaded_urls) <= 1:
+            if page.locator(_BUTTON).is_visible():
+                with page.expect_navigation(wait_until="domcontentloaded"):
+                    page.locator(_BUTTON).click(no_wait_after=True)
+                break
+            if time.monotonic() > deadline:
+                deadlines.record_expiry(SECONDS)
+                return report_stuck(
+                    page,
+                    f"Harbor showed no OIDC login button and did not redirect within {SECONDS:g} s; "
+                    "both need `auth_mode` to be `oidc_auth`",
+                )
+            page.wait_for_timeout(_POLL_MILLISECONDS)
+    finally:
+        page.remove_listener("domcontentloaded", record_load)
+    page.wait_for_load_state("domcontentloaded")
     return page
 
 
@@ -52,6 +77,8 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login. Harbor responds to a rejected callback with JSON."""
     if not site.shows(page):
         return Stuck(strip_query(page.url), page.title(), "Harbor was not reached")
+    if is_onboarding_url(page.url):
+        return Refused("Harbor", ONBOARDING_REQUIRED)
     status, user = fetch_json(page, _CURRENT_USER)
     if status == OK and isinstance(user, dict):
         return Greeted(str(user.get("username", "")), str(user.get("email", "")))

@@ -98,6 +98,16 @@ def test_a_refusal_is_for_what_the_party_says_then_only(
     assert refused(app, party, message).why == why
 
 
+def test_harbor_without_automatic_onboarding_names_the_setting(app: Callable[[Answer], Sites]) -> None:
+    onboarding = Said("", 302, "/oidc-onboard?username=anna&redirect_url=")
+    sites = app(lambda request: onboarding if "callback" in request.url else Said('{"errors": []}', 401))
+    outcome = APPLICATIONS["harbor"].api.finish(Walker(sites, sites.roots), BACK)
+    assert isinstance(outcome, Refusal)
+    assert "`oidc_auto_onboard`" in outcome.message
+    # Harbor accepted the code, so this must not count as the rejection of a forged login.
+    assert outcome.why == ""
+
+
 def test_every_reason_that_a_feature_names_is_recognised() -> None:
     for party, application in APPLICATIONS.items():
         expected = {STATE, CODE, *([AUDIENCE] if application.checks_audience else [])}

@@ -11,6 +11,7 @@ from typing import NamedTuple
 import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
+from clusterspec.applications.harbor import pages as harbor_pages
 from clusterspec.applications.vault import pages as vault_pages
 from clusterspec.probes.browser.outcomes import Refused, Stuck
 from clusterspec.probes.browser.session import SECONDS, Browser, Visitor
@@ -26,7 +27,6 @@ SITE = Site(f"http://app.example{LOGIN}", "people")
 FORM = "<title>Settings</title><input id=username value=ada>"
 HOME = '<title>Gitea</title><a href="/user/login?redirect_to=%2f">Sign In</a>'
 OTHER = "<title>Whatever</title>"
-ADMIN, VIEWER, EDITOR = ([{"role": role}] for role in ("Admin", "Viewer", "Editor"))
 BROKEN = (404, 500)
 
 
@@ -227,18 +227,38 @@ def test_a_broken_front_page_is_one_everywhere(window: Window, name: str) -> Non
 # Grafana
 
 
-@pytest.mark.parametrize(("roles", "said"), [(ADMIN, True), ([*VIEWER, *ADMIN], True), (VIEWER, False)])
-def test_grafana_s_roles_are_admin_or_viewer(
-    window: Window, roles: list[dict[str, str]], *, said: bool
+@pytest.mark.parametrize(
+    ("roles", "is_server_admin", "expected"),
+    [
+        (["Admin"], False, True),
+        (["Editor", "Admin"], False, True),
+        (["Viewer"], False, False),
+        (["Editor"], False, False),
+        (["None"], False, False),
+        (["Viewer"], True, True),
+    ],
+)
+def test_grafana_administrators_are_server_or_organization_admins(
+    window: Window, roles: list[str], *, is_server_admin: bool, expected: bool
 ) -> None:
-    with app(window, {"/api/user/orgs": json_reply(200, roles)}) as visitor:
-        assert grafana.is_administrator(visitor.page, SITE) is said
+    replies = {
+        "/api/user": json_reply(200, {"isGrafanaAdmin": is_server_admin}),
+        "/api/user/orgs": json_reply(200, [{"role": role} for role in roles]),
+    }
+    with app(window, replies) as visitor:
+        assert grafana.is_administrator(visitor.page, SITE) is expected
+
+
+def test_a_grafana_role_is_inconclusive_without_the_profile(window: Window) -> None:
+    replies = {"/api/user": json_reply(503), "/api/user/orgs": json_reply(200, [{"role": "Viewer"}])}
+    with app(window, replies) as visitor:
+        assert isinstance(grafana.is_administrator(visitor.page, SITE), Stuck)
 
 
 @pytest.mark.parametrize(
     "reply",
     [
-        json_reply(200, EDITOR),
+        json_reply(200, [{"role": "Owner"}]),
         json_reply(200, []),
         json_reply(200, {}),
         json_reply(401),
@@ -248,11 +268,52 @@ def test_grafana_s_roles_are_admin_or_viewer(
     ],
 )
 def test_any_other_role_and_none_say_nothing(window: Window, reply: Reply) -> None:
-    with app(window, {"/api/user/orgs": reply}) as visitor:
+    with app(window, {"/api/user": json_reply(200, {}), "/api/user/orgs": reply}) as visitor:
         assert isinstance(grafana.is_administrator(visitor.page, SITE), Stuck)
 
 
 # Harbor
+
+
+@pytest.mark.parametrize(
+    "destination",
+    ["http://auth.example/realms/platform", "http://app.example/harbor/projects"],
+    ids=["login form", "existing provider session"],
+)
+@pytest.mark.parametrize(
+    "action",
+    [
+        "document.body.innerHTML = '<a href=/c/oidc/login><button id=log_oidc>Login</button></a>'",
+        "location.href = '/c/oidc/login?redirect_url=/harbor/projects'",
+    ],
+    ids=["button", "primary_auth_mode"],
+)
+def test_harbor_starts_a_login_after_its_portal_has_loaded(
+    window: Window, action: str, destination: str
+) -> None:
+    portal = f"<body><script>onload = () => setTimeout(() => {{ {action} }}, 300)</script>"
+    with app(window, {"/": page(200, portal), "/c/oidc/login": sent(destination)}) as visitor:
+        assert harbor.begin(visitor.page, SITE) is visitor.page
+        assert visitor.page.url == destination
+
+
+def test_harbor_without_oidc_names_the_setting(window: Window, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(harbor_pages, "SECONDS", 0.2)
+    with app(window, {}) as visitor:
+        outcome = harbor.begin(visitor.page, SITE)
+    assert isinstance(outcome, Stuck)
+    assert "`auth_mode`" in outcome.because
+
+
+def test_harbor_without_automatic_onboarding_names_the_setting(window: Window) -> None:
+    replies = {
+        "/there": sent("/oidc-onboard?username=ada&redirect_url="),
+        "/api/v2.0/users/current": json_reply(401),
+    }
+    with app(window, replies) as visitor:
+        outcome = harbor.landed(visitor.page, SITE)
+    assert isinstance(outcome, Refused)
+    assert "`oidc_auto_onboard`" in outcome.message
 
 
 @pytest.mark.parametrize("flag", ["sysadmin_flag", "admin_role_in_auth"])
