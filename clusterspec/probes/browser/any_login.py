@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
 from clusterspec.probes import deadlines, refusals
-from clusterspec.probes.browser import forms
+from clusterspec.probes.browser import debounce, forms
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
 from clusterspec.probes.browser.screens import Control, Screen, Window
@@ -235,24 +235,32 @@ class Login:
             or not self._may_enter_password(screen.url)
         ):
             return False
+        was_validated = False
         try:
             if fields.name and not (self._sent_username and fields.name.filled):
-                self._fill(fields.name, self._account.username)
+                was_validated |= self._fill(fields.name, self._account.username)
             if fields.password:
-                self._fill(fields.password, self._account.password)
+                was_validated |= self._fill(fields.password, self._account.password)
         except BrowserError:
             return True  # the page was re-rendered, and nothing has been sent
+        if was_validated:
+            # The response may have replaced the field, so read the page again.
+            screen = self._window.read_screen() or Screen(screen.url)
+            current_fields = forms.classify_fields(screen)
+            last_field = current_fields.password if fields.password else current_fields.name
         self._sent_username, self.sent_password = True, fields.password is not None
         self._lines_before_submit, self._visits_before_password = screen.lines, len(self._window.visited)
         self._clicked_provider_buttons.clear()
-        self._submit_form(screen, last_field)
+        if last_field:
+            self._submit_form(screen, last_field)
         return True
 
-    def _fill(self, control: Control, text: str) -> None:
-        element = self._window.element(control)
-        element.fill(text, timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
-        # Some forms enable their submit button only after a key press.
-        element.press("End", timeout=deadlines.scale_timeout(_ACTION_MILLISECONDS))
+    def _fill(self, control: Control, text: str) -> bool:
+        """Fill in a field, and return whether the page has run a delayed validation."""
+        timeout = deadlines.scale_timeout(_ACTION_MILLISECONDS)
+        if was_validated := debounce.fill_and_wait(self._window.element(control), text, timeout):
+            self._window.wait_for_writes()
+        return was_validated
 
     def _submit_form(self, screen: Screen, last_field: Control) -> None:
         """Submit the form by either a click or Enter. Doing both could count as two login attempts."""

@@ -41,6 +41,7 @@ _CODE_PROMPT = _compile_words(r"one-time-code|passcode|(?:verification|authentic
 _DENIAL = _compile_words(
     r"(?:access|permission|request)(?: is| was| has been)? denied|not (?:authori[sz]ed|allowed|permitted|granted)"
     r"|(?:no|not have|don.t have|insufficient)(?: \w+){0,2} (?:access|permissions?|privileges?)"
+    r"|(?:access|account|(?:sign|log)[ -]?in)(?: is)? (?:prohibited|forbidden)"
 )
 _BAD_CREDENTIALS = _compile_words(r"(?:invalid|wrong|incorrect|bad) (?:user\w*|password|credentials?|login)")
 _MAX_LABEL_LENGTH = 60

@@ -9,8 +9,8 @@ import pyotp
 
 from clusterspec.probes import refusals
 
-_MIN_VALIDITY_SECONDS = 3
-"""A code that expires sooner than this might reach the server too late."""
+_MIN_VALIDITY_SECONDS = 6
+"""A code that expires sooner than this might reach the server too late. Canaille, for example, has no grace period."""
 
 
 def parse_seed(seed: str) -> pyotp.TOTP:

@@ -171,7 +171,11 @@ class _UserLogin(Login):
             if not forms.classify_fields(screen).password and (last_field := self._enter_code(screen)):
                 # Many pages submit the code as soon as it is complete, and a second submission would be rejected.
                 current_screen = self._window.read_screen()
-                is_unchanged = current_screen is not None and last_field in current_screen.controls
+                # Inline validation may have rendered the field again, with other hints.
+                is_unchanged = current_screen is not None and any(
+                    replace(control, hints=last_field.hints) == last_field
+                    for control in current_screen.fields
+                )
                 if is_unchanged and not self._window.is_changing:
                     self._submit_form(screen, last_field)
                 return True
@@ -265,7 +269,11 @@ class _UserLogin(Login):
         if any(parse_qs(urlsplit(url).query).get("error") == ["access_denied"] for url in later_urls):
             return Refused(THE_PROVIDER, "access_denied", access_denied=True)
         is_forbidden = self.is_accepted and self._window.status == HTTPStatus.FORBIDDEN
-        is_error_page = self._is_at_provider(screen) or self._window.status >= HTTPStatus.BAD_REQUEST
+        is_error_page = (
+            self._is_at_provider(screen)
+            or self._is_at_callback(screen)
+            or self._window.status >= HTTPStatus.BAD_REQUEST
+        )
         if self._window.status < HTTPStatus.INTERNAL_SERVER_ERROR and (
             is_forbidden or (is_error_page and forms.states_denial(screen))
         ):

@@ -9,6 +9,7 @@ import pyotp
 import pytest
 
 from clusterspec.probes.browser import elements, user_login
+from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Window
 from clusterspec.probes.browser.session import Browser
 from tests.integration.probes.browser.test_any_login import (
@@ -24,11 +25,14 @@ from tests.integration.probes.browser.test_any_login import (
     sent,
 )
 from tests.unit.probes import logins
-from tests.unit.probes.logins import FIELDS, FRONT, Web, page
+from tests.unit.probes.logins import CALLBACK, FIELDS, FRONT, Web, page
 from tests.unit.probes.sites import Asked, Said, Sites, sites
 
 SEED = "JBSWY3DPEHPK3PXP" * 2
 DIGIT = '<input name="otp" inputmode="numeric" maxlength="1" oninput="form.checkValidity() && form.submit()" required>'
+VALIDATED_CODE = (
+    """<input name="otp" oninput="setTimeout(() => this.autocomplete = 'off', 200)"><button>Go</button>"""
+)
 
 
 def check_code(request: Asked) -> Said:
@@ -39,6 +43,10 @@ def check_code(request: Asked) -> Said:
 LAYOUTS: dict[str, Answers] = {
     **{name: PROVIDERS[name] for name in ("Dex", "Zitadel", "authentik")},
     "self-submitting digits": {f"{AT}/check": page(form("/code", DIGIT * 6)), f"{AT}/code": check_code},
+    "code with inline validation": {
+        f"{AT}/check": page(form("/code", VALIDATED_CODE)),
+        f"{AT}/code": check_code,
+    },
     "code beside the password": {
         ENDPOINT: page(form("/check", f'{FIELDS}<input name="otp" required><button>Go</button>')),
         f"{AT}/check": check_code,
@@ -60,13 +68,40 @@ def chromium(tmp_path_factory: pytest.TempPathFactory, servers: Sites) -> Iterat
 
 @pytest.mark.parametrize("responses", LAYOUTS.values(), ids=LAYOUTS)
 def test_each_credential_is_sent_once(servers: Sites, chromium: Browser, responses: Answers) -> None:
+    assert sign_in_with(servers, chromium, responses) == ARRIVED
+    assert sent(servers, RIGHT) == [f"{AT}/check"]
+    assert len(sent(servers, "otp=")) == (check_code in responses.values())
+
+
+def sign_in_with(servers: Sites, chromium: Browser, responses: Answers) -> user_login.Outcome:
     servers.asked.clear()
     servers.answer = Web({**logins.healthy(), **ONE_PAGE, **responses})
     request = user_login.LoginRequest(FRONT, "anna", RIGHT, lambda url: url.startswith(f"{AT}/"), SEED)
     with chromium.visitor(servers) as visitor:
-        assert user_login.sign_in(Window(visitor), request) == ARRIVED
-    assert sent(servers, RIGHT) == [f"{AT}/check"]
-    assert len(sent(servers, "otp=")) == (check_code in responses.values())
+        return user_login.sign_in(Window(visitor), request)
+
+
+def test_delayed_validation_finishes_before_the_form_is_submitted(servers: Sites, chromium: Browser) -> None:
+    """Canaille validates a field after a pause in typing, replaces the field, and rewrites the session cookie."""
+    validate = "fetch('/validate', {method: 'POST'}).then(() => this.replaceWith(this.cloneNode()))"
+    password = f'<input name="pw" type="password" oninput="setTimeout(() => {validate}, 1500)">'
+    login_page = page(form("/check", f'<input name="user">{password}<button>Go</button>'))
+    assert sign_in_with(servers, chromium, {ENDPOINT: login_page, f"{AT}/validate": page("")}) == ARRIVED
+    assert [url for url in sent(servers, AT) if url.endswith(("/validate", "/check"))] == [
+        f"{AT}/validate",
+        f"{AT}/check",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("text", "is_denial"), [("Sign-In Prohibited", True), ("Something went wrong", False)]
+)
+def test_a_callback_page_with_status_200_can_deny_access(
+    servers: Sites, chromium: Browser, text: str, *, is_denial: bool
+) -> None:
+    outcome = sign_in_with(servers, chromium, {CALLBACK: page(text)})
+    assert text in str(outcome)
+    assert (isinstance(outcome, Refused) and outcome.access_denied) is is_denial
 
 
 def test_a_name_must_match_completely_and_may_be_ambiguous(servers: Sites, chromium: Browser) -> None:
