@@ -130,6 +130,7 @@ class Sentence:
 def get_inventory_value(inventory: Inventory, key: str) -> str:
     """Return the value of a dotted key as text. Raises as `Sentence.text`."""
     values, table = flatten_inventory(as_written(inventory)), key.rpartition(".")[0]
+    values = {f"users.{name}.username": name for name in inventory.users} | dict(values)
     if key in values:
         return values[key]
     if not key.startswith("extra.") and (missing := needs.explain_first_unmet(as_written(inventory), [key])):

@@ -46,6 +46,8 @@ class Handler(BaseHTTPRequestHandler):
             self.send_header("Location", query["to"])
         if url.path == "/session":
             self.send_header("Set-Cookie", f"sid={COOKIE}")
+        if url.path == "/team/notes/issues":
+            self.send_header("Set-Cookie", "redirect_to=%2Fteam%2Fnotes%2Fissues")
         self.end_headers()
         self.wfile.write(query.get("text", json.dumps(DOCUMENT | {"count": count})).encode())
 
@@ -69,6 +71,14 @@ CASES = {
     "outage": (get("/a?status=502") + "Then the response status is not 200", "fail: HTTP 502"),
     "field": (get("/a") + 'Then the response field "id" is 8', 'fail: the field "id" is 7'),
     "missing": (get("/a") + 'Then the response field "di" is not 8', "fail: without the field"),
+    "missing-after-error": (
+        get("/a?status=405&text=read-only") + 'Then the response header "Location" exists',
+        "fail: “read-only”",
+    ),
+    "return-cookie": (
+        get("/team/notes/issues") + "Then the response status is 404",
+        "fail: /team/notes/issues is 404",
+    ),
     "html": (get("/a?text=hello") + 'Then the response field "id" does not exist', "fail: not JSON"),
     "body": (get("/a") + 'Then the response body contains "absent"', "fail: the body is “{"),
     "header": (

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from http import HTTPStatus
 from pathlib import Path
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import unquote, urljoin, urlsplit
 from urllib.request import Request as CookieRequest
 
 import pytest
@@ -90,6 +90,7 @@ class HttpClient:
         self._last: Exchange | None = None
         self._jars = defaultdict[tuple[str, bool], RequestsCookieJar](RequestsCookieJar)
         self._header_origins: dict[tuple[str, str], str] = {}
+        self._requested_urls: set[str] = set()
 
     @property
     def last(self) -> Exchange:
@@ -124,10 +125,19 @@ class HttpClient:
         if actor and actor.get_cookie_header and (cookies := actor.get_cookie_header(request.url)):
             headers.setdefault("cookie", _merge_cookies(cookies, jar, request.url))
         response = _send_unless_refused(request, headers, jar)
+        self._requested_urls.add(unquote(request.url))
         for cookie in jar:
-            if cookie.value and len(cookie.value) >= _MIN_SESSION_COOKIE_LENGTH:
-                sent.announce(f"cookie {cookie.name}", cookie.value)
+            value = cookie.value or ""
+            if len(value) >= _MIN_SESSION_COOKIE_LENGTH and not self._is_return_address(value):
+                sent.announce(f"cookie {cookie.name}", value)
         return response
+
+    def _is_return_address(self, cookie_value: str) -> bool:
+        """Return whether a cookie only holds a requested URL, to which the user returns after a login."""
+        address = unquote(cookie_value)
+        return address.startswith(("/", "http")) and any(
+            url.endswith(address) for url in self._requested_urls
+        )
 
     def _expand_headers(self, request: Request, *, is_redirect: bool) -> Iterator[tuple[str, str]]:
         journey, origin = self._journey, get_origin(request.url)

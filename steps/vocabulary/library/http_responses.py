@@ -150,6 +150,8 @@ def _evaluate(journey: Journey, exchange: Exchange, part: _Part, comparison: Com
         detail = ", which does not prove an absence; if this status is intended, check it first"
     elif actual is None:
         passed, detail = comparison.holds(actual), f" without {part}"
+        if response.status >= HTTPStatus.BAD_REQUEST:
+            detail += _describe_status(journey, response)
     else:
         shown = _HIDDEN if is_secret_name(part.selector) else _format_excerpt(journey, actual)
         passed, detail = comparison.holds(actual), f", and {part} is {shown}"
