@@ -40,4 +40,4 @@ if _LACKING:
     )  # pytest's status for a wrong call; for any other exception of this file it prints a traceback
 
 pytest_plugins = ["clusterspec.plugin"]
-collect_ignore = ["clusterspec"]  # it links to steps/
+collect_ignore = ["clusterspec", "examples"]  # the first links to steps/, and the second has separate suites

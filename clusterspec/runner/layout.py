@@ -58,6 +58,8 @@ def root_of(config: pytest.Config, path: Path) -> Path:
 def get_default_inventory(config: pytest.Config) -> Path:
     """Return the default inventory: the one in the user's suite, or else the lab's."""
     last = get_suites(config)[-1]
+    if config.getoption("lab_variants", default=None) and not (last.root / suites.INVENTORY).exists():
+        last = get_suites(config)[0]
     return last.root / (suites.INVENTORY if last.own else "inventories/lab.toml")
 
 

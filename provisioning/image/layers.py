@@ -65,7 +65,7 @@ _EXCLUDED_PYTHON_PACKAGES = frozenset(
         *("ruff", "types-pyyaml", "types-requests", "vulture"),
     }
 )
-_EXCLUDED_CHECKOUT_PATHS = ("bench", "docs", "tests", ".*")
+_EXCLUDED_CHECKOUT_PATHS = ("bench", "docs", "examples", "tests", ".*")
 _REQUIREMENT = re.compile(r"^([\w.-]+)==.*\n(?:[ ].*\n)*", re.MULTILINE)
 _NEEDED_BY = re.compile(r"^    #(?: via|  ) (\S.*)$", re.MULTILINE)
 _INSTALLED = re.compile(r"^Inst (\S+) \((\S+)", re.MULTILINE)

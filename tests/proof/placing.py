@@ -88,7 +88,9 @@ class Placing:
         path = change.path
         if _DOCUMENTS.fullmatch(path) and not path.startswith("platform/"):
             return
-        if path.endswith(".py") and not path.startswith("platform/"):
+        if path.startswith("examples/"):
+            yield Selected("test", "tests/products/test_examples.py", "it is a part of an example")
+        elif path.endswith(".py") and not path.startswith("platform/"):
             yield from self._code(change)
         elif variant := _VARIANT.fullmatch(path):
             yield from self._variant(variant[1], f"it is a part of the variant {variant[1]}")
