@@ -109,7 +109,7 @@ quick: setup-test lint ## run the style and type checks, the unit tests and the 
 	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
 
 quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
-	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- $(OPTIONS)
+	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- --suite=examples/gitea $(OPTIONS)
 	@$(FINISHED)
 
 reference: setup ## generate the rule reference, the inventory reference and the inventory's JSON schema
