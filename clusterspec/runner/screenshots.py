@@ -26,7 +26,7 @@ _READ_TEXT_SCRIPT = """([fields, covered]) => {
         for (const child of root.children) read.push(child.innerText ?? child.textContent);
         for (const each of root.querySelectorAll("*")) {
             if (each.shadowRoot) walk(each.shadowRoot);
-            if (each.matches(fields) && !each.matches(covered)) read.push(each.value);
+            if (each.matches(fields) && each.type !== "hidden" && !each.matches(covered)) read.push(each.value);
         }
     };
     walk(document);

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import contextlib
 from collections import Counter
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Generator, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -210,8 +210,18 @@ class Terminal:
         # Scenarios that are not run share their reason, and the summary has it once.
         if self._failed_verdicts.get(report.nodeid) in {"fail", "unknown"} and self._verbosity <= 0:
             self.display.say(line, "bold red")
+            for detail in self._describe_failed_step(selected.scenario.feature_file, record.get("steps", ())):
+                self.display.say(f"  {detail}")
         else:
             self.display.note(line)
+
+    def _describe_failed_step(self, feature_file: str, steps: Sequence[Mapping[str, Any]]) -> Iterator[str]:
+        """Yield the failed step with its location, and the paths of its screenshots."""
+        for step in (step for step in steps if step["error"]):
+            yield f"Step: {step['keyword']} {step['text']} ({feature_file}:{step['line']})"
+            for attachment in step["attachments"]:
+                if attachment["media_type"] == "image/png" and attachment["path"]:
+                    yield f"Screenshot: {self.details.parent / attachment['path']}"
 
     @pytest.hookimpl(wrapper=True)
     def pytest_report_teststatus(self) -> Iterator[Any]:

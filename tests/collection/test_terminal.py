@@ -28,12 +28,13 @@ def test_a_log_has_units_phases_and_failures_but_no_line_for_a_scenario_that_pas
     suite.add("water/pot", FEATURE.replace("conformance", "disruptive"))
     lines = suite.run().stdout.lines
     begin = lines.index("building the lab: 0 of 3 units ready")
-    assert [" ".join(each.split()) for each in lines[begin + 1 : begin + 8]] == [
+    assert [" ".join(each.split()) for each in lines[begin + 1 : begin + 9]] == [
         "00-persistent-auth/keys ready 0.2 s",
         "01-infrastructure/etcd ready 0.2 s",
         "02-services/metallb ready 0.2 s",
         "conformance: 0 of 1 scenarios finished",
         "FAIL It is cold [water-kettle-3]: [red]cold[/red] [redacted: late]",
+        "Step: Then it is hot (features/water/kettle.feature:6)",
         "disruptive: 0 of 1 scenarios finished",
         "removing the lab: after a second Ctrl-C, the next run removes it",
     ]

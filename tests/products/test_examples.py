@@ -164,10 +164,17 @@ def test_it_fails_while_all_pods_are_ready(kept, suite, inject, application):
         outcome = run_failing_example(suite, application, fault.slug)
         assert [pod for pod in list_unready_pods(api) if pod.name in ready_names] == []
     assert FAILURE_TEXTS[application] in " ".join(outcome.said.split()), outcome.said
+    assert ("Screenshot: " in outcome.said) == (application == "gitea")
 
 
 def test_an_outage_shows_the_step_and_then_its_cause(suite, inject):
     with inject(GITEA_DOWN):
         outcome = run_failing_example(suite, "gitea", GITEA_DOWN.slug)
-    parts = ('"alice" is signed in', "expected", "503", r"\.png", "Deployment gitea/gitea")
+    parts = (
+        "observed .*503",
+        "expected",
+        'Step: Given "alice" is signed in',
+        r"Screenshot: \S+png",
+        "Deployment gitea/gitea",
+    )
     assert re.search(".*".join(parts), outcome.said, re.DOTALL), outcome.said
