@@ -16,6 +16,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from clusterspec.health.fields import containers
+from clusterspec.health.logs import talos_paths
 from clusterspec.health.logs.sources import Run
 from clusterspec.jsonobjects import JsonObject, table, tables
 from clusterspec.kube.objects import ref_of
@@ -46,6 +47,8 @@ class Match(NamedTuple):
 
     doubt: tuple[int, ...]
     run: Run
+    is_ambiguous: bool = False
+    """Whether the path also fits a healthy container, so that the file only counts if it has errors."""
 
 
 def names_a_log(path: str) -> bool:
@@ -59,6 +62,7 @@ class LogPaths:
     def __init__(self, items: Iterable[JsonObject]) -> None:
         self._pods = defaultdict[str, list[JsonObject]](list)
         self._namespaces = set[str]()
+        self._nodes: list[JsonObject] = []
         for item in items:
             metadata = item["metadata"]
             self._namespaces.add(
@@ -66,9 +70,15 @@ class LogPaths:
             )
             if item["kind"] == "Pod":
                 self._pods[metadata["name"]].append(item)
+            elif item["kind"] == "Node":
+                self._nodes.append(item)
 
     def match(self, path: str) -> Match | None:
         """Return the run whose log has this path; None if there is none, or if two fit equally well."""
+        if talos_path := talos_paths.LAYOUT.search(path):
+            pods = (pod for same_name_pods in self._pods.values() for pod in same_name_pods)
+            if talos_log := talos_paths.match_log(talos_path, pods, self._nodes):
+                return Match((0,), *talos_log)
         matches = sorted(set(self._matches(path)))
         best = [match for match in matches if match.doubt == matches[0].doubt]
         return best[0] if len(best) == 1 else None

@@ -14,6 +14,7 @@ from typing import Any, cast
 
 from clusterspec import userfiles
 from clusterspec.findings.ref import Ref
+from clusterspec.health.logs import crashes
 from clusterspec.health.logs.paths import LogPaths, Match, names_a_log
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshots import archives, documents, stored_objects
@@ -224,7 +225,11 @@ def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omi
     matches: list[tuple[Match, str, str]] = []
     for name, content in texts.items():
         match = paths.match(name)
-        if match and not (text := _decode_text(content)).startswith(_NO_LOG):
+        if (
+            match
+            and not (text := _decode_text(content)).startswith(_NO_LOG)
+            and (not match.is_ambiguous or crashes.error_lines(text))
+        ):
             matches.append((match, name, text))
             continue
         omissions.add(Omitted.STRAY_LOG if names_a_log(name) else Omitted.NO_OBJECTS, name)

@@ -85,6 +85,8 @@ _KINDS = (
     Kind(_STORAGE, "StorageClass", "provisioner", telling=True, aliases="sc"),
     Kind(_STORAGE, "VolumeAttachment", "spec.attacher", telling=True),
 )
+_CUSTOM_KINDS = (Kind("postgresql.cnpg.io/v1", "Cluster", "spec.instances spec.postgresql", telling=True),)
+"""Kinds that only their fields identify, because many operators use the same names."""
 _WORD = re.compile(r"[a-z0-9]+")
 # /apis/apps/v1/namespaces/shop/deployments/web
 _SELF_LINK = re.compile(r"/apis?/(?P<version>(?:[^/]+/)??v\d\w*)/(?:namespaces/[^/]+/)?(?P<plural>\w+)/[^/]+")
@@ -126,7 +128,7 @@ def infer_kind(item: JsonObject, path: str) -> Kind | None:
     groups = {_group(str(entry["apiVersion"])) for entry in writers if entry.get("apiVersion")}
     if item.get("apiVersion"):
         groups = {_group(str(item["apiVersion"]))}
-    candidates = (*(kind for kind in _KINDS if kind.telling), *find_in_path(path))
+    candidates = (*(kind for kind in _KINDS if kind.telling), *_CUSTOM_KINDS, *find_in_path(path))
     return next(
         (
             kind
