@@ -25,6 +25,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.admission.quotas import add_suspected_quota
 from clusterspec.health.logs import controllers
+from clusterspec.health.nodes.pod_network import add_cni_causes
 from clusterspec.health.snapshot import Snapshot
 
 _MAX_EVIDENCE = 6
@@ -65,6 +66,7 @@ def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
             controllers.find_errors_about(snapshot, finding.object) if finding.check == "conditions" else ()
         )
         annotated = add_suspected_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
+        annotated = add_cni_causes(snapshot, annotated)
         findings_by_object[finding.object].append(
             replace(annotated, evidence=(*finding.evidence, *operator_errors))
         )

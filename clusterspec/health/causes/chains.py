@@ -25,6 +25,7 @@ from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads.availability import NODE_NOT_READY
 
 Chain = tuple[Finding, ...]
 """A finding, then the one that explains it, and so on."""
@@ -92,7 +93,8 @@ def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterato
 
 
 def _can_explain(finding: Finding, effect: Finding) -> bool:
-    if finding.aside:
+    # A CNI plugin that is down on one failed node does not explain the failure of another.
+    if finding.aside or (finding.rule is NODE_NOT_READY and effect.object.kind == "Node"):
         return False
     if finding.latent and (finding.object.kind == "Service" or finding.rule is BLOCKS_EVICTION):
         return False

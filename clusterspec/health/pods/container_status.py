@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers
+from clusterspec.health.fields import containers, get_creation_time
 from clusterspec.health.logs import causes
 from clusterspec.health.logs.causes import ContainerLog
 from clusterspec.health.pods import restarts
@@ -162,6 +162,8 @@ class ContainerStatus:
 
         That is the case just after a node restart, or if the probe that killed the container has not failed again.
         """
+        if self._is_recovering_from_boot():
+            return True
         if self.ended.get("reason") == "Unknown":
             return self.snapshot.age(self.ended.get("finishedAt")) < _LONGEST_BACK_OFF_SECONDS
         may_have_recovered = (
@@ -171,6 +173,21 @@ class ContainerStatus:
         )
         killing_probe = self.find_killing_probe() if may_have_recovered else None
         return killing_probe is not None and not killing_probe.has_failed_since(self._started)
+
+    def _is_recovering_from_boot(self) -> bool:
+        """Whether the node has just rebooted, and the container was stopped for that or is ready again.
+
+        Containers start in no particular order after a reboot, and many exit until their dependencies are up.
+        """
+        ready_time = restarts.get_node_ready_time(self.snapshot, self.pod)
+        predates_boot = restarts.seconds_between(get_creation_time(self.pod), ready_time) > 0
+        if not predates_boot or self.snapshot.age(ready_time) >= _LONGEST_BACK_OFF_SECONDS:
+            return False
+        return restarts.was_stopped_before_boot(self.snapshot, self.pod, self.ended) or (
+            bool(self.status.get("ready"))
+            and self.ended.get("reason") != "OOMKilled"
+            and not self.find_killing_probe()
+        )
 
     def _termination_seconds(self) -> float:
         return part(self.pod, "spec").get("terminationGracePeriodSeconds", 30)

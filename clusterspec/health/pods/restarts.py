@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import is_alive
+from clusterspec.health.fields import is_alive, labels, owner
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.jsonobjects import JsonObject, part, parts
@@ -25,6 +25,9 @@ _STOPPED_FROM_OUTSIDE = (0, *SIGNALLED, 255)
 A restarted container runtime assigns 255 to the containers that died while it was down.
 """
 _CORRELATION_SECONDS = 120
+_SHUTDOWN_SECONDS = 30
+"""A node that shuts down stops its containers within about this time."""
+_MIN_STOPPED_WORKLOADS = 3
 _STEADY_SECONDS = 120
 """A container that ran at least this long was not in a fast crash loop."""
 
@@ -72,9 +75,18 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
     node_changed = snapshot.age(condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
     if _was_stopped(end) and abs(node_changed - age) <= _CORRELATION_SECONDS:
         return True
-    stopped, survivors = set[Ref](), set[Ref]()
+    if was_stopped_before_boot(snapshot, pod, end):
+        return True
+    stopped, survivors, stopped_workloads = set[Ref](), set[Ref](), set[Ref]()
     for other_pod, status in _list_node_containers(snapshot, node):
         other_termination, running = get_last_termination(status), part(status, "state", "running")
+        if (
+            running
+            and _has_stop_exit_code(other_termination)
+            and abs(snapshot.age(other_termination.get("finishedAt")) - age) <= _SHUTDOWN_SECONDS
+            and not snapshot.events(other_pod, "Unhealthy")
+        ):
+            stopped_workloads.add(identify_replica_group(snapshot, other_pod))
         if (
             _was_stopped(other_termination)
             and abs(snapshot.age(other_termination.get("finishedAt")) - age) <= _CORRELATION_SECONDS
@@ -82,19 +94,49 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
             stopped.add(other_pod)
         elif running and snapshot.age(running.get("startedAt")) > age + _CORRELATION_SECONDS:
             survivors.add(other_pod)
+    # After two reboots in a row, all runs were short. That takes more evidence, because crash loops look similar.
+    if len(stopped_workloads) >= _MIN_STOPPED_WORKLOADS and not survivors:
+        return True
     # The clients of one server also exit together, but then most pods on the node keep running.
     return len(stopped) > max(1, len(survivors))
 
 
+def get_node_ready_time(snapshot: Snapshot, pod: JsonObject) -> str:
+    """Return when a pod's node became Ready; "" if the node is unknown or not Ready."""
+    ready = condition(snapshot.get(node_of(pod)), "Ready")
+    return (ready.get("lastTransitionTime") or "") if ready.get("status") == "True" else ""
+
+
+def was_stopped_before_boot(snapshot: Snapshot, pod: JsonObject, termination: JsonObject) -> bool:
+    """Whether a container was stopped before its node last became Ready, and has not exited since."""
+    ready_time = get_node_ready_time(snapshot, pod)
+    return _has_stop_exit_code(termination) and seconds_between(termination.get("finishedAt"), ready_time) > 0
+
+
+def identify_replica_group(snapshot: Snapshot, pod: Ref) -> Ref:
+    """Return a key that a pod shares with its replicas and replacements, even if their workload was not collected."""
+    controller = owner(snapshot, pod)
+    if controller is None or controller.kind == "Node":
+        return pod
+    template_hash = labels(snapshot.get(pod)).get("pod-template-hash")
+    return Ref(controller.kind, pod.namespace, controller.name.removesuffix(f"-{template_hash}"))
+
+
+def _has_stop_exit_code(termination: JsonObject) -> bool:
+    return termination.get("exitCode") in _STOPPED_FROM_OUTSIDE and termination.get("reason") != "OOMKilled"
+
+
 def _was_stopped(termination: JsonObject) -> bool:
-    from_outside = (
-        termination.get("exitCode") in _STOPPED_FROM_OUTSIDE and termination.get("reason") != "OOMKilled"
-    )
-    return from_outside and lifetime(termination) >= _STEADY_SECONDS
+    return _has_stop_exit_code(termination) and lifetime(termination) >= _STEADY_SECONDS
+
+
+def list_node_pods(snapshot: Snapshot, node: Ref) -> list[Ref]:
+    """Return the pods on a node that have neither terminated nor been deleted."""
+    return snapshot.derived(_pods_by_node).get(node, [])
 
 
 def _list_node_containers(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:
-    for pod in snapshot.derived(_pods_by_node).get(node, ()):
+    for pod in list_node_pods(snapshot, node):
         yield from ((pod, status) for status in parts(snapshot.get(pod), "status", "containerStatuses"))
 
 

@@ -6,6 +6,7 @@ A finding is marked `young` while it is within its grace period.
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding
@@ -17,12 +18,14 @@ from clusterspec.health.fields import (
     containers,
     get_creation_time,
     get_desired_replicas,
+    is_alive,
     is_ready,
     quote_condition,
     quote_event,
     to_single_line,
 )
-from clusterspec.health.pods.restarts import KILLED_AT_START, memory_limit
+from clusterspec.health.nodes import pod_network
+from clusterspec.health.pods.restarts import KILLED_AT_START, identify_replica_group, memory_limit
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.scheduling.node_fit import node_of
@@ -114,7 +117,9 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
     pod = snapshot.get(ref)
     status, node = part(pod, "status"), node_of(pod)
     pending = status.get("phase", "Pending") == "Pending"
-    events = snapshot.events(ref, *_RULE_OF_EVENT) if pending else ()
+    # After a reboot, a pod keeps the phase Running while its volumes and network are set up again.
+    is_being_set_up = pending or pod_network.lacks_sandbox(pod)
+    events = snapshot.events(ref, *_RULE_OF_EVENT) if is_being_set_up else ()
     if events:
         # The kubelet's summary of a time-out tells less than the error before it.
         event = min(events, key=lambda event: "timed out waiting" in event.get("message", ""))
@@ -139,7 +144,7 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
             else ""
         )
         since = condition(pod, "Ready").get("lastTransitionTime") or since
-    references = list_pod_references(snapshot, ref.namespace, pod) if pending else ()
+    references = list_pod_references(snapshot, ref.namespace, pod) if is_being_set_up else ()
     return Finding.of(
         rule,
         workload,
@@ -170,6 +175,8 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
         to_single_line(event.get("message")),
     )
     node, started, remediation = node_of(pod), part(pod, "status").get("startTime"), rule.remediation
+    if part(pod, "status").get("phase") == "Running":
+        started = condition(pod, "Ready").get("lastTransitionTime") or started
     is_permanent = rule is FAILED_MOUNT and bool(_VOLUME_ABSENT.search(message))
     if KILLED_AT_START.search(message):
         limit = next(filter(None, (memory_limit(pod, spec) for spec in containers(pod))), "")
@@ -178,8 +185,11 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
         )
         remediation = f"Raise its memory limit, and check its unit (Mi, not m): `{workload.kubectl('edit')}`"
         is_permanent, possible_causes = True, list[Ref]()
-    elif rule is FAILED_CREATE_POD_SAND_BOX or "driver" in message.lower():
-        possible_causes = _find_unready_node_plugins(snapshot, node, storage="driver" in message.lower())
+    elif rule is FAILED_CREATE_POD_SAND_BOX:
+        has_outage = node in snapshot.derived(pod_network.index_outages)
+        possible_causes = [node] if has_outage else pod_network.find_failing_cni_plugins(snapshot, node)
+    elif "driver" in message.lower():
+        possible_causes = _find_unready_csi_drivers(snapshot, node)
     else:
         volumes = (
             reference for reference in list_pod_references(snapshot, ref.namespace, pod) if reference.volume
@@ -205,14 +215,14 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
     )
 
 
-def _find_unready_node_plugins(snapshot: Snapshot, node: Ref, *, storage: bool) -> list[Ref]:
-    """Return the DaemonSets that install a CNI plugin or a CSI driver on a node, and are not ready there."""
-    folder, pods = "/plugins" if storage else "/cni", snapshot.derived(Pods)
+def _find_unready_csi_drivers(snapshot: Snapshot, node: Ref) -> list[Ref]:
+    """Return the DaemonSets that install a CSI driver on a node, and are not ready there."""
+    pods = snapshot.derived(Pods)
     return [
         ref
         for ref, daemon_set in snapshot.of("DaemonSet").items()
         if any(
-            folder in part(volume, "hostPath").get("path", "")
+            "/plugins" in part(volume, "hostPath").get("path", "")
             for volume in parts(daemon_set, "spec", "template", "spec", "volumes")
         )
         and not any(is_ready(pod) and node_of(pod) == node for _, pod in pods.alive(ref))
@@ -224,20 +234,22 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
 
     An evicted pod remains until garbage collection, so its presence alone is not a problem.
     """
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(Pods).of.get(workload, [])
+    if not any(_is_terminated_by_node(snapshot.get(ref)) for ref in pods):
+        return
+    if workload.kind == "Pod":
+        # The pod may have a controller that was not collected.
+        pods = snapshot.derived(_index_replicas)[identify_replica_group(snapshot, workload)]
+    is_unreplaced = workload.kind == "Pod" and not any(is_alive(snapshot.get(ref)) for ref in pods)
     evictions = sorted(
-        (_last_change(snapshot.get(ref)), ref)
-        for ref in pods.of.get(workload, ())
-        if _is_terminated_by_node(snapshot.get(ref))
+        (_last_change(snapshot.get(ref)), ref) for ref in pods if _is_terminated_by_node(snapshot.get(ref))
     )
     recent_evictions = [
-        (time, ref)
-        for time, ref in evictions
-        if workload.kind == "Pod" or snapshot.age(time) < _EVICTIONS_SECONDS
+        (time, ref) for time, ref in evictions if is_unreplaced or snapshot.age(time) < _EVICTIONS_SECONDS
     ]
-    if not recent_evictions:
+    if not recent_evictions or (workload.kind == "Pod" and workload != recent_evictions[-1][1]):
         return
-    is_short_of_pods = sum(is_ready(pod) for _, pod in pods.alive(workload)) < get_desired_replicas(
+    is_short_of_pods = sum(is_ready(snapshot.get(ref)) for ref in pods) < get_desired_replicas(
         workload, snapshot.get(workload)
     )
     if is_short_of_pods or len(recent_evictions) > 1:
@@ -263,6 +275,13 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
             because=(node,) if "node" in status_message.lower() else (),
             since=since,
         )
+
+
+def _index_replicas(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
+    pods_by_group = defaultdict[Ref, list[Ref]](list)
+    for ref in snapshot.of("Pod"):
+        pods_by_group[identify_replica_group(snapshot, ref)].append(ref)
+    return pods_by_group
 
 
 def _is_terminated_by_node(pod: JsonObject) -> bool:

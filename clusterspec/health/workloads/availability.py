@@ -22,7 +22,7 @@ from clusterspec.health.fields import (
     quote_condition,
     to_single_line,
 )
-from clusterspec.health.nodes import absent_pods, memory_pressure
+from clusterspec.health.nodes import absent_pods, memory_pressure, pod_network
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.pods import starts
 from clusterspec.health.pods.containers import Container
@@ -267,6 +267,10 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
     )
     if scheduled == "False" or not (node.name or scheduled or statuses(pod) or running):
         yield from explain_unscheduled_pod(snapshot, workload, ref, pod)
+    elif pod_network.is_waiting_for_cni(snapshot.get(node)) and (
+        findings := _check_network_provider(snapshot, workload, ref, grace)
+    ):
+        yield from findings
     elif node_ready.get("status") == "Unknown" or (node_ready.get("status") == "False" and not is_ready(pod)):
         since = node_ready.get("lastTransitionTime") or ""
         is_optional_and_offline = is_offline_optional_node(snapshot, node)
@@ -282,17 +286,40 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
             young=is_optional_and_offline and snapshot.age(since) < _EVICTION_SECONDS,
             since=since,
         )
-    elif findings := [
-        finding
-        for status in statuses(pod)
-        for finding in Container(snapshot, workload, ref, status, grace).findings()
-    ]:
+    elif pod_network.lacks_sandbox(pod) and node in snapshot.derived(pod_network.index_outages):
+        yield starts.explain_unready_pod(snapshot, workload, ref, grace)
+    elif findings := _check_containers(snapshot, workload, ref, grace):
         yield from findings
     else:
         # A run-to-completion pod never needs to be ready.
         is_task = part(pod, "spec").get("restartPolicy", "Always") != "Always"
         if not is_ready(pod) and not (is_task and running):
             yield starts.explain_unready_pod(snapshot, workload, ref, grace)
+
+
+def _check_containers(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> list[Finding]:
+    return [
+        finding
+        for status in statuses(snapshot.get(ref))
+        for finding in Container(snapshot, workload, ref, status, grace).findings()
+    ]
+
+
+def _check_network_provider(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> list[Finding]:
+    """Return the failures of a pod that may be the reason why its node has no pod network."""
+    if not pod_network.may_provide_network(snapshot, ref):
+        return []
+    pod, findings = snapshot.get(ref), _check_containers(snapshot, workload, ref, grace)
+    if not findings and pod_network.is_cni_agent(pod) and part(pod, "status").get("phase") == "Pending":
+        findings = [starts.explain_unready_pod(snapshot, workload, ref, grace)]
+    # The node and Services such as cluster DNS are down because of the network, not the reverse.
+    return [
+        replace(
+            finding,
+            because=tuple(cause for cause in finding.because if cause.kind not in {"Node", "Service"}),
+        )
+        for finding in findings
+    ]
 
 
 def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
