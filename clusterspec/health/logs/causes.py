@@ -10,11 +10,11 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import LOGS, Level, Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.access import rights
+from clusterspec.health.access import rights, subjects
 from clusterspec.health.fields import containers, to_single_line
 from clusterspec.health.ingress.routes import routes
-from clusterspec.health.logs import crashes
-from clusterspec.health.logs.lines import FULL
+from clusterspec.health.logs import crashes, retries
+from clusterspec.health.logs.lines import FULL, rule_of
 from clusterspec.health.logs.quotes import of_log
 from clusterspec.health.network.addresses import addresses
 from clusterspec.health.network.name_servers import describe_custom_dns
@@ -95,6 +95,11 @@ class ContainerLog:
         repeated = _DIGITS.sub("", self.text).count(_DIGITS.sub("", key_line)) >= _MIN_REPEATS
         return to_single_line(key_line) if repeated or crashes.error_lines(self.text) else ""
 
+    def classify_retried_error(self) -> Rule | None:
+        """Return the rule for the log's main error, if the program kept retrying until the end of the log."""
+        key_line = crashes.find_raw_key_line(self.text)
+        return rule_of(key_line) if key_line in retries.find_last_attempts(self.text) else None
+
     def list_called_services(self) -> list[Ref]:
         """Return the Services that the container's settings name."""
         spec = {**part(self.snapshot.get(self.pod), "spec"), "containers": [self._spec], "initContainers": []}
@@ -132,6 +137,8 @@ class ContainerLog:
         proven_findings = [*errors.find_rbac_denials(level), *errors.find_full_pvcs(level)]
         for quote in replace(self, text=errors.text or key_line).quote_tail():
             proven_findings += values.find_blamed_variables(snapshot, self.pod, self.container, quote)
+            if not rights.FORBIDDEN.search(quote.text):
+                proven_findings += subjects.find_misdirected_bindings(snapshot, self.pod, quote, level)
         unresolved = bool(messages.DNS_FAILURE.search(errors.text))
         if unresolved or hangs:
             proven_findings += errors.find_missing_services(
@@ -194,12 +201,17 @@ class ContainerLog:
         for text in reversed(self.text.splitlines()):
             match = rights.FORBIDDEN.search(text)
             if match and (denial := rights.verify_denial(self.snapshot, text)) != "granted":
+                quote = of_log(self.pod, self.container, to_single_line(text))
+                level = "problem" if denial == "confirmed" else level
+                if bindings := [*subjects.find_misdirected_bindings(self.snapshot, self.pod, quote, level)]:
+                    yield from bindings
+                    return
                 yield Finding.of(
                     FORBIDDEN,
                     Ref("ServiceAccount", match[1], match[2]),
                     f"the API server denies a request from {self.workload}: {to_single_line(match[0])}",
                     *self.quote_tail(),
-                    level="problem" if denial == "confirmed" else level,
+                    level=level,
                 )
                 return
 

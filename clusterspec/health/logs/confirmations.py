@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.health.access import subjects
 from clusterspec.health.fields import is_alive, quote_event
 from clusterspec.health.logs import origins
 from clusterspec.health.network import peers
@@ -64,6 +65,7 @@ def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Find
     causes = [
         *values.find_blamed_variables(snapshot, log.pod, log.container, finding.evidence[0]),
         *peers.check_mixed_backends(snapshot, finding.object, finding.evidence[0]),
+        *subjects.find_misdirected_bindings(snapshot, log.pod, finding.evidence[0]),
     ]
     servers = describe_custom_dns(snapshot, snapshot.get(log.pod))
     if servers and messages.DNS_FAILURE.search(finding.evidence[0].text):

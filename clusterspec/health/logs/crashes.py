@@ -7,7 +7,7 @@ from itertools import takewhile
 
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import to_single_line
-from clusterspec.health.logs import levels, lines, origins, signatures
+from clusterspec.health.logs import levels, lines, origins, retries, signatures
 from clusterspec.text import clean
 
 _STACK_FRAME = re.compile(
@@ -62,9 +62,23 @@ def find_raw_key_line(log: str) -> str:
         return fatal[-1]
     exceptions = [text for text in errors if _EXCEPTION.match(text)]
     severe_errors = [text for text in errors if lines.level(text) != "warning"]
+    attempts = retries.find_last_attempts(log)
+    if attempts and not exceptions and _outranks(attempts[-1], severe_errors, texts):
+        return attempts[-1]
     # The last error is often only advice, or an exception that wraps the one with the cause.
     latest_first = (exceptions or severe_errors or errors)[-_LAST_ERRORS:][::-1]
     return min(latest_first, key=_rank_vagueness, default=_find_option_error(log) or _last_line(texts, log))
+
+
+def _outranks(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:
+    """Whether an error that is retried explains a failure better than the log's last severe errors."""
+    is_specific = not origins.cannot_connect(retried_error)
+    final_lines = texts[-_SAME_FAILURE_LINES:]
+    return all(
+        is_specific and origins.cannot_connect(text)
+        for text in severe_errors
+        if text in final_lines or lines.rule_of(text)
+    )
 
 
 def _last_line(texts: list[str], log: str) -> str:
@@ -81,8 +95,9 @@ def _find_option_error(log: str) -> str:
 
 
 def error_lines(log: str) -> list[str]:
-    """Return the error lines, oldest first, without stack frames and informational lines."""
-    return [text for text in _without_frames(log) if _is_error_line(text)]
+    """Return the error lines, oldest first, without stack frames and informational lines other than failed retries."""
+    attempts = retries.find_last_attempts(log)
+    return [text for text in _without_frames(log) if text in attempts or _is_error_line(text)]
 
 
 def classify_failure_line(text: str) -> Rule | None:

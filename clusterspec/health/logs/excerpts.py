@@ -13,10 +13,10 @@ from functools import partial
 from clusterspec.findings.ref import Ref
 from clusterspec.health.access.rights import FORBIDDEN
 from clusterspec.health.fields import is_ready
-from clusterspec.health.logs import controllers, crashes, k8up, reloads, selection
+from clusterspec.health.logs import controllers, crashes, k8up, listen_ports, reloads, retries, selection
 from clusterspec.health.logs import lines as loglines
 from clusterspec.health.logs.sources import LogSource, NotRead, Run, Why
-from clusterspec.health.network import clients
+from clusterspec.health.network import clients, service_ports
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.snapshot import Log, Snapshot, UnreadLog
 from clusterspec.probes.cluster.objects import MAX_CONCURRENT_REQUESTS
@@ -32,6 +32,8 @@ _JOB_LOG_OPTIONS = {"tailLines": 8, "limitBytes": 32_000}
 _RECONFIGURED_LOG_OPTIONS = {"tailLines": 5000, "limitBytes": 2_000_000}
 """Options for reading a log after a configuration change. Read to the end: a later reload may succeed."""
 _UNTIMED_LOG_OPTIONS = {"tailLines": 100, "limitBytes": 200_000}
+_STARTUP_LOG_OPTIONS = {"tailLines": 5000, "limitBytes": 64_000}
+"""Options for reading the startup messages. `limitBytes` keeps the beginning of the selected lines."""
 _RECENT_SECONDS = 60
 _RECENT_LINES = 20
 """Replaces `_RECENT_SECONDS` for logs without timestamps."""
@@ -95,6 +97,7 @@ class _Reader:
     ) -> None:
         self._snapshot, self._source = snapshot, source
         self._failing, self._working, self._changed = set(failing), set(working), changed
+        self._undeclared_ports = service_ports.index_undeclared_target_ports(snapshot)
         self.runs = [*dict.fromkeys((*failing, *working, *changed))]
 
     def answer(self, run: Run) -> tuple[Log, NotRead | None]:
@@ -111,6 +114,15 @@ class _Reader:
                 evidence_lines[0], errors, ends_in_error = self._read_healthy(run.pod, read, now)
             elif run in self._working:
                 evidence_lines[0], failure = self._read_without_timestamps(run.pod, read)
+            if run in self._working and (ports := self._undeclared_ports.get(run.pod)):
+                startup_log = clean(read(**_STARTUP_LOG_OPTIONS))
+                announcements = [
+                    *filter(
+                        None, (listen_ports.find_announcement(startup_log, port) for port in sorted(ports))
+                    )
+                ]
+                evidence_lines += announcements
+                tail = "\n".join((*(text for text in announcements if text not in tail), tail))
             if run in self._changed and run not in self._failing:
                 evidence_lines += reloads.rejection(
                     read(sinceTime=self._changed[run], **_RECONFIGURED_LOG_OPTIONS)
@@ -151,7 +163,11 @@ def _excerpt_failure(log: str) -> str:
     tail = texts[-TAIL:]
     while len(tail) > 1 and sum(map(len, tail)) > _MAX_EXCERPT_LENGTH:
         del tail[0]
-    wanted = {crashes.find_raw_key_line(log), *crashes.error_lines(log)[-_LAST_ERRORS:]} - {*tail}
+    wanted = {
+        *retries.find_last_attempts(log),
+        crashes.find_raw_key_line(log),
+        *crashes.error_lines(log)[-_LAST_ERRORS:],
+    } - {*tail}
     earlier_errors = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)
     return "\n".join((*earlier_errors, *tail))
 

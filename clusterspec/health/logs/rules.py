@@ -90,8 +90,8 @@ ERROR_LOGGED = Rule(
 )
 CREDENTIALS_REFUSED = Rule(
     "CredentialsRefused",
-    summary="A ready container logs that a credential is refused.",
-    remediation="Compare the credential in its Secret with the one that the other side expects.",
+    summary="A container logs that a credential is refused. This is a problem if the container also fails a probe.",
+    remediation="Check that the server accepts the password or token that the container is configured with.",
     failing="A pod keeps logging `password authentication failed` for its database.",
     harmless="A server logs the wrong password of a client, and names the client's address.",
     check="workloads",

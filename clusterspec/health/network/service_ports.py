@@ -10,17 +10,20 @@ but root cause analysis offers it as a possible cause of a failure.
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import Pods, containers, is_ready, labels
+from clusterspec.health.logs.listen_ports import find_announcement
 from clusterspec.health.network.addresses import extract_listen_ports
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.kube.objects import ref_of
 from clusterspec.text import join_with_and
 
 TARGET_PORT_NOT_FOUND = Rule(
@@ -115,6 +118,31 @@ def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number:
     )
 
 
+def index_undeclared_target_ports(snapshot: Snapshot) -> Mapping[Ref, set[int]]:
+    """Return, for each pod that declares ports, the other port numbers that Services send traffic to."""
+    ports_by_pod = defaultdict[Ref, set[int]](set)
+    for service, item in snapshot.of("Service").items():
+        targets = {_get_target_port(port) for port in parts(item, "spec", "ports")}
+        for ref in snapshot.derived(Pods).labelled(service.namespace, part(item, "spec", "selector")):
+            pod = snapshot.get(ref)
+            if ref.kind == "Pod" and (undeclared := targets - _get_declared_ports(pod)) and _main_ports(pod):
+                ports_by_pod[ref].update(
+                    number for number, _ in undeclared - _get_probed_ports(pod) if isinstance(number, int)
+                )
+    return ports_by_pod
+
+
+def _is_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bool:
+    """Whether the pod, or the replica whose log was read, says that it listens on a port."""
+    pods = snapshot.derived(Pods)
+    workload = pods.top(ref_of(pod))
+    return any(
+        find_announcement(log.text, number)
+        for log in snapshot.logs
+        if not log.previous and pods.top(log.pod) == workload
+    )
+
+
 def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> bool | None:
     """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out."""
     number, declared = target[0], _get_declared_ports(pod)
@@ -122,7 +150,7 @@ def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port)
         return True
     if isinstance(number, str) or any(number == other for other, _ in declared):
         return False
-    if _is_in_settings(snapshot, namespace, pod, number):
+    if _is_in_settings(snapshot, namespace, pod, number) or _is_in_log(snapshot, pod, number):
         return True
     unread = any(
         config_map not in snapshot.objects and not snapshot.lacks(config_map)
@@ -263,6 +291,10 @@ class Ports:
             TARGET_PORT_NOT_FOUND,
             self._ref,
             self._describe_mismatch(port, workload, pod),
+            remediation=None
+            if by_name
+            else "Correct its targetPort, or the containerPort "
+            f"if the application does listen on {_get_target_port(port)[0]}.",
             check=None if reported else "other",
             level="problem"
             if by_name or (certain and (unreached or self._is_meant_for(port, pod)))

@@ -66,8 +66,8 @@ ENDPOINTS_STALE = Rule(
 )
 SELECTOR_MATCHES_NO_POD = Rule(
     "SelectorMatchesNoPod",
-    summary="A Service's selector matches no pod. This is only a warning if the Service is unused and has been "
-    "empty for a week.",
+    summary="A Service's selector matches no pod. This is only a warning if the Service is unused, no pod has "
+    "similar labels, and it did not lose its endpoints within the last hour.",
     remediation="Correct the Service's selector or the pod labels so that they match.",
     failing="A Service selects `version=v2`, and the pods have `version=v1`.",
     harmless="The selector uses a label that is not in the pod template but that an operator has added to a pod.",
@@ -82,7 +82,7 @@ _NO_SERVER = re.compile(r"(?i)\bno (?:\w+ )?(?:instance|server|upstream|provider
 _APPLICATION_LABEL = re.compile(r"(?:.*[/.-])?(?:app|name|component|service)")
 _MIN_SIMILARITY = 0.7
 _LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time"
-_LEFTOVER_SECONDS = 7 * 24 * 3600
+_LEFTOVER_SECONDS = 3600
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
@@ -199,7 +199,7 @@ class Service:
             because=self.snapshot.derived(Pods).labelled(
                 "kube-system", {"component": "kube-controller-manager"}
             ),
-            young=min(ages) < ENDPOINTS_STALE.grace,
+            young=max(ages) < ENDPOINTS_STALE.grace,
         )
 
     def _report_unready_pods(self, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
@@ -372,16 +372,21 @@ class Service:
             or (self.spec.get("clusterIP") == "None" and not self._find_same_name_workloads())
         )
         since = self._empty_since()
-        is_leftover = (
-            bool(since) and snapshot.age(since) > _LEFTOVER_SECONDS and not (related or self._is_used())
+        client_errors = self._find_connection_errors()[0]
+        is_leftover = snapshot.age(since) > _LEFTOVER_SECONDS and not (
+            related or client_errors or self._is_used()
+        )
+        leftover_advice = (
+            "Delete the Service if it is no longer needed; no object refers to it."
+            if since
+            else "Check whether its application was removed on purpose."
         )
         return Finding.of(
             SELECTOR_MATCHES_NO_POD,
             self.ref,
             message,
-            remediation="Delete the Service if it is no longer needed; no object refers to it."
-            if is_leftover
-            else None,
+            *client_errors[-1:],
+            remediation=leftover_advice if is_leftover else None,
             check="other" if optional and not self._is_used() else None,
             level="warning" if is_leftover else None,
             since=since,

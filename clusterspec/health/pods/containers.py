@@ -18,8 +18,9 @@ from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.access import rights
 from clusterspec.health.fields import get_creation_time, is_ready, quote_event, to_single_line
 from clusterspec.health.logs import crashes
-from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS
+from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
 from clusterspec.health.logs.lines import FULL
+from clusterspec.health.logs.rules import CREDENTIALS_REFUSED
 from clusterspec.health.network.services import Service
 from clusterspec.health.pods import image_pulls, restarts
 from clusterspec.health.pods.container_status import ContainerStatus
@@ -30,6 +31,7 @@ from clusterspec.health.pods.probes import (
     READINESS_FLAPS,
     READINESS_PROBE_FAILED,
     STARTUP_PROBE_FAILED,
+    Probe,
 )
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
@@ -227,19 +229,25 @@ class Container(ContainerStatus):
                 *(quote_event(self.ref, event) for event in killing_probe.failures[:1]),
                 state,
             )
-            yield from log.explain(finding, server_fails="statuscode: 50" in killing_probe.answer)
+            yield from self._explain_probe_failure(finding, killing_probe, log)
         elif suspected_probe := self.guess_killing_probe():
             message = (
                 f"keeps exiting ({exit_summary}) after {restarts.lifetime(termination):.0f} s; suspect: "
             )
             message += f"its {suspected_probe.kind} probe {suspected_probe.explain(log.complaint())}"
             advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"
-            yield from log.explain(
-                self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice)
+            yield from self._explain_probe_failure(
+                self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice),
+                suspected_probe,
+                log,
             )
         else:
             error_text = runtime_error or crashes.find_key_line(log.text)
-            crash_rule = None if runtime_error else crashes.classify_failure_line(error_text)
+            crash_rule = (
+                None
+                if runtime_error
+                else crashes.classify_failure_line(error_text) or log.classify_retried_error()
+            )
             message = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
             message += f" with {crash_rule.reason}" if crash_rule else ""
             message += f": {error_text}" if error_text else ""
@@ -247,6 +255,26 @@ class Container(ContainerStatus):
             yield from log.explain(
                 self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
             )
+
+    def _explain_probe_failure(self, finding: Finding, probe: Probe, log: ContainerLog) -> Iterator[Finding]:
+        """Yield a probe's finding and its causes. If the program is stuck on an error, the probe is not at fault."""
+        server_fails = "statuscode: 50" in probe.answer
+        error_rule = None if probe.is_hopeless else log.classify_retried_error()
+        if error_rule is CREDENTIALS_REFUSED and finding.rule not in {CRASH_LOOP_BACK_OFF, NOT_READY}:
+            message = (
+                f"container {self._name} fails its {probe.kind} probe, "
+                f"and its login is rejected: {log.complaint()}"
+            )
+            finding = replace(
+                finding, rule=CREDENTIALS_REFUSED, reason=CREDENTIALS_REFUSED.reason, message=message
+            )
+            server_fails = False
+        if error_rule and error_rule.remediation:
+            finding = replace(finding, remediation=error_rule.remediation)
+        elif not probe.is_hopeless and finding.rule in _RULE_BY_PROBE_KIND.values() and log.last_errors():
+            is_earlier_run = self._is_running and log.text != self._log(previous=False).text
+            finding = replace(finding, remediation=self._advise_reading_log(previous=is_earlier_run))
+        yield from log.explain(finding, server_fails=server_fails)
 
     def _remediation(self, error_text: str, crash_rule: Rule | None) -> str:
         code = self.ended.get("exitCode")
@@ -328,4 +356,4 @@ class Container(ContainerStatus):
             young=self._seconds_starting() < allowed_seconds and not was_ready and not probe.is_hopeless,
             since=finding.since or (last_seen(probe.failures[0]) if probe.failures else ""),
         )
-        yield from log.explain(finding, server_fails="statuscode: 50" in probe.answer)
+        yield from self._explain_probe_failure(finding, probe, log)

@@ -178,9 +178,10 @@ def test_one_shared_label_does_not_point_a_service_at_a_workload(selector, is_po
 
 
 @pytest.mark.parametrize(
-    ("days", "used", "level"), [(90, False, "warning"), (90, True, "problem"), (1, False, "problem")]
+    ("days", "used", "level"),
+    [(90, False, "warning"), (90, True, "problem"), (1, False, "warning"), (0.01, False, "problem")],
 )
-def test_a_service_that_nobody_has_missed_for_a_week_is_left_over(days, used, level):
+def test_a_service_that_nobody_has_missed_for_an_hour_is_left_over(days, used, level):
     site, since = Site("shop"), ago(days * 86400)
     site.workload("other", READY)
     site.service()

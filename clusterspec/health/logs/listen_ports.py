@@ -1,0 +1,30 @@
+"""Finds the log line in which a server announces the port that it listens on."""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.health.logs import lines
+
+# listening on port 3000    Uvicorn running on http://0.0.0.0:8000    msg="HTTP Server Listen" address=[::]:3000
+_ANNOUNCEMENT = re.compile(
+    r"(?i)\b(?:listen\w*|serving|bound to|(?:running|started|ready|server) (?:on|at)|starting (?:\w+ ){0,2}server)\b"
+)
+_NOT_REACHABLE = re.compile(
+    r"(?i)127\.0\.0\.1|\[::1\]|\bconnect(?:ed|ing|ion)? to\b|\b(?:not|waiting|upstream)\b"
+)
+_MAX_LINE_LENGTH = 500
+
+
+def find_announcement(log: str, port: int) -> str:
+    """Return the first line that says that the program listens on a port; "" if there is none."""
+    port_pattern = re.compile(rf"(?i)(?::|\bport(?:\(s\))?\W{{1,4}}|\b(?:on|at) ){port}(?![\w:]|\.\d)")
+    for text in log.splitlines():
+        if (
+            len(text) <= _MAX_LINE_LENGTH
+            and port_pattern.search(text)
+            and _ANNOUNCEMENT.search(text)
+            and not (_NOT_REACHABLE.search(text) or lines.is_error(text))
+        ):
+            return text
+    return ""
