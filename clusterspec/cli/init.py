@@ -21,6 +21,7 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.discovery.draft import Draft
+    from clusterspec.discovery.feature_drafts import FeatureDrafts
     from clusterspec.inventory import Inventory
 
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
@@ -39,7 +40,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.command(
         commands,
         "init",
-        "generate an inventory from the running cluster, and a starter suite for your own scenarios",
+        "generate an inventory from the running cluster, and draft a feature for each published application",
         _run_init,
         *("--kubeconfig", "--context"),
         more="Changes nothing in the cluster, reads no Secret values, and overwrites no file.\n"
@@ -172,12 +173,15 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
     draft = draft if _exists(file) else draft_inventory(args, file)
     contents = {file: draft.text if draft else "", **contents}
     written = [path for path, text in contents.items() if _create_file(path, text)]
+    features = _draft_features(args, file)
+    contents |= features.files
+    written += [path for path, text in features.files.items() if _create_file(path, text)]
     if existing and _ignore_credentials(existing, folder) and folder / _GITIGNORE not in written:
         updated.append(folder / _GITIGNORE)
     unchanged_paths = [path for path in contents if path not in {*written, *updated}]
     verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
     lines = [f"{verbs.get(path, 'kept ')}  {path}" for path in contents]
-    lines += notes
+    lines += [*notes, *features.notes]
     lines += [*list_draft_notes(draft), *_suggest_addition(draft, file)] if draft else []
     run_options = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
     run_options += [] if suites.find_inventory_suite(file) == folder.absolute() else [f"--suite={folder}"]
@@ -189,8 +193,48 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
         lines.append(f"next: {shlex.join(['clusterspec', 'run', *run_options, '--profile', 'readonly'])}")
     data: dict[str, object] = {"written": written, "completed": updated, "kept": unchanged_paths}
     data |= {"missing": draft.missing if draft else (), "inventory_errors": errors}
+    data["feature_notes"] = features.notes
     data["unsupported"] = draft.unsupported if draft else ()
     return CommandResult("\n".join(lines), data, _get_exit_status(draft))
+
+
+def _draft_features(args: argparse.Namespace, file: Path) -> FeatureDrafts:
+    """Draft the applications' features, with the access and the CAs that a run of this inventory would use."""
+    from clusterspec.discovery.cluster import Cluster
+    from clusterspec.discovery.feature_drafts import FeatureDrafts, draft_features
+    from clusterspec.discovery.known import DiscoveredCluster
+    from clusterspec.discovery.published_apps import KINDS, AppVisitor, list_apps
+    from clusterspec.inventory.problem import UserError
+    from clusterspec.inventory.write import flatten_inventory
+    from clusterspec.probes.cluster.kubeapi import Api
+    from clusterspec.probes.outcomes import CannotObserve
+    from clusterspec.provisioning import vantages
+    from clusterspec.provisioning.credentials import access, apply_kubeconfig_overrides
+    from clusterspec.provisioning.private_ca import trust_ca
+
+    inventory, _ = _load_existing(file)
+    if inventory is None or inventory.cluster.provider == "lab":
+        return FeatureDrafts()
+    try:
+        source = access(apply_kubeconfig_overrides(inventory, args.kubeconfig, args.context))
+        workstation = vantages.open_with_internet_fallback(inventory)["workstation"]
+        with trust_ca(inventory.cluster.ca_file):
+            cluster = Cluster.of(Api(source.path, workstation), KINDS)
+            if inventory.cluster.identity not in {None, cluster.identity}:
+                return FeatureDrafts(
+                    notes=[
+                        f"no features drafted: the context {source.context} does not match cluster.identity"
+                    ]
+                )
+            roots = inventory.acme.chosen.roots if inventory.acme else None
+            return draft_features(
+                list_apps(DiscoveredCluster.of(cluster)),
+                AppVisitor(workstation, roots, frozenset(cluster.published)),
+                suites.Suite(args.folder, own=True),
+                flatten_inventory(inventory),
+            )
+    except (UserError, CannotObserve, OSError) as error:
+        return FeatureDrafts(notes=[f"no features drafted: {error}"])
 
 
 def _load_existing(file: Path) -> tuple[Inventory | None, str]:
@@ -281,11 +325,13 @@ def _get_exit_status(draft: Draft | None) -> Status:
 
 def _load_suite_templates(folder: Path) -> dict[Path, str]:
     """Return the contents of a new suite's files by path. Raises ``Failure`` before anything is written."""
+    from clusterspec.discovery.feature_drafts import FOLDER
+
     if suites.is_checkout(folder):
         raise Failure(
             "this is the checkout of clusterspec itself\n  to do: choose another folder: clusterspec init FOLDER"
         )
-    for path in (folder, folder / suites.FEATURES, folder / suites.STEPS):
+    for path in (folder, folder / suites.FEATURES, folder / suites.FEATURES / FOLDER, folder / suites.STEPS):
         if _exists(path) and not path.is_dir():
             raise Failure(f"{path} is not a folder")
     # Do not recreate an example that the user deleted.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import secrets
+import ssl
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
@@ -16,6 +17,7 @@ import pyotp
 from tests.unit.probes.servers import serving
 
 PASSWORD, SEED = "correct horse&battery", "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
+APP_HOST, PROVIDER_HOST = "notes.example.org", "id.example.org"
 Reply = tuple[int, str, dict[str, str]]
 LOGIN_FORM = """<form method=post action=/session><label>Username <input name=user></label>
 <label>Password <input name=password type=password></label><button>Sign in</button></form>"""
@@ -135,7 +137,8 @@ def _create_server(app: NotesApp, name: str) -> ThreadingHTTPServer:
             url, cookie = urlsplit(self.path), SimpleCookie(self.headers.get("Cookie", "")).get("notes")
             body = self.rfile.read(int(self.headers.get("Content-Length") or 0)).decode()
             form = dict(parse_qsl(body or url.query))
-            status, page, headers = app.respond(name, url.path, form, cookie.value if cookie else "")
+            server = "provider" if self.headers["Host"] == PROVIDER_HOST else name
+            status, page, headers = app.respond(server, url.path, form, cookie.value if cookie else "")
             self.send_response(status)
             for header in {
                 "Content-Type": "text/html",
@@ -152,6 +155,16 @@ def _create_server(app: NotesApp, name: str) -> ThreadingHTTPServer:
             pass
 
     return ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+
+
+@contextmanager
+def serve_notes_with_tls(context: ssl.SSLContext) -> Iterator[tuple[NotesApp, int]]:
+    """Serve the application and its provider under their hostnames on one port, as an ingress controller does."""
+    app = NotesApp({"app": f"https://{APP_HOST}", "provider": f"https://{PROVIDER_HOST}"})
+    server = _create_server(app, "app")
+    server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+    with serving(server) as port:
+        yield app, port
 
 
 @contextmanager

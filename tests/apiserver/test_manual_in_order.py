@@ -58,7 +58,7 @@ class ContinuingReader(tutorial.Reader):
                 if tables.keys() <= SECTIONS:
                     self.add_to_inventory(tables)
             elif block["name"]:
-                (self.folder / block["name"]).write_text(block["content"], encoding="utf-8")
+                self.save_file(block)
             for command, printed in tutorial.commands(block["session"] or ""):
                 self.expect_status(command, int("\nred: " in printed or command in red))
 

@@ -22,9 +22,10 @@ import tomli_w
 
 from clusterspec import paths
 from tests import warm
-from tests.apiserver import objects
+from tests.apiserver import notes_app, objects
 from tests.apiserver.server import ApiServer
 from tests.apiserver.site import ago
+from tests.unit.probes.servers import Authority
 
 # A block of commands, or a file after a line that ends with its name.
 BLOCK = re.compile(
@@ -123,6 +124,14 @@ class Reader:
             (self.folder / file).write_text(done.stdout, encoding="utf-8")
         return done.returncode, "" if file else done.stdout, done.stderr
 
+    def save_file(self, block):
+        """Write a block to its file, or append it if the line before the block says so."""
+        introduction = block.string[: block.start()].rpartition("\n")[2]
+        with (self.folder / block["name"]).open(
+            "a" if "Append " in introduction else "w", encoding="utf-8"
+        ) as file:
+            file.write(block["content"])
+
     def follow(self, page, red=()):
         """Assert that each command prints what the page says. red: those that fail, though it shows no "red:"."""
         blocks = list(BLOCK.finditer((paths.ROOT / page).read_text(encoding="utf-8")))
@@ -130,7 +139,7 @@ class Reader:
         different = []
         for block in blocks:
             if block["name"]:
-                (self.folder / block["name"]).write_text(block["content"], encoding="utf-8")
+                self.save_file(block)
             for command, printed in commands(block["session"] or ""):
                 began = time.monotonic()
                 status, output, errors = self.run(command)
@@ -207,9 +216,59 @@ def application(server, namespace, name, status):
     return place
 
 
+@contextmanager
+def publish_notes(reader):
+    """Publish an application with SSO, which the reader's commands reach on loopback."""
+    host, backend = notes_app.APP_HOST, {"service": {"name": "notes", "port": {"number": 8080}}}
+    rule = {"host": host, "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": backend}]}}
+    application(reader.cluster, "notes", "notes", objects.READY).create(
+        "ingresses",
+        {"metadata": {"name": "notes"}, "spec": {"rules": [rule], "tls": [{"hosts": [host]}]}},
+        {"loadBalancer": {"ingress": [{"ip": "127.0.0.1"}]}},
+        "/apis/networking.k8s.io/v1",
+    )
+    authority = Authority.made(Path(reader.environment["HOME"]), "notes")
+    with notes_app.serve_notes_with_tls(authority.server("*.example.org", days=60)) as (app, port):
+        reader.program = ("tests.apiserver.on_loopback", reader.cluster.url.rpartition(":")[2], port)
+        reader.environment |= {"SSL_CERT_FILE": str(authority.file), "PYTHONPATH": str(paths.ROOT)}
+        yield app
+
+
 def test_the_tutorial(reader):
     reader.react = run_the_wiki
-    reader.follow("docs/tutorial.md")
+    with publish_notes(reader) as app:
+        reader.follow("docs/tutorial.md")
+    assert (app.logins, len(app.notes)) == (["provider tester"], 1)
+
+
+def test_a_signed_in_journey_takes_at_most_five_commands_and_edits():
+    text = (paths.ROOT / "docs/tutorial.md").read_text(encoding="utf-8")
+    (section,) = (section for section in text.split("\n## ") if "is signed in to" in section)
+    assert sum(len(commands(block["session"] or "")) or 1 for block in BLOCK.finditer(section)) <= 5
+
+
+def test_a_drafted_journey_passes_once_uncommented_and_a_draft_detects_an_outage(reader):
+    feature = reader.folder / "features/apps/notes.feature"
+    with publish_notes(reader) as app:
+        reader.run("clusterspec init")
+        feature.unlink()
+        assert "wrote  features/apps/notes.feature" in reader.run("clusterspec init")[1]
+        beginning, _, journey = feature.read_text().rpartition("\n\n")
+        feature.write_text(f"{beginning}\n{journey.replace('# ', '')}")
+        with (reader.folder / "inventory.toml").open("a") as inventory:
+            inventory.writelines(re.findall(r"#   (.*\n)", beginning))
+        (reader.folder / "tester.password").write_text(notes_app.PASSWORD)
+        assert "wrote" not in reader.run("clusterspec init")[1]
+        assert "green: 3 of 3" in reader.run("clusterspec run apps")[1]
+
+        feature.unlink()
+        with (reader.folder / "inventory.toml").open("a") as inventory:
+            inventory.write('[timeouts]\nwebsite_answers = "1s"\n')
+        app.respond = lambda *_: notes_app.reply("Bad gateway", 502)
+        assert "fails until it is fixed" in reader.run("clusterspec init")[1]
+        assert reader.run("clusterspec run app-notes-responds")[0] == 1
+        del app.respond
+        assert "green: 2 of 2" in reader.run("clusterspec run apps")[1]
 
 
 def test_the_draft_of_the_manual(reader):

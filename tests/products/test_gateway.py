@@ -114,6 +114,7 @@ def test_a_run_has_no_red_and_no_unknown_and_decides_every_promise(inventory):
     assert red(outcome) == {}
     assert {name: outcome.verdicts.get(name) for name in PROMISES} == dict.fromkeys(PROMISES, "pass")
     assert outcome.code == 0, outcome.end
+    assert {verdict for name, verdict in outcome.verdicts.items() if name.startswith("app-")} == {"pass"}
     holding = {line["text"] for line in outcome.results["roadmap"]["lines"] if line["state"] == "holds"}
     assert set(LINES) - holding == set()
 
