@@ -7,6 +7,7 @@ import inspect
 import sys
 from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass, field
+from typing import Any, NamedTuple
 
 import pytest
 from pytest_bdd.parser import Step
@@ -20,50 +21,97 @@ from clusterspec.steps.vocabulary.library.declaration import (
     library_step,
 )
 from clusterspec.steps.vocabulary.library.http_requests import send_request
-from clusterspec.steps.vocabulary.library.journey import JOURNEY, Journey, NotSaved, get_item
+from clusterspec.steps.vocabulary.library.journey import JOURNEY, Journey, JourneyContext, NotSaved, get_item
 
-_OPEN_BLOCK = pytest.StashKey["_Block | None"]()
+ON_PROGRESS = pytest.StashKey[Callable[[], None]]()
+"""Called when a clean-up action is about to begin, and after the last one."""
+_OPEN_BLOCK = pytest.StashKey["CleanupBlock | None"]()
+
+
+class DeferredStep(NamedTuple):
+    """A library step as it is written after `afterwards`."""
+
+    text: str
+    docstring: str
+    datatable: Sequence[Sequence[str]]
+
+    @property
+    def parser(self) -> LibraryParser:
+        """The parser that matches the step. Raises LookupError."""
+        for parser in LIBRARY:
+            if parser.is_matching(self.text):
+                return parser
+        raise LookupError(f"“{self.text}” is not a library step")
+
+    @property
+    def arguments(self) -> dict[str, str]:
+        """The step's named groups."""
+        return self.parser.parse_arguments(self.text) or {}
+
+    @property
+    def full_text(self) -> str:
+        """The step with its doc string and its table rows."""
+        return "\n".join((self.text, self.docstring, *map("=".join, self.datatable)))
+
+    @property
+    def fixture_names(self) -> set[str]:
+        """The fixtures that the step's function needs."""
+        return set(get_required_args(LIBRARY[self.parser])) - {*self.arguments, "docstring", "datatable"}
+
+    @property
+    def is_repeatable(self) -> bool:
+        """Whether running the step twice has the same effect as running it once."""
+        return self.parser.declaration.effect is Effect.READS or self.arguments.get("method") in {
+            "DELETE",
+            "GET",
+        }
+
+    def run(self, get_fixture: Callable[[str], object]) -> None:
+        """Call the step's function."""
+        function = LIBRARY[self.parser]
+        offered = {**self.arguments, "docstring": self.docstring, "datatable": self.datatable}
+        arguments = {
+            name: offered[name] for name in inspect.signature(function).parameters if name in offered
+        }
+        function(**arguments, **{name: get_fixture(name) for name in sorted(self.fixture_names)})
 
 
 @dataclass(slots=True)
-class _Block:
+class CleanupBlock:
     """Consecutive `afterwards` steps, with the user, base URL and headers that applied where they were written."""
 
-    request: pytest.FixtureRequest
-    restore_context: Callable[[], None]
-    steps: list[tuple[str, dict[str, object]]] = field(default_factory=list[tuple[str, dict[str, object]]])
+    get_fixture: Callable[[str], Any]
+    context: JourneyContext
+    steps: list[DeferredStep] = field(default_factory=list[DeferredStep])
 
-    def run(self) -> None:
-        self.restore_context()
+    def list_senders(self) -> set[str]:
+        """Return the users as whom the steps send HTTP requests."""
+        user, senders = self.context.user, set[str]()
+        for arguments in (step.arguments for step in self.steps):
+            if "header" not in arguments:  # Setting a user's header does not make that user the current one.
+                user = arguments.get("user") or user
+            if "body_format" in arguments:
+                senders.add(user)
+        return senders
+
+    def __call__(self) -> None:
+        """Run the steps. Raises AssertionError with all failures."""
+        self.get_fixture("journey").restore_context(self.context)
         # Requests are independent of each other, but a click or a check relies on the step before it.
-        are_independent = all(_find_step(text)[1] is send_request for text, _ in self.steps)
+        are_independent = all(LIBRARY[step.parser] is send_request for step in self.steps)
         failures: list[str] = []
-        for text, attachments in self.steps:
+        for step in self.steps:
             try:
-                _run_step(self.request, text, attachments)
+                step.run(self.get_fixture)
                 continue
             except NotSaved as error:
-                self.request.getfixturevalue("record")(f"skipped clean-up: {text}", str(error))
+                self.get_fixture("record")(f"skipped clean-up: {step.text}", str(error))
             except Exception as error:  # noqa: BLE001 - reported after the remaining steps
-                failures.append(f"{text}: {error}")
+                failures.append(f"{step.text}: {error}")
             if not are_independent:
                 break
         if failures:
             raise AssertionError("\n".join(failures))
-
-
-def _find_step(text: str) -> tuple[LibraryParser, Callable[..., object]]:
-    return next((parser, function) for parser, function in LIBRARY.items() if parser.is_matching(text))
-
-
-def _run_step(request: pytest.FixtureRequest, text: str, attachments: dict[str, object]) -> None:
-    parser, function = _find_step(text)
-    offered = {**(parser.parse_arguments(text) or {}), **attachments}
-    arguments = {name: offered[name] for name in inspect.signature(function).parameters if name in offered}
-    fixtures = {
-        name: request.getfixturevalue(name) for name in get_required_args(function) if name not in offered
-    }
-    function(**arguments, **fixtures)
 
 
 @library_step(
@@ -84,15 +132,15 @@ def defer_step(
     Write it before the step that creates the data: a clean-up that the scenario never reaches does not run. It may
     use a value that is saved later, and is skipped if that value is missing. Consecutive `afterwards` steps run in
     the written order, and the last such group runs first. A request fails on an error status other than 404 or 410.
-    A failed clean-up turns a pass into *unknown*.
+    A failed clean-up turns a pass into *unknown*. If the run is killed,
+    [the next run](your-scenarios.md#clean-up-after-a-killed-run) takes over.
     """
     stash = get_item(request).stash
     if (block := stash.get(_OPEN_BLOCK, None)) is None:
-        block = _Block(request, journey.capture_context())
+        block = CleanupBlock(request.getfixturevalue, journey.capture_context())
         stash[_OPEN_BLOCK] = block
-        journey.add_cleanup("afterwards", block.run)
-    attachments = (("docstring", docstring), ("datatable", datatable))
-    block.steps.append((deferred_step, {name: content for name, content in attachments if content}))
+        journey.add_cleanup("afterwards", block)
+    block.steps.append(DeferredStep(deferred_step, docstring, datatable))
 
 
 def pytest_bdd_before_step(request: pytest.FixtureRequest, step: Step) -> None:
@@ -120,12 +168,15 @@ def pytest_runtest_teardown(item: pytest.Item) -> Generator[None]:
 def _run_cleanups(item: pytest.Item) -> None:
     journey = item.stash.get(JOURNEY, None)
     failures: list[str] = []
+    report_progress = item.stash.get(ON_PROGRESS, lambda: None)
     while journey and journey.cleanups:
         journey.is_cleaning_up = True
+        report_progress()
         description, action = journey.cleanups.pop()
         try:
             action()
         except Exception as error:  # noqa: BLE001 - the remaining actions must still run
             failures.append(f"{description}: {'; '.join(str(error).splitlines())}")
+    report_progress()
     if failures:
         raise AssertionError("\n".join(failures))

@@ -99,6 +99,10 @@ class HttpClient:
             raise LookupError("no earlier step has sent a request")
         return self._last
 
+    def has_cookies(self, user: str) -> bool:
+        """Return whether a server has set a cookie for this user."""
+        return any(jar for (owner, _), jar in self._jars.items() if owner == user)
+
     def send(self, request: Request) -> Exchange | NetworkFailure:
         """Send a request once, and follow its redirects if it asks for that."""
         hop, seconds = request, 0.0

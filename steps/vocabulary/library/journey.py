@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 import secrets
+import unicodedata
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
@@ -70,6 +72,19 @@ class Actor:
     get_cookie_header: Callable[[str], str] | None = field(default=None, repr=False)
 
 
+@dataclass(frozen=True, slots=True)
+class JourneyContext:
+    """The current user, each user's base URL, and the request headers at one point of a scenario."""
+
+    user: str
+    base_urls: dict[str, str]
+    headers: dict[tuple[str, str], str]
+
+    def get_base_url(self, user: str) -> str:
+        """Return a user's base URL. A user who has not acted yet inherits the current user's."""
+        return self.base_urls.get(user, self.base_urls[self.user])
+
+
 def get_credential_name(placeholder: str) -> str:
     """Return NAME for the placeholder `credentials.NAME`, and "" for any other."""
     table, _, name = placeholder.partition(".")
@@ -112,29 +127,36 @@ class Journey:
         for actor in self._actors.values():
             actor.base_url = url
 
-    def capture_context(self) -> Callable[[], None]:
-        """Return a function that restores the current user, base URLs and headers, for a deferred step."""
-        current, base_url, headers = self.current, self.current.base_url, dict(self.headers)
+    def has_browser(self, user: str) -> bool:
+        """Return whether a user's requests carry the cookies of a browser."""
+        return user in self._actors and self._actors[user].get_cookie_header is not None
+
+    def capture_context(self) -> JourneyContext:
+        """Return the current user, base URLs and headers, for a deferred step."""
         base_urls = {name: actor.base_url for name, actor in self._actors.items()}
+        return JourneyContext(self.current.name, base_urls, dict(self.headers))
 
-        def restore() -> None:
-            self.current = current
-            self.headers.update(headers)
-            for name, actor in self._actors.items():
-                actor.base_url = base_urls.get(name, base_url) or actor.base_url
-
-        return restore
+    def restore_context(self, context: JourneyContext) -> None:
+        """Return to a captured context. Headers and base URLs that it lacks keep their present values."""
+        self.headers.update(context.headers)
+        for name in (*self._actors, *context.base_urls):
+            actor = self.act_as(name)
+            actor.base_url = context.get_base_url(name) or actor.base_url
+        self.act_as(context.user)
 
     def load_account(self, user: str) -> Account:
         """Load a user's secrets. Raises LeftOut if the inventory has no such user."""
         table = self.sentence.inventory.users[user]
         seed = self._load_credential(table.totp_credential) if table.totp_credential else None
         password = self._load_credential(table.password_credential)
-        return Account(user, table.username or user, password, seed, table.hosts)
+        return Account(
+            user, unicodedata.normalize("NFC", table.username or user), password, seed, table.hosts
+        )
 
     def _load_credential(self, name: str) -> Secret:
         if name not in self._credentials:
-            if not (value := self._read_credential(name).rstrip("\r\n")):
+            # Blank lines at the end are not part of a secret, but a space in its last line may be.
+            if not (value := re.sub(r"[\r\n]\s*\Z", "", self._read_credential(name))):
                 raise ValueError(f"the credential {name} is empty")
             self._credentials[name] = self._make_secret(name, value)
         return self._credentials[name]
