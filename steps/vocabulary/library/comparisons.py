@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import operator
 import re
+import unicodedata
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from decimal import Decimal
@@ -58,7 +59,7 @@ class Comparison:
         return self._test(_NEGATIONS.get(self.verb, self.verb), actual) != (self.verb in _NEGATIONS)
 
     def _test(self, verb: str, actual: object) -> bool:
-        text, operand = format_value(actual), self.operand or ""
+        text, operand = _normalize(actual), _normalize(self.operand or "")
         if verb == "is empty":
             return actual in ("", [], (), {})
         if verb == "is":
@@ -72,18 +73,23 @@ class Comparison:
     def _equals(self, actual: object) -> bool:
         if not self.is_quoted and (number := _parse_number(self.operand)) is not None:
             return _parse_number(actual) == number
-        text = format_value(actual)
+        text, operand = _normalize(actual), _normalize(self.operand or "")
         if isinstance(actual, list | tuple | dict):
             try:
-                return json.loads(text) == json.loads(self.operand or "")
+                return json.loads(text) == json.loads(operand)
             except ValueError:
                 return False
-        return (text if self.is_quoted else text.lower()) == self.operand
+        return (text if self.is_quoted else text.lower()) == operand
 
     def __str__(self) -> str:
         if self.operand is None:
             return self.verb
         return f'{self.verb} "{self.operand}"' if self.is_quoted else f"{self.verb} {self.operand}"
+
+
+def _normalize(value: object) -> str:
+    """Return a value as text in which an accented letter has one spelling, as macOS may store two characters."""
+    return unicodedata.normalize("NFC", format_value(value))
 
 
 def _parse_number(value: object) -> Decimal | None:
