@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import mimetypes
+import unicodedata
 from functools import partial
 from http import HTTPStatus
 from pathlib import Path
@@ -232,6 +233,6 @@ def check_text_absent(
 
 
 def _expand_nonblank(journey: Journey, written: str) -> str:
-    text = journey.expand_text(written).strip()
+    text = journey.expand_text(unicodedata.normalize("NFC", written)).strip()
     _reject_blank({"text": text})
     return text

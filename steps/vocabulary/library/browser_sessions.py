@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import unicodedata
 from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -246,7 +247,9 @@ class BrowserSessions:
     ) -> Generator[Locator]:
         """Wait for exactly one element with this name. A browser error inside the block fails the step."""
         session = self.get_session(user)
-        name, row_text = self._journey.expand_text(name), self._journey.expand_text(near or "")
+        name, row_text = (
+            self._journey.expand_text(unicodedata.normalize("NFC", text)) for text in (name, near or "")
+        )
         matches: list[Locator] = []
 
         def explain_problem(screen: Screen) -> str:
