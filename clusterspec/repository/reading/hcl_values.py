@@ -19,9 +19,6 @@ from clusterspec.repository.values import Expression, Map, Seq
 if TYPE_CHECKING:
     from tree_sitter import Node
 
-if TYPE_CHECKING:
-    from tree_sitter import Node
-
 DEEPEST = 40
 """The maximum number of nested references."""
 _PASS_THROUGH_FUNCTIONS = frozenset(
