@@ -146,8 +146,9 @@ class WaitReport:
     def __str__(self) -> str:
         last = self.history[-1]
         count_text = "1 observation" if self.looks == 1 else f"{self.looks} observations"
+        limit_text = f", {self.timeouts}" if self.timeouts.within or self.timeouts.hold else ""
         lines = [
-            f"expected: {self.expected}, {self.timeouts}",
+            f"expected: {self.expected}{limit_text}",
             f"last observed: {describe(last.value)}",
             f"  (from {last.at:.1f} s to {self.elapsed:.1f} s; {count_text} in all)",
         ]

@@ -75,13 +75,13 @@ class Balanced:
         return f"{answered} answered" + (f"; then: {self.failure}" if self.failure else "")
 
 
-def parse_responses(process: Completed) -> Balanced:
-    """Parse the responses that the request loop script printed, one per line."""
+def parse_responses(process: Completed, limit_seconds: float = _LIMIT_SECONDS) -> Balanced:
+    """Parse the responses that the request loop script printed. `limit_seconds` is its timeout per request."""
     responses = [greeting.parse(HTTPStatus.OK, line.encode()) for line in process.stdout.splitlines() if line]
     failures: list[NetworkFailure] = [answer for answer in responses if isinstance(answer, NetworkFailure)]
     if process.returncode:
         timed_out = process.returncode == _TIMEOUT_EXIT_CODE
-        failures.append(TimedOut(_LIMIT_SECONDS) if timed_out else Unreachable(process.stderr.strip()))
+        failures.append(TimedOut(limit_seconds) if timed_out else Unreachable(process.stderr.strip()))
     return Balanced(
         frozenset(answer for answer in responses if isinstance(answer, Greeting)), next(iter(failures), None)
     )
@@ -101,7 +101,7 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
 def _call_repeatedly(client: Vantage, address: str, count: int) -> Balanced:
     seconds = round(deadlines.scale_timeout(_LIMIT_SECONDS))
     program = ["sh", "-c", f"limit={seconds}; {CALL_SCRIPT}", "calls", f"http://{address}/", str(count)]
-    return parse_responses(client.run(program, timeout=60.0))
+    return parse_responses(client.run(program, timeout=60.0), seconds)
 
 
 @dataclass(frozen=True, slots=True)

@@ -372,3 +372,8 @@ def test_a_wait_gives_up_on_an_observation_that_can_never_succeed() -> None:
         eventually(
             look, bool, expected="x", timeouts=Timeouts(180), abort_unseen=lambda _: "its server has no pod"
         )
+
+
+def test_a_check_that_does_not_wait_reports_no_time_limit(clock: FakeClock) -> None:
+    with pytest.raises(NeverHappened, match=r"\Aexpected: up\nlast observed: "):
+        eventually(lambda: "down", is_up, expected="up", timeouts=Timeouts(0), clock=clock)

@@ -15,6 +15,7 @@ from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.parts import Paths
 from clusterspec.inventory.planned import Planned
 from clusterspec.inventory.services import Service
+from clusterspec.probes import deadlines
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.nodes import talos
@@ -120,6 +121,12 @@ def test_one_failed_call_of_many_counts(code: int, failure: NetworkFailure | Non
     said = '{"namespace":"n","pod":"p","node":"w"}\n' * 3
     done = Completed((), code, said, "wget: can't connect\n" if code == 1 else "Terminated\n")
     assert parse_responses(done) == Balanced(frozenset({Greeting("n", "p", "w")}), failure)
+
+
+def test_a_timeout_reports_the_limit_that_applied(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(deadlines, "scale_timeout", lambda seconds: seconds * 3)
+    client = SimpleNamespace(run=lambda *_, **__: Completed((), 143, "", "Terminated"))
+    assert str(call_from_pod(client, "echo", 1, {}).failure) == "no answer within 9.0 s"
 
 
 @pytest.mark.parametrize(
