@@ -13,6 +13,26 @@ _UNSAFE = re.compile(
     "[\x00-\x08\x0b-\x1f\x7f-\x9f\ud800-\udfff\ufffe\uffff\u200e\u200f\u202a-\u202e\u2066-\u2069]"
 )
 _NOT_SLUG = re.compile(r"[^a-z0-9]+")
+_JSON_STRING = r'"((?:[^"\\]|\\.)*+)"'
+_JSON_MESSAGE = re.compile(
+    rf'(?i)"(?:msg|message|event|err|error|reason|cause|details?|exc|exception|exc_value)": ?{_JSON_STRING}'
+)
+_STACK_TRACE = re.compile(
+    rf'(?i:,? ?"?\b(?:stack(?:_?trace)?|backtrace|errorVerbose)"?[:=] ?{_JSON_STRING})'
+    r"|(?: |\\n(?:\\t| +))at (?:async )?[\w.$<>/]++ ?\([^()]{1,200}:\d+\)"  # Java and Node.js
+    r'| File "[^"]{1,200}", line \d+, in \S+'  # Python
+    r"| goroutine \d+ \[running\]:| \S++ /\S{1,200}\.go:\d+(?: \+0x[0-9a-f]+)?(?!\S)"  # Go
+)
+_OPAQUE_ID = re.compile(
+    r"(?i)[,;]? \(?(?:\w{1,12}-)?(?:request|trace|correlation|reconcile|host)[ _-]?id[:=] ?[\w/+=\"-]{8,}\)?"
+    r"|(?<![\w/-])(?<!sha1:)(?<!sha256:)(?:[0-9a-f]{32,}+/?)++(?![\w-])"
+)
+_WRAPPER = re.compile(r"\(combined from similar events\): |rpc error: code = (?:Unknown|Internal) desc = ")
+_REASON = re.compile(
+    r"(?i)\b(?:fatal:|panic:|caused by:|denied|refused|forbidden|unauthorized|immutable|insufficient|invalid|x509:|"
+    r"already (?:locked|exists|in use)|no such|no space|not found|does not exist|unknown ?host|wrong password)|"
+    r"(?:limit|quota) ?exceeded|exceeded quota|AccessDenied"
+)
 _MINUTE = 60.0
 _HOUR = 3600.0
 
@@ -52,6 +72,52 @@ def first_line(text: str, limit: int = 240) -> str:
     """The first line that is not blank, shortened to ``limit`` characters."""
     line = next((line.strip() for line in text.splitlines() if line.strip()), "")
     return line if len(line) <= limit else f"{line[: limit - 1]}…"
+
+
+def shorten_error(message: str, limit: int) -> str:
+    """Shorten a one-line error to about ``limit`` characters, removing the least informative parts first."""
+    if len(message) > limit:
+        message = _STACK_TRACE.sub("", message)
+    if len(message) > limit:
+        message = _extract_json_message(message)
+    if len(message) > limit:
+        message = _OPAQUE_ID.sub("…", _WRAPPER.sub("", message))
+    if len(message) <= limit:
+        return message
+    return shorten_around_error(message, limit) or _shorten_around_reason(message, limit)
+
+
+def _extract_json_message(message: str) -> str:
+    """Replace a JSON record with its message fields. It is not parsed, because it may be truncated or redacted."""
+    start = message.find('{"')
+    fields = list(_JSON_MESSAGE.finditer(message, start)) if start >= 0 else []
+    values = dict.fromkeys(field[1].replace('\\"', '"').replace("\\n", " ") for field in fields if field[1])
+    if not values:
+        return message
+    _, brace, suffix = message[fields[-1].end() :].rpartition("}")
+    return message[:start] + ": ".join(values) + (suffix if brace else "")
+
+
+def _shorten_around_reason(message: str, limit: int) -> str:
+    """Keep the beginning and the end, and also the last known failure phrase if it lies between them."""
+    beginning, end = _take_first_words(message, limit // 2), _take_last_words(message, limit // 2)
+    reasons = list(_REASON.finditer(message))
+    if not reasons or reasons[-1].end() <= len(beginning) or _REASON.search(end):
+        return f"{beginning} … {end}"
+    before, after = message[: reasons[-1].start()], message[reasons[-1].start() :]
+    if len(before) > limit // 2:
+        before = f"{_take_first_words(before, limit // 4)} … {_take_last_words(before, limit // 4)}"
+    if len(after) > limit // 2:
+        after = f"{_take_first_words(after, limit // 4)} … {_take_last_words(after, limit // 4)}"
+    return before + after
+
+
+def _take_first_words(text: str, limit: int) -> str:
+    return text[:limit].rpartition(" ")[0] or text[:limit]
+
+
+def _take_last_words(text: str, limit: int) -> str:
+    return text[-limit:].partition(" ")[2] or text[-limit:]
 
 
 def shorten_around_error(message: str, limit: int) -> str:

@@ -197,15 +197,11 @@ def since(stamp: str, now: datetime) -> str:
 
 
 def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
-    """Shorten a message to its beginning and its end, where products usually put the reason."""
+    """Shorten a message for the first screen, keeping the reason for the failure."""
     message = " ".join(message.split())
     if len(message) > limit:
         message = _LOG_TIMESTAMP.sub("", message)
-    if len(message) <= limit:
-        return message
-    beginning = message[: limit // 2].rpartition(" ")[0] or message[: limit // 2]
-    end = message[-limit // 2 :].partition(" ")[2] or message[-limit // 2 :]
-    return text.shorten_around_error(message, limit) or f"{beginning} … {end}"
+    return text.shorten_error(message, limit)
 
 
 class _Writer:

@@ -18,7 +18,7 @@ from clusterspec.kube import selectors
 from clusterspec.kube.conditions import condition
 from clusterspec.kube.objects import kind_of
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.text import shorten_around_error
+from clusterspec.text import shorten_error
 
 WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
 SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")
@@ -31,11 +31,7 @@ _MAX_OWNER_DEPTH = 8
 
 def to_single_line(text: object) -> str:
     """Collapse a message to one line. A long message keeps its error, or else its beginning and end."""
-    collapsed = " ".join(str(text or "").split())
-    half = _MAX_MESSAGE_LENGTH // 2
-    if len(collapsed) <= _MAX_MESSAGE_LENGTH:
-        return collapsed
-    return shorten_around_error(collapsed, _MAX_MESSAGE_LENGTH) or f"{collapsed[:half]} … {collapsed[-half:]}"
+    return shorten_error(" ".join(str(text or "").split()), _MAX_MESSAGE_LENGTH)
 
 
 def quote_condition(ref: Ref, status_condition: JsonObject) -> Evidence:
