@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups import cron_jobs, inline_volumes, plans, postgres, stores, tools
+from clusterspec.health.backups import cron_jobs, inline_volumes, longhorn, plans, postgres, stores, tools
 from clusterspec.health.backups.model import CLAIM, ETCD, INLINE_VOLUME, Backup, Copied
 from clusterspec.health.backups.objects import is_made_by_a_tool, needs_of, of_kind, uid_of
 from clusterspec.health.fields import get_creation_time, is_scratch, owner
@@ -20,6 +20,8 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.text import join_with_and
 
 _REPLICATION_DESTINATION = ("volsync.backube", "ReplicationDestination")
+_DATA_KINDS = frozenset({"Cluster", "Volume", "Replica"})
+"""The kinds in ``tools.toml`` that describe the data, not its backups."""
 _NAMESPACE_SCOPED_TOOLS = ("VolSync",)
 
 
@@ -200,6 +202,11 @@ def _list_doubts(snapshot: Snapshot, ref: Ref, pvcs: Sequence[Ref]) -> Iterator[
             )
         if may_include_data:
             yield f"it is unknown whether {backup.plan} backs up this data"
+    if not any(backup.schedules for backup in snapshot.derived(_Index).configured_backups.get(ref, ())):
+        yield from filter(None, [postgres.explain_unlisted_schedules(snapshot, ref)])
+        volume = longhorn.volumes(snapshot).get(ref)
+        if volume and not snapshot.knows("RecurringJob", volume.namespace):
+            yield "Longhorn's RecurringJobs were not listed"
     yield from snapshot.derived(_explain_missing_plans)
 
 
@@ -229,7 +236,7 @@ def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
 
 def _has_backup_kinds(snapshot: Snapshot) -> bool:
     """Whether any backup-related kind was listed. A dump only has the kinds that its author selected."""
-    kinds = {"CronJob", *(kind for _, kind in tools.kinds())}
+    kinds = {"CronJob", *(kind for _, kind in tools.kinds())} - _DATA_KINDS
     return any(kind.partition(".")[0] in kinds for kind in snapshot.complete)
 
 

@@ -60,7 +60,8 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             data = _select_pvcs(snapshot, ref.namespace, spec)
             schedule_runs = runs.pop((ref.namespace, ref.name), ())
             backup = _with_evidence(snapshot, backup_of(snapshot, ref, data, _BACKUP, schedule_runs))
-            history_limit = spec.get("successfulJobsHistoryLimit", spec.get("keepJobs"))
+            settings = {**table(item, "spec"), **spec}
+            history_limit = settings.get("successfulJobsHistoryLimit", settings.get("keepJobs"))
             yield _add_snapshot_evidence(snapshot, backup) if history_limit == 0 else backup
     for ref in (ref for refs in runs.values() for ref in refs):
         data = _select_pvcs(snapshot, ref.namespace, table(snapshot.get(ref), "spec"))

@@ -73,6 +73,17 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=evidence)
 
 
+def explain_unlisted_schedules(snapshot: Snapshot, cluster: Ref) -> str:
+    """Explain that a database is set up for backups whose schedules were not listed; otherwise return ""."""
+    item = of_kind(snapshot, CLUSTER).get(cluster)
+    if item is None or snapshot.knows("ScheduledBackup", cluster.namespace):
+        return ""
+    if last := max(time_at(item, entry_of(item).last_success), _newest_in_store(snapshot, cluster) or ""):
+        return f"its status reports a backup at {last}, but ScheduledBackups were not listed"
+    is_set_up = table(item, "spec", "backup") or table(item, "spec").get("plugins")
+    return "ScheduledBackups were not listed" if is_set_up else ""
+
+
 def _collect_evidence(
     snapshot: Snapshot, backup: Backup, cluster: Ref, method: str, reported_success: str = ""
 ) -> Iterator[Copied]:

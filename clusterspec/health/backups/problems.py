@@ -18,13 +18,13 @@ from fnmatch import fnmatchcase
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import DESCRIBE, Rule
-from clusterspec.health.backups import data, inline_volumes, k8up, plans
+from clusterspec.health.backups import data, first_backup, inline_volumes, k8up, plans
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import CLAIM, Backup, LeftOut, Run
 from clusterspec.health.backups.objects import Users
 from clusterspec.health.backups.tools import DECLARATION
 from clusterspec.health.fields import Pods, get_creation_time, labels, template
-from clusterspec.health.operators import overdue, reconciliation
+from clusterspec.health.operators import overdue
 from clusterspec.health.operators.overdue import OVERDUE
 from clusterspec.health.references.index import References
 from clusterspec.health.scheduling.node_fit import claims_of
@@ -131,6 +131,7 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
             yield from () if missing_findings else _check_retention(snapshot, backup)
         elif backup.plan.kind == "CronJob" and not backup.guess:
             yield from _check_annotation(snapshot, backup)
+            yield from () if backup.plan in reported else first_backup.check_deadline(snapshot, backup)
     left_out = defaultdict[Ref, list[tuple[Backup, LeftOut]]](list)
     for backup in plans.backups(snapshot):
         for omission in backup.left_out if backup.schedules and not backup.is_suspended else ():
@@ -254,21 +255,25 @@ def _check_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -
 def _check_runs(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
     """Report an overdue or stuck backup, unless the general rules already report its failed run."""
     last_run = [run.object for run in backup.runs if run.state != "running"][-1:]
-    if reported.isdisjoint((*last_run, backup.plan)):
-        yield from [*_check_overdue(snapshot, backup), *_check_stuck_runs(snapshot, backup)][:1]
+    # Expired Backups may have succeeded. The retention check reports their absence.
+    has_lost_history = backup.last_start and not backup.runs
+    if reported.isdisjoint((*last_run, backup.plan)) and not has_lost_history:
+        yield from [
+            *_check_overdue(snapshot, backup),
+            *_check_stuck_runs(snapshot, backup),
+            *first_backup.check_deadline(snapshot, backup),
+        ][:1]
 
 
 def _check_overdue(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     if backup.last_success is None or backup.is_idle:
         return
-    plans_and_schedules = filter(None, map(snapshot.get, (backup.plan, *backup.helpers)))
     timetable = overdue.Timetable(
         [*backup.schedules],
         backup.last_success,
         of_success=True,
-        not_before=max(
-            max(get_creation_time(item), reconciliation.last_edit(item)) for item in plans_and_schedules
-        ),
+        not_before=first_backup.read_setup_time(snapshot, backup),
+        has_active_run=any(first_backup.may_still_finish(snapshot, backup, run) for run in backup.under_way),
         late_seconds=2 * backup.usual_seconds + backup.jitter_seconds,
     )
     if finding := overdue.check_timetable(snapshot, backup.subject or backup.plan, timetable):
@@ -298,8 +303,7 @@ def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
                 BACKUP_HANGS,
                 run.object,
                 f"a run of {backup.plan} has been in progress since {run.started}{comparison}",
-                # The first backup may take days.
-                level="problem" if backup.last_success else "warning",
+                level="warning" if first_backup.may_still_finish(snapshot, backup, run) else "problem",
                 because=snapshot.derived(Pods).owned.get(run.object, ()),
                 latent=True,
                 since=run.started,

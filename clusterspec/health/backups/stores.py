@@ -100,7 +100,9 @@ def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Ite
     item = snapshot.get(ref)
     if entry := tools.kinds().get(tools.group_kind(item)):
         for text in texts_at(item, *entry.address):
-            yield from _hosts_in(text) or ([] if is_redacted(text) else [(text, 0)])
+            hosts = _hosts_in(text) or ([] if is_redacted(text) else [(text, 0)])
+            # Longhorn's s3://bucket@region/ has a region in place of the host. The endpoint is in a Secret.
+            yield from ((host, port) for host, port in hosts if "." in host or entry.tool != "Longhorn")
     elif ref.kind == "CronJob":
         yield from ((server, 0) for server in list_nfs_destinations(snapshot, backup))
         for container in containers(template(item)):

@@ -7,8 +7,8 @@ from collections.abc import Container
 
 _NAME = r"[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?"
 _PORT = r"(?::(?P<port>\d{2,5})\b)?"
-# postgres://shop:password@db:5432/shop
-_IN_URL = re.compile(rf"(?:\w:|^|\s)//(?:\S*@)?(?P<host>{_NAME}){_PORT}(?![\w.:@-])")
+# postgres://shop:password@db:5432/shop    nfs://nas:/backups
+_IN_URL = re.compile(rf"(?:\w:|^|\s)//(?:\S*@)?(?P<host>{_NAME}){_PORT}(?![\w.@-]|:(?!/))")
 # connecting to db.shop.svc.cluster.local:5432
 _IN_CLUSTER = re.compile(rf"(?<![\w.-])(?P<host>{_NAME}\.svc(?:\.[a-z][a-z.]*[a-z])?)\b\.?{_PORT}")
 # until nc -z db 5432; do sleep 1; done

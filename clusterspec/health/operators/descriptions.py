@@ -28,7 +28,18 @@ _INVALID_CONDITION_TYPE = re.compile(r"^-?\d+$|[*?=\"']")
 _GROUP = re.compile(r"(?!(?:v\d+|core)$)[a-z0-9.*?\[\]!-]*")
 _KIND = re.compile(r"[A-Za-z0-9*?\[\]!-]+")
 _LONGEST_QUOTE = 60
-_TEXT_KEYS = ("name", "source", "group", "means", "why", "since", "after", "schedule", "last_success")
+_TEXT_KEYS = (
+    "name",
+    "source",
+    "group",
+    "means",
+    "why",
+    "since",
+    "after",
+    "schedule",
+    "last_success",
+    "overridden_by",
+)
 _LIST_KEYS = ("kinds", "quote", "ignore", "repeats", "balances")
 _TABLE_KEYS = ("when", "labels", "annotations")
 _EFFECT_KEYS = ("means", "ignore", "schedule", "repeats", "balances")
@@ -60,6 +71,7 @@ class Entry:
         last_success: the path of the object's last success time.
         repeats: the kinds of other objects whose failures this object's status message summarizes.
         balances: for a load balancer workload, the two labels that hold its Service's namespace and name.
+        overridden_by: the path of a field that disables the schedule while it is set.
 
     """
 
@@ -80,6 +92,7 @@ class Entry:
     last_success: str = ""
     repeats: tuple[str, ...] = ()
     balances: tuple[str, ...] = ()
+    overridden_by: str = ""
 
     def is_about(self, group: str, kind: str) -> bool:
         """Whether objects of a kind can match."""
@@ -200,7 +213,15 @@ def _parse_field(key: str, value: object) -> Any:
 
 
 def _validate(entry: Entry) -> None:
-    paths = (*entry.when, *entry.quote, *entry.ignore, entry.since, entry.schedule, entry.last_success)
+    paths = (
+        *entry.when,
+        *entry.quote,
+        *entry.ignore,
+        entry.since,
+        entry.schedule,
+        entry.last_success,
+        entry.overridden_by,
+    )
     for path in filter(None, paths):
         if not _PATH.fullmatch(path) or steps(path)[0][0] not in {"metadata", "spec", "status"}:
             raise ValueError(
@@ -233,6 +254,7 @@ def _validate(entry: Entry) -> None:
         "`since` requires `after`": entry.since and not entry.after,
         "`schedule` and `last_success` must be set together": bool(entry.schedule)
         != bool(entry.last_success),
+        "`overridden_by` requires `schedule`": entry.overridden_by and not entry.schedule,
         "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),
         "balances takes two labels: of the Service's namespace, and of its name": len(entry.balances)
         not in {0, 2},

@@ -34,6 +34,8 @@ _LAST_SUCCESS = re.compile(r"last\w*Succe\w*")
 _LAST_RUN = re.compile(r"last(?:Scheduled?|Backup|Snapshot|Run|Execution|Skipped)(?:Time|Timestamp|Ts|At)?")
 _MISSED_STARTS = 2
 """One missed run is tolerated, since a reboot or a long previous run can cause it."""
+FIRST_RUN_SECONDS = 7 * 86400
+"""How long a first run, such as a full backup over a slow uplink, may take."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +49,7 @@ class Timetable:
         not_before: missed runs are counted only from this time, because the schedule may have been different
             earlier.
         late_seconds: the allowed delay in addition to the rule's grace period.
+        has_active_run: a separate run object, such as a Backup, is in progress.
 
     """
 
@@ -55,6 +58,7 @@ class Timetable:
     of_success: bool
     not_before: str = ""
     late_seconds: float = 0
+    has_active_run: bool = False
 
 
 def schedules_of(item: JsonObject) -> list[str]:
@@ -113,24 +117,49 @@ def check_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Findi
     late_seconds = max(OVERDUE.grace, 2 * last_duration_seconds(item)) + timetable.late_seconds
     zone = next(iter(_read_strings(item, *_ZONE_PATHS)), "")
     for schedule in timetable.schedules:
-        if due := schedules.find_missed_start(
+        due = schedules.find_missed_start(
             snapshot, schedule, start, zone, starts=_MISSED_STARTS, late_seconds=late_seconds
-        ):
-            verb = "succeeded" if timetable.of_success else "run"
-            history = f"not {verb} since {timetable.last}" if timetable.last else f"never {verb}"
-            return Finding.of(
-                OVERDUE,
-                ref,
-                f'it has {history}, although its schedule is "{schedule}"',
-                Evidence(f"status of {ref}", f"it has {history}"),
-                remediation=f"Find out what is blocking the scheduled run: `{ref.kubectl('describe')}`",
-                # The first run, such as a full backup, may take days.
-                level="problem" if timetable.last else "warning",
-                because=(
-                    *snapshot.derived(Pods).owned.get(ref, ()),
-                    *reconciliation.controllers_of(snapshot, ref),
-                ),
-                latent=True,
-                since=due.strftime("%Y-%m-%dT%H:%M:%SZ"),
-            )
+        )
+        if not (due or timetable.last):
+            # A monthly schedule that has never worked does not get a second month.
+            due = schedules.find_missed_start(snapshot, schedule, start, zone, late_seconds=FIRST_RUN_SECONDS)
+        if due:
+            return _report_overdue(snapshot, ref, timetable, schedule, due.strftime("%Y-%m-%dT%H:%M:%SZ"))
     return None
+
+
+def may_have_worker(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether an object owns a running pod or an active Job, or the snapshot cannot show that it has none."""
+    index = snapshot.derived(Pods)
+    if pods := [pod for _, pod in index.alive(ref)]:
+        return any(table(pod, "status").get("phase") == "Running" for pod in pods)
+    jobs = (snapshot.get(child) for child in index.owned.get(ref, ()) if child.kind == "Job")
+    return any(table(job, "status").get("active") for job in jobs) or not snapshot.knows("Job", ref.namespace)
+
+
+def _report_overdue(snapshot: Snapshot, ref: Ref, timetable: Timetable, schedule: str, due: str) -> Finding:
+    item = snapshot.get(ref)
+    verb = "succeeded" if timetable.of_success else "run"
+    history = f"not {verb} since {timetable.last}" if timetable.last else f"never {verb}"
+    message = f'it has {history}, although its schedule is "{schedule}"'
+    remediation = f"Find out what is blocking the scheduled run: `{ref.kubectl('describe')}`"
+    override_paths = (entry.overridden_by for entry in descriptions.entries_for(snapshot, item))
+    if override := next((path for path in override_paths if any(descriptions.values_at(item, path))), ""):
+        message += f"; {override} is set, which disables the schedule"
+        remediation = f"Remove {override} to resume the schedule."
+    is_first_run_active = (
+        not timetable.last
+        and snapshot.age(due) < FIRST_RUN_SECONDS
+        and (timetable.has_active_run or may_have_worker(snapshot, ref))
+    )
+    return Finding.of(
+        OVERDUE,
+        ref,
+        message,
+        Evidence(f"status of {ref}", f"it has {history}"),
+        remediation=remediation,
+        level="warning" if is_first_run_active else "problem",
+        because=(*snapshot.derived(Pods).owned.get(ref, ()), *reconciliation.controllers_of(snapshot, ref)),
+        latent=True,
+        since=due,
+    )

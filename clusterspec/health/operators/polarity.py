@@ -76,6 +76,15 @@ def has_failed_reason(condition: JsonObject) -> bool:
     )
 
 
+def is_out_of_capacity(condition: JsonObject) -> bool:
+    """Whether something, such as a Longhorn disk, still works but is too full to accept more."""
+    return (
+        type_of(condition) == "Schedulable"
+        and truth_of(condition) == "False"
+        and str(condition.get("reason")).endswith("Pressure")
+    )
+
+
 def is_failing(condition: JsonObject) -> bool:
     """Whether a condition says that something is wrong, or not yet right."""
     name, status = type_of(condition), truth_of(condition)
@@ -90,7 +99,7 @@ def is_failing(condition: JsonObject) -> bool:
     if is_good_type(condition):
         return status == "False" or (status == "Unknown" and name in _FAILING_WHEN_UNKNOWN)
     # Progressing=False with ProgressDeadlineExceeded, or Complete=True with JobFailed
-    return (
+    return is_out_of_capacity(condition) or (
         bool(name) and "status" in condition and status in {"True", "False"} and has_failed_reason(condition)
     )
 
@@ -100,6 +109,7 @@ def counts_beside_ready(condition: JsonObject) -> bool:
     return (
         is_bad_type(condition)
         or is_of_a_backup(condition)
+        or is_out_of_capacity(condition)
         or has_failed_reason(condition)
         or bool(_INDEPENDENT_OF_READY.search(type_of(condition)))
     )

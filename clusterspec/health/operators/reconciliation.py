@@ -76,6 +76,11 @@ def last_edit(item: JsonObject) -> str:
     )
 
 
+def last_status_write(item: JsonObject) -> str:
+    """Return when the status of an object last changed; "" if the snapshot does not say."""
+    return _find_latest_time(_list_managed_fields(item, of_subresource=True))
+
+
 def _status_writer(item: JsonObject) -> str:
     writes = [
         write for write in _list_managed_fields(item, of_subresource=True) if write["subresource"] == "status"
@@ -130,7 +135,7 @@ def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding
         return
     # Scaling records no timestamp, so report a workload only if its controller has written no status since the last
     # recorded change.
-    if ref.kind in WORKLOADS and _find_latest_time(_list_managed_fields(item, of_subresource=True)) > changed:
+    if ref.kind in WORKLOADS and last_status_write(item) > changed:
         return
     # Flux's CRDs default observedGeneration to -1. An OCI HelmRepository keeps that value permanently.
     awaits_first_status = observed == -1 and table(item, "spec").get("type") != "oci"

@@ -6,6 +6,7 @@ A finding is marked `young` while it is within its grace period, and `latent` if
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
@@ -17,7 +18,7 @@ from clusterspec.health.fields import Pods, get_creation_time, quote_condition, 
 from clusterspec.health.gitops import overtaken
 from clusterspec.health.gitops.appliers import list_applied_objects
 from clusterspec.health.nodes import optional_nodes
-from clusterspec.health.operators import polarity, reconciliation, tasks
+from clusterspec.health.operators import failure_text, polarity, reconciliation, tasks
 from clusterspec.health.operators.failure_words import names_failure
 from clusterspec.health.operators.status_parts import Part, Status, truth_of, type_of
 from clusterspec.health.references.index import References
@@ -89,11 +90,15 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: b
         or polarity.has_failed_reason(candidate.condition)
         or names_failure(type_of(candidate.condition))
     ]
-    # Prefer the summary condition, unless it only reports a retry.
+    is_down = _is_down(snapshot, ref, status)
+    # Prefer the summary condition, unless another condition says more about the failure.
     failing.sort(
         key=lambda candidate: (
-            _is_warning_type(candidate.condition),
+            _is_only_warning(candidate.condition),
+            is_down and polarity.is_of_a_backup(candidate.condition),
             polarity.is_under_way(candidate.condition),
+            failure_text.reports_recovery(candidate.condition),
+            failure_text.is_uninformative(ref, candidate.condition),
             not candidate.condition.get("message"),
             candidate.condition != status.summary,
         )
@@ -105,6 +110,14 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: b
         if ref.kind == "Node"
         else _report_object(snapshot, ref, status, failing)
     )
+
+
+def _is_down(snapshot: Snapshot, ref: Ref, status: Status) -> bool:
+    """Whether an object other than a backup is unready past its grace period, which outweighs a failed backup."""
+    summary = status.summary
+    if summary is None or status.is_ready or "Backup" in ref.kind:
+        return False
+    return snapshot.age(summary.get("lastTransitionTime")) >= _grace_seconds(snapshot, ref, summary)
 
 
 def _find_failing(item: JsonObject, status: Status) -> Iterator[_Failing]:
@@ -148,8 +161,8 @@ def _is_of_a_former_parent(item: JsonObject, part: Part) -> bool:
     return bool(parents and name) and name not in parents
 
 
-def _is_warning_type(status_condition: JsonObject) -> bool:
-    return type_of(status_condition).endswith("Warning")
+def _is_only_warning(status_condition: JsonObject) -> bool:
+    return type_of(status_condition).endswith("Warning") or polarity.is_out_of_capacity(status_condition)
 
 
 def _derive_reason_from_type(status_condition: JsonObject) -> tuple[str, str]:
@@ -218,6 +231,8 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
     )
     if not _ONE_WORD.fullmatch(reason):
         reason, message = _derive_reason_from_type(status_condition)
+    if status_condition == status.summary and failure_text.is_uninformative(ref, status_condition):
+        message = ": ".join(dict.fromkeys(filter(None, (message, failure_text.read_explanation(status)))))
     retries = bool(events) and condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
     in_progress = polarity.is_under_way(status_condition) and not retries
     if retries and polarity.is_under_way(status_condition):
@@ -242,6 +257,12 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
         remediation = reconciliation.advice(snapshot, ref)
     references = snapshot.derived(References).of.get(ref, ())
     is_outdated = overtaken.is_overtaken(snapshot, ref, reconciliation.last_edit(item))
+    if failure_text.has_exhausted_helm_retries(ref, item) and not is_outdated:
+        message += "; Flux has stopped retrying"
+        remediation = (
+            "Fix the error. If the fix changes neither the chart nor its values, retry with "
+            f"`flux reconcile helmrelease {shlex.quote(ref.name)} -n {shlex.quote(ref.namespace)} --reset`"
+        )
     return Finding.of(
         CONDITION_FAILED,
         ref,
@@ -263,7 +284,7 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
 
 def _choose_level(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> Level:
     """Return the severity. An unused, unconfigured object may be an optional feature, so only warn."""
-    if _is_warning_type(status_condition):
+    if _is_only_warning(status_condition):
         return "warning"
     if ref in snapshot.derived(References).to or polarity.has_failed_reason(status_condition):
         return "problem"

@@ -12,7 +12,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level, Rule
 from clusterspec.health.fields import get_creation_time, quote_event, to_single_line
-from clusterspec.health.operators import descriptions
+from clusterspec.health.operators import descriptions, reconciliation
 from clusterspec.health.operators.failure_words import (
     camel_case,
     indicates_unhealthy_state,
@@ -51,12 +51,25 @@ _ERROR_KEYS = (
     "errorDescription",
     "failureMessage",
 )
-_TEXT_KEYS = (*_ERROR_KEYS, "message", "failureReason", "reason", "lastError", "description", "logs")
+_TEXT_KEYS = (
+    *_ERROR_KEYS,
+    "message",
+    "failureReason",
+    "phaseReason",
+    "reason",
+    "lastError",
+    "description",
+    "logs",
+)
 _OPERATIONAL_KEYWORDS = frozenset({"health", "robustness", "result", "sync", "backup", "last", "latest"})
 """Keywords of fields that report actual operation. Ready may only mean that setup has finished."""
 # Warning, HEALTH_WARN
 _WARNING_STATE = re.compile(r"(?i)(?:health_)?warn(?:ing)?")
 _PENDING_STATE = re.compile(r"(?i)pending|not ?ready")
+_STARTING_STATE = re.compile(
+    r"(?i)pending|progressing|creating|provisioning|initiali[sz]ing|starting|attaching|connecting"
+)
+_STARTING_LIMIT_SECONDS = 86400
 _LONGEST_REASON_WORDS = 4
 _MAX_QUOTED_MESSAGES = 3
 
@@ -74,6 +87,7 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
                 yield _report_state(ref, part, key, _choose_level(status, part, key))
     if not (status.works or at_rest):
         yield from _check_pending(snapshot, ref, status.top)
+        yield from _check_stuck_start(snapshot, ref, status.top)
     if not status.works:
         yield from _check_error_fields(snapshot, ref, status.top)
 
@@ -127,8 +141,10 @@ def _read_message(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
 
 
 def _read_nested_messages(part: Part) -> str:
-    """Return the messages of a table of details, such as Ceph's ``details.OSD_FULL.message``."""
-    return _join_messages(descriptions.values_at(part.fields, "*.*.message"))
+    """Return the messages of a table of details, such as Ceph's ``details.OSD_FULL.message``, errors first."""
+    details = [table(detail) for detail in descriptions.values_at(part.fields, "*.*")]
+    details.sort(key=lambda detail: not indicates_unhealthy_state(detail.get("severity")))
+    return _join_messages(detail.get("message") for detail in details)
 
 
 def _join_messages(values: Iterable[object]) -> str:
@@ -153,6 +169,25 @@ def _check_pending(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Fi
             remediation=_build_remediation(ref),
             young=not events and _is_new(snapshot, ref),
         )
+
+
+def _check_stuck_start(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Finding]:
+    """Warn about a transitional state that has lasted a day. Without an error, the wait may be intended."""
+    since = top_level.read_transition_time() or reconciliation.last_status_write(snapshot.get(ref))
+    if not since or snapshot.age(since) < _STARTING_LIMIT_SECONDS:
+        return
+    for key, state in top_level.states().items():
+        if key in {"phase", "state"} and _STARTING_STATE.fullmatch(state):
+            yield Finding.of(
+                STATUS_FAILED,
+                ref,
+                ": ".join(
+                    filter(None, (f"its {key} has been {state} since {since}", _read_message(top_level)))
+                ),
+                remediation=_build_remediation(ref),
+                level="warning",
+                since=since,
+            )
 
 
 def _check_error_fields(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Finding]:

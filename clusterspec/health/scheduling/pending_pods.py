@@ -68,6 +68,8 @@ __all__ = ["SCHEDULER", "explain_unscheduled_pod", "find_unpinned_host_paths", "
 SCHEDULER = Ref("Lease", "kube-system", "kube-scheduler")
 """Represents the default scheduler, which may run as several pods or outside the cluster."""
 _DEFAULT_SCHEDULER = "default-scheduler"
+_QUEUE_SECONDS = 7 * 86400
+"""How long a batch queue may keep a pod behind a scheduling gate."""
 
 
 def explain_unscheduled_pod(
@@ -87,7 +89,7 @@ def explain_unscheduled_pod(
             f"pod {ref.name} is held back by the scheduling gate {gates}".strip(),
             quote_condition(ref, scheduled_condition),
             related=(ref,),
-            young=may_be_queued or snapshot.age(since) < SCHEDULING_GATED.grace,
+            young=snapshot.age(since) < (_QUEUE_SECONDS if may_be_queued else SCHEDULING_GATED.grace),
             since=since,
         )
     else:

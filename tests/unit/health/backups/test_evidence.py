@@ -76,7 +76,7 @@ def edited(item, field, age):
         (
             "longhorn-volume-of-a-bound-claim-is-gone",
             1,
-            {"notes": "lost", "wiki": "no backup"},
+            {"notes": "lost", "wiki": "unknown"},
             "VolumeDataGone",
         ),
     ],

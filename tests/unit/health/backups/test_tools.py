@@ -115,7 +115,7 @@ def test_a_failed_mover_of_volsync(shop):
 
 
 def test_a_manual_trigger_is_no_schedule_and_no_trigger_is_one(shop):
-    source = objects.volsync(shop, last=10 * DAY, trigger={"schedule": objects.NIGHTLY, "manual": "once"})
+    source = objects.volsync(shop, last=10 * DAY, trigger={"manual": "once"})
     assert (row(shop).state, problems(shop)) == ("only once", [])
     del source["spec"]["trigger"]
     assert row(shop).backups[0].schedule == "continuously"
@@ -279,6 +279,7 @@ def test_what_k8up_selects(shop):
     objects.claim(shop, "cache", annotations={"k8up.io/backup": "false"})
     objects.claim(shop, "wanted", annotations={"k8up.io/backup": "true"})
     objects.k8up(shop)
+    shop.item("Schedule")["metadata"]["creationTimestamp"] = ago(HOUR)
     assert states(shop) == {"cache": "no backup", "data": "not yet", "wanted": "not yet"}
     shop.workload("k8up", app={"env": [{"name": "BACKUP_SKIP_WITHOUT_ANNOTATION", "value": "true"}]})
     assert states(shop) == {"cache": "no backup", "data": "no backup", "wanted": "not yet"}

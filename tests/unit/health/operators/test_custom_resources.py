@@ -94,7 +94,7 @@ def shapes():
                 "Ready True",
                 diskStatus={"a": {"conditions": said("Ready True", "Schedulable False DiskPressure")}},
             ),
-            "",
+            "warning DiskPressure",
         ),
         "an image is not ready, in lower case": (
             make("longhorn.io/EngineImage", "ready False daemonSet"),
@@ -236,11 +236,11 @@ def shapes():
             make(VOLSYNC, spec=HOURLY, lastSyncStartTime=ago(DAY)),
             "warning Overdue",
         ),
-        "a manual trigger replaces the schedule": (
+        "a manual trigger silences the schedule": (
             make(
                 VOLSYNC, spec={"trigger": {"schedule": "0 * * * *", "manual": "once"}}, lastSyncTime=ago(DAY)
             ),
-            "",
+            "problem Overdue",
         ),
         "a machine is paused by an error": (
             make("kubevirt.io/VirtualMachineInstance", "Paused True PausedIOError"),

@@ -1,0 +1,57 @@
+"""Distinguishes status text that names a failure from text that only describes its consequences."""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import to_single_line
+from clusterspec.health.operators.failure_words import words
+from clusterspec.health.operators.status_parts import Status, type_of
+from clusterspec.jsonobjects import JsonObject
+from clusterspec.kube.conditions import condition
+
+_SUCCESS_REASON = re.compile(r"(?<!Not)(?:Succeeded|Successful)$")
+_ONLY_RETRIES = re.compile(r"\w+ retries exhausted|Failed to \w+ after \d+ attempt\(s\)")
+_FILLER_WORDS = frozenset({"the", "is", "are", "has", "not", "yet", "resource"})
+_EXPLANATION_KEYS = (
+    "phaseReason",
+    "phaseMessage",
+    "stateReason",
+    "failureMessage",
+    "errorMessage",
+    "message",
+)
+
+
+def reports_recovery(status_condition: JsonObject) -> bool:
+    """Whether a failing condition describes a successful cleanup, such as Ready=False with RollbackSucceeded."""
+    return bool(_SUCCESS_REASON.search(str(status_condition.get("reason"))))
+
+
+def is_uninformative(ref: Ref, status_condition: JsonObject) -> bool:
+    """Whether a message is empty, only counts retries, or restates the condition: "Cluster Is Not Ready"."""
+    message = str(status_condition.get("message") or "")
+    restated_words = {*_FILLER_WORDS, *words(ref.kind), *words(type_of(status_condition))}
+    return restated_words.issuperset(words(message)) or bool(_ONLY_RETRIES.fullmatch(message))
+
+
+def read_explanation(status: Status) -> str:
+    """Return the explanation that a status gives outside its conditions; "" if there is none."""
+    fields = status.top.fields
+    phase = status.top.states().get("phase", "")
+    # CloudNativePG's phases are sentences.
+    texts = [
+        phase if " " in phase and "healthy" not in words(phase) else "",
+        *map(fields.get, _EXPLANATION_KEYS),
+    ]
+    return to_single_line(": ".join(dict.fromkeys(text for text in texts if text and isinstance(text, str))))
+
+
+def has_exhausted_helm_retries(ref: Ref, item: JsonObject) -> bool:
+    """Whether Flux will not retry a HelmRelease until its chart or values change, or its counters are reset."""
+    stalled = condition(item, "Stalled")
+    return ref.kind == "HelmRelease" and (stalled.get("status"), stalled.get("reason")) == (
+        "True",
+        "RetriesExceeded",
+    )

@@ -1,0 +1,93 @@
+"""Links failed mounts and pending PVCs to the unavailable storage system behind them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.backups import longhorn
+from clusterspec.health.operators.status_fields import STATUS_FAILED
+from clusterspec.health.pods.starts import FAILED_ATTACH_VOLUME, FAILED_MOUNT
+from clusterspec.health.scheduling.node_fit import volume_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage.claims import CLAIM_PENDING
+from clusterspec.jsonobjects import table, tables
+
+# Rook prefixes the drivers with its operator's namespace. A driver without a prefix may use an external Ceph.
+_ROOK_DRIVER = re.compile(r"(?P<namespace>.+)\.(?P<type>rbd|cephfs|nfs)\.csi\.ceph\.com")
+# Rook writes the key "error" when it cannot reach the monitors.
+_BLOCKING_CHECK = re.compile(
+    r"PG_AVAILABILITY|(?:OSD|POOL)_FULL|OBJECT_UNFOUND|MDS_(?:ALL_DOWN|DAMAGE)|error"
+)
+_FILE_SYSTEM_CHECKS = ("MDS_", "FS_")
+
+
+def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
+    """Repeat each volume failure with its failing storage system as a cause. The two findings are then merged."""
+    problems = {
+        finding.object: finding
+        for finding in known
+        if not (finding.warning or finding.young or finding.latent)
+    }
+    for finding in known:
+        backends = [
+            backend
+            for pvc in _list_failing_pvcs(snapshot, finding)
+            for backend in (
+                *_find_ceph_outage(snapshot, pvc, problems),
+                *_find_unusable_volume(snapshot, pvc),
+            )
+            if backend in problems
+        ]
+        if backends:
+            yield replace(finding, because=(*finding.because, *backends))
+
+
+def _list_failing_pvcs(snapshot: Snapshot, finding: Finding) -> Iterator[Ref]:
+    if finding.rule is CLAIM_PENDING:
+        yield finding.object
+    elif finding.rule in {FAILED_MOUNT, FAILED_ATTACH_VOLUME} and "Multi-Attach" not in finding.message:
+        # The kubelet's list of unattached volumes includes those that work.
+        names = set(re.findall(r"[\w.-]+", finding.message.partition("unattached volumes")[0]))
+        for pod in finding.related:
+            for volume in tables(table(snapshot.get(pod), "spec").get("volumes")):
+                pvc_name = table(volume, "persistentVolumeClaim").get("claimName", "")
+                pvc = Ref("PersistentVolumeClaim", pod.namespace, pvc_name)
+                if pvc_name and not names.isdisjoint((volume["name"], volume_of(snapshot, pvc).name)):
+                    yield pvc
+
+
+def _find_unusable_volume(snapshot: Snapshot, pvc: Ref) -> Iterator[Ref]:
+    """Yield a PVC's Longhorn Volume, unless it has a working replica."""
+    volume = longhorn.volumes(snapshot).get(pvc)
+    if volume and table(snapshot.get(volume), "status").get("robustness") not in ("healthy", "degraded"):
+        yield volume
+
+
+def _read_driver(snapshot: Snapshot, pvc: Ref) -> str:
+    storage_class = Ref("StorageClass", "", table(snapshot.get(pvc), "spec").get("storageClassName") or "")
+    csi = table(snapshot.get(volume_of(snapshot, pvc)), "spec", "csi")
+    return str(csi.get("driver") or snapshot.get(storage_class).get("provisioner"))
+
+
+def _find_ceph_outage(snapshot: Snapshot, pvc: Ref, problems: dict[Ref, Finding]) -> Iterator[Ref]:
+    """Yield a PVC's CephCluster if its problem can block this type of volume."""
+    driver = _ROOK_DRIVER.fullmatch(_read_driver(snapshot, pvc))
+    if driver is None:
+        return
+    clusters = snapshot.of("CephCluster")
+    for ref, cluster in clusters.items():
+        if ref not in problems or (len(clusters) > 1 and ref.namespace != driver["namespace"]):
+            continue
+        checks = table(cluster, "status", "ceph", "details")
+        relevant_checks = [
+            name for name in checks if driver["type"] != "rbd" or not name.startswith(_FILE_SYSTEM_CHECKS)
+        ]
+        # HEALTH_ERR alone is no outage: a crashed manager module causes it too.
+        if problems[ref].rule is STATUS_FAILED:
+            relevant_checks = [*filter(_BLOCKING_CHECK.fullmatch, relevant_checks)]
+        if relevant_checks or not checks:
+            yield ref
