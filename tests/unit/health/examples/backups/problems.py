@@ -112,6 +112,7 @@ def source_pruned(site):
 def moved_to_another_tool(site):
     objects.stored(site)
     objects.k8up(site)
+    objects.k8up_run(site, objects.HOUR)
     return taken(site, former_backups=FORMER)
 
 

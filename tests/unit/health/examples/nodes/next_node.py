@@ -102,6 +102,7 @@ def daemon_crashed_last_week(site):
 @harmless(BACKUP_RUNNING)
 def in_an_ordinary_night(site):
     objects.velero(site)
+    objects.velero_run(site, objects.DAY)
     objects.velero_run(site, 600, "InProgress")
 
 
