@@ -17,6 +17,7 @@ import pytest
 
 from clusterspec.redaction import shapes
 from tests import warm
+from tests.collection import isolation  # noqa: F401 - otherwise each in-process run would add another audit hook
 
 ROOT = Path(__file__).parents[2]
 INVENTORY = (Path(__file__).parent / "inventory.toml").read_text()

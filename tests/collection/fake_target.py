@@ -12,10 +12,10 @@ import pytest
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
-from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning.events import Outcome, PhaseEvent
 from clusterspec.provisioning.provider import Options
 from clusterspec.provisioning.target import Target
+from tests.collection.isolation import OfflineVantage, restrict_to_loopback
 
 UNITS = (("00-persistent-auth", "keys"), ("01-infrastructure", "etcd"), ("02-services", "metallb"))
 
@@ -82,7 +82,7 @@ class FakeProvider:
             inventory=self.inventory,
             kubeconfig=self.root / "no-kubeconfig",
             identity="00000000-0000-0000-0000-000000000000",
-            vantages={"workstation": LocalVantage("the operator's workstation")},
+            vantages={"workstation": OfflineVantage("the operator's workstation")},
             capabilities=self.capabilities,
         )
 
@@ -93,6 +93,10 @@ class FakeProvider:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--trouble", default="")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.add_cleanup(restrict_to_loopback())
 
 
 def pytest_clusterspec_provider(
