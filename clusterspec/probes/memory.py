@@ -60,6 +60,10 @@ def get_cached_file(name: str, content: bytes) -> Path:
     return File(name, content).path
 
 
+# The paths contain the parent's PID, and the parent may exit first.
+os.register_at_fork(after_in_child=get_cached_file.cache_clear)
+
+
 def available() -> bool:
     """Whether this system has files in memory, as `file` and `path` need."""
     return hasattr(os, "memfd_create") and Path(f"/proc/{os.getpid()}/fd").is_dir()

@@ -35,11 +35,13 @@ import pytest
 import xdist.remote
 from execnet import gateway_base, gateway_io
 
+from clusterspec.probes.pki import authorities
 from clusterspec.runner import options
 
 _FIRST_WORKER_SOURCE = f"import {__name__} as forks; forks.collect_and_work(channel)"
 _FORKED_WORKER_SOURCE = f"import {__name__} as forks; forks.hand_over(channel)"
 """Source code that workers execute instead of xdist's remote module."""
+_CA_BUNDLE_KEY = "clusterspec_ca_bundle"
 _ERROR_PREFIX, _MAX_RESPONSE_BYTES = b"!", 1 << 16
 """A fork request returns a PID, or this prefix followed by the usage error that aborted collection."""
 
@@ -72,6 +74,22 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.getgroup("clusterspec").addoption(
         "--forks", action="store_true", help="with -n: fork the workers also for tests that are not scenarios"
     )
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    """Send each worker the controller's CA bundle, which did not exist yet when the first worker was forked."""
+    node.workerinput[_CA_BUNDLE_KEY] = authorities.get_private_bundle()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config: pytest.Config) -> None:
+    """In a worker, use the controller's CA bundle. Only the controller outlives every worker."""
+    worker_input: dict[str, Any] = getattr(config, "workerinput", {})
+    if bundle := worker_input.get(_CA_BUNDLE_KEY):
+        stack = contextlib.ExitStack()
+        config.add_cleanup(stack.close)
+        stack.enter_context(authorities.trusting(Path(bundle)))
 
 
 def is_enabled(config: pytest.Config) -> bool:

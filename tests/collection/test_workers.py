@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 
 from clusterspec.probes.waiting import Timeouts, eventually
-from tests.collection.conftest import Suite
+from tests.collection.conftest import INVENTORY, Suite
+from tests.unit.probes.servers import Authority
 
 STEPS = """\
 import os
@@ -185,3 +186,30 @@ def test_no_worker_outlives_the_owner(suite: Suite, number: signal.Signals) -> N
             owner.send_signal(number)
     workers = [Path("/proc", each.read_text().split()[0], "cwd") for each in files]
     eventually(lambda: any(map(Path.exists, workers)), False.__eq__, expected="all have ended", timeouts=SOON)
+
+
+CA_STEPS = """
+from clusterspec.probes.pki import authorities
+
+
+@then("the CA outlives another worker")
+def read_bundle(eventually):
+    assert eventually(lambda: list(Path().glob("exited-*")), bool, expected="an exit", timeouts="workload")
+    assert Path("inventories/private.pem").read_text() in authorities.trusted().read_text()
+    Path("bundle").write_text(str(authorities.trusted()))
+
+
+@pytest.fixture(autouse=True)
+def mark_exit(pytestconfig, worker_id):
+    # Cleanups run in reverse, so the mark must be at the bottom of the stack.
+    pytestconfig._cleanup_stack._exit_callbacks.appendleft((True, lambda *_: Path(f"exited-{worker_id}").touch()))
+"""
+
+
+def test_the_ca_bundle_lasts_until_the_run_ends(suite: Suite) -> None:
+    Authority.made(suite.root / "inventories", "private")
+    suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", '[cluster]\nca_file = "private.pem"'))
+    add(suite, ("@conformance", "a", "b comes"), ("@conformance", "b", "the CA outlives another worker"))
+    suite.write("steps/water/kettle.py", STEPS + CA_STEPS)
+    assert suite.run_alone("-n", "2").ret == 0
+    assert not Path((suite.root / "bundle").read_text()).exists()

@@ -53,6 +53,11 @@ def trusting(file: Path) -> Generator[None]:
         os.environ.update({} if before is None else {_CA_FILE_VARIABLE: before})
 
 
+def get_private_bundle() -> str:
+    """Return the path that was passed to `trusting` in this process or a parent, or ""."""
+    return os.environ.get(_CA_FILE_VARIABLE, "")
+
+
 def extend_bundle(bundle: Path) -> Path:
     """Return a PEM file with the CAs of a bundle and the private CAs that `trusting` has added."""
     if _CA_FILE_VARIABLE not in os.environ or not bundle.is_file():
@@ -89,6 +94,10 @@ def _build_system_bundle(file: str | None, folder: str | None, _modification_tim
     if in_folder.keys() - in_file.keys():
         return memory.get_cached_file("authorities", b"".join((in_file | in_folder).values()))
     return Path(file if file and in_file else certifi.where())
+
+
+# The bundle may be an in-memory file of the parent, which may exit first.
+os.register_at_fork(after_in_child=_build_system_bundle.cache_clear)
 
 
 def certificates(file: Path) -> Certificates:
