@@ -38,6 +38,11 @@ def runs(root: Path = ROOT) -> Path:
 @functools.cache
 def version() -> str:
     """Return the version of the package, with the commit if that is known: "0.2.0+1a85c71ee4"."""
+    return "+".join(filter(None, (read_release(), commit())))
+
+
+def read_release() -> str:
+    """Return the version without the commit. Unlike `version`, this never starts git."""
     if CHECKOUT:
         import tomllib  # noqa: PLC0415 - every command imports this module, and few need the version
 
@@ -46,7 +51,7 @@ def version() -> str:
         from importlib import metadata  # noqa: PLC0415
 
         release = metadata.version("clusterspec")
-    return "+".join(filter(None, (release, commit())))
+    return release
 
 
 def commit() -> str:

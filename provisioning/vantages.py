@@ -14,6 +14,7 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.probes import contacts, kubernetes
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.network import proxy_variables
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import DatagramVantage, ExecVantage, LocalVantage, NamespaceVantage, Vantage
 from clusterspec.provisioning.target import Target
@@ -114,7 +115,9 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
 
 def _build_workstation_prefix(target: Target) -> tuple[str, ...]:
     spec = target.inventory.vantages["workstation"]
-    return ("nsenter", f"--net=/run/netns/{spec.namespace}", "--") if spec.kind == "namespace" else ()
+    if spec.kind != "namespace":
+        return ()
+    return (*proxy_variables.build_direct_prefix(), "nsenter", f"--net=/run/netns/{spec.namespace}", "--")
 
 
 def probe_pods(api: Api, probe: Probe) -> dict[str, str]:

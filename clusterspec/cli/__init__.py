@@ -49,6 +49,11 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except SystemExit as system_exit:
         return int(system_exit.code or 0)
     args.typed = argv  # the original command line, which is saved with the run
+    if timeout := getattr(args, "request_timeout", None):
+        from clusterspec.probes.cluster import request_timeout
+
+        with request_timeout.override_timeout(timeout):
+            return output.run_handler(args.handler, args)
     return output.run_handler(args.handler, args)
 
 

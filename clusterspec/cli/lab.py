@@ -253,6 +253,7 @@ def shell(args: argparse.Namespace) -> NoReturn:
     """Replace this process with a shell or a command on a lab host."""
     provider = _create_provider(args)
     from clusterspec.inventory.problem import UserError
+    from clusterspec.probes.network import proxy_variables
     from clusterspec.provisioning.lab import machine, network
 
     lab = provider.lab()
@@ -272,7 +273,7 @@ def shell(args: argparse.Namespace) -> NoReturn:
     nsenter = ["nsenter", "--target", str(pid), "--all"] if pid else ["nsenter", f"--net={netns}"]
     search_path = f"/opt/clusterspec/bin:{lab.artifacts.bin}:{os.environ['PATH']}:/usr/sbin:/sbin"
     environment = {
-        **os.environ,
+        **proxy_variables.build_direct_environment(),
         "PATH": search_path,
         "KUBECONFIG": str(lab.kubeconfig),
         "PS1": f"{args.host}# ",

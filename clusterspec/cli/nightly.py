@@ -41,6 +41,7 @@ def add(commands: parsing.Commands) -> None:
         "start a nightly run now (the default)",
         _run_nightly,
         "--context",
+        "--request-timeout",
         "--run-dir",
         "--confirm-target",
     )

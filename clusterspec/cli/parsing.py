@@ -48,6 +48,16 @@ def parse_seconds(text: str) -> float:
     return duration
 
 
+def _validate_request_timeout(text: str) -> str:
+    from clusterspec.probes.cluster import request_timeout
+
+    try:
+        request_timeout.parse_timeout(text)
+    except ValueError as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
+    return text
+
+
 SHARED: Mapping[str, Mapping[str, Any]] = {
     "--inventory": {
         "type": path,
@@ -60,6 +70,11 @@ SHARED: Mapping[str, Mapping[str, Any]] = {
         "help": "the kubeconfig file (default: $KUBECONFIG, ~/.kube/config)",
     },
     "--context": {"metavar": "NAME", "help": "the kubeconfig context (default: the current context)"},
+    "--request-timeout": {
+        "type": _validate_request_timeout,
+        "metavar": "TIME",
+        "help": "the time limit of one Kubernetes API request, such as 2m; 0 for no limit",
+    },
     "--run-dir": {
         "type": path,
         "metavar": "FOLDER",
@@ -230,7 +245,8 @@ def command(
         name: The name of the command.
         about: A one-line summary in lower case, without a full stop.
         handler: The function that runs the command.
-        *shared: The ``SHARED`` options that the command accepts in addition to ``--output``.
+        *shared: The ``SHARED`` options that the command accepts in addition to ``--output``. ``--kubeconfig``
+            implies ``--request-timeout``.
         more: The rest of the ``--help`` text.
         aliases: Alternative names of the command.
 
@@ -240,6 +256,8 @@ def command(
     parser.set_defaults(handler=handler)
     for option in (*shared, "--output"):
         add(parser, option)
+        if option == "--kubeconfig":
+            add(parser, "--request-timeout")
     return parser
 
 

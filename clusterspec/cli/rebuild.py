@@ -39,6 +39,7 @@ def add(commands: parsing.Commands) -> None:
             "rebuild",
             "destroy and rebuild your cluster with your own Terraform layers or commands",
             rebuild,
+            "--request-timeout",
             more=_HELP_DETAILS,
         )
     )

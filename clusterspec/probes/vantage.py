@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Protocol, runtime_checkable
 
 from clusterspec.probes import deadlines, memory
-from clusterspec.probes.network import namespaces, relay
+from clusterspec.probes.network import namespaces, proxy_variables, relay
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -107,7 +107,8 @@ class LocalVantage:
 class NamespaceVantage:
     """A named network namespace on this machine (`/run/netns/<namespace>`). Using it requires root.
 
-    By default, programs share this machine's files, processes and resolver configuration.
+    By default, programs share this machine's files, processes and resolver configuration. They never inherit its
+    proxy variables, which describe another network.
 
     Attributes:
         nameservers: DNS servers to query from inside the namespace, instead of using this machine's resolver.
@@ -126,7 +127,7 @@ class NamespaceVantage:
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
         """See `Vantage.run`. It uses `nsenter`, because `ip netns exec` remounts /sys."""
-        command = (*self._prefix(argv), *argv)
+        command = (*proxy_variables.build_direct_prefix(), *self._prefix(argv), *argv)
         completed = run(self.name, command, timeout=timeout, stdin=stdin, called=argv)
         if completed.returncode and completed.stderr.startswith(("nsenter: ", "env: ")):
             raise CannotObserve(f"`{' '.join(argv)}`", self.name, completed.stderr.strip())

@@ -14,6 +14,7 @@ import pytest
 
 from clusterspec.health.snapshots.live import Secrets
 from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -59,7 +60,10 @@ def is_check(config: pytest.Config) -> bool:
 def create_api(config: pytest.Config, kubeconfig: Path, vantage: Vantage) -> Api:
     """Create the Kubernetes API client for this run. ``vantage`` is the machine that sends the requests."""
     if not is_check(config):
-        return Api(kubeconfig, vantage)
+        # Scenarios poll during outages, when a request to a lost server must not use up their time limit.
+        return Api(
+            kubeconfig, vantage, timeout=request_timeout.unless_overridden(request_timeout.SHORT_SECONDS)
+        )
     return NamespaceLimitedApi(kubeconfig, vantage, str(config.getoption("as_check")))
 
 

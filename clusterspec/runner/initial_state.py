@@ -11,7 +11,7 @@ from functools import partial
 from clusterspec import changes
 from clusterspec.diagnosis.snapshot import try_observe, value_or
 from clusterspec.health.snapshots.live import Secrets
-from clusterspec.probes.cluster import edits
+from clusterspec.probes.cluster import edits, request_timeout
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.workloads import workload_images
@@ -47,7 +47,8 @@ def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fin
     """
 
     def take() -> changes.Fingerprint:
-        api = Api(target.kubeconfig, target.vantages["workstation"], timeout=_LIST_SECONDS, recorded=False)
+        timeout = request_timeout.unless_overridden(_LIST_SECONDS)
+        api = Api(target.kubeconfig, target.vantages["workstation"], timeout=timeout, recorded=False)
         return changes.take(api, namespace, secrets=secrets)[1]
 
     return value_or(try_observe(take), None)
@@ -60,7 +61,7 @@ def _run_probe(probe: Callable[[Api], Mapping[str, str]], target: Target) -> Map
             Api(
                 target.kubeconfig,
                 target.vantages["workstation"],
-                timeout=_REQUEST_TIMEOUT_SECONDS,
+                timeout=request_timeout.unless_overridden(_REQUEST_TIMEOUT_SECONDS),
                 recorded=False,
             )
         )

@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, TypeVar
 import jinja2
 
 from clusterspec import paths
+from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.provisioning.lab import applying, machine, network, supervisor, variants
@@ -345,7 +346,7 @@ class Lab:
 @functools.lru_cache(maxsize=1)
 def _cached_api(kubeconfig: Path, vantage: NamespaceVantage, _modified_ns: int) -> Api:
     """Return a cached API client. Parsing the kubeconfig on every poll would take a third of the CPU time."""
-    return Api(kubeconfig, vantage)
+    return Api(kubeconfig, vantage, timeout=request_timeout.SHORT_SECONDS)
 
 
 def require_section(section: T | None, name: str) -> T:

@@ -15,6 +15,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 import websocket
+from urllib3.util.ssltransport import SSLTransport
 
 from clusterspec.findings.ref import Ref
 from clusterspec.probes import contacts, deadlines
@@ -106,7 +107,7 @@ class Forwarded:
             contextlib.suppress(websocket.WebSocketException, OSError),
         ):
             while True:
-                buffered = isinstance(tunnel.sock, ssl.SSLSocket) and tunnel.sock.pending()
+                buffered = _has_buffered_data(tunnel.sock)
                 ready = [tunnel.sock] if buffered else select.select([tunnel.sock, local], [], [])[0]
                 if local in ready:
                     if not (data := local.recv(_CHUNK_BYTES)):
@@ -131,6 +132,13 @@ class Forwarded:
 def list_required_permissions(namespace: str) -> list[rights.Right]:
     """Return the permissions for port forwarding. An API server may check a WebSocket for either verb."""
     return [rights.Right(verb, "pods/portforward", namespace) for verb in ("create", "get")]
+
+
+def _has_buffered_data(sock: object) -> bool:
+    """Return whether a TLS layer holds received data, which `select` cannot see."""
+    if isinstance(sock, SSLTransport):  # TLS to the API server inside TLS to a proxy
+        return bool(sock.sslobj.pending() or sock.incoming.pending) or _has_buffered_data(sock.socket)
+    return isinstance(sock, ssl.SSLSocket) and sock.pending() > 0
 
 
 def _describe_error(error: Exception) -> str:

@@ -11,17 +11,18 @@ from __future__ import annotations
 
 import copy
 import json
+import time
 from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
-from urllib.parse import urlencode, urlsplit
+from urllib.parse import urlencode
 
 import urllib3
 
 from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
 from clusterspec.probes import deadlines, sent
-from clusterspec.probes.cluster import kubeauth, kubeclient, labs, rights
+from clusterspec.probes.cluster import kubeauth, kubeclient, labs, request_timeout, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network import pools
@@ -44,9 +45,8 @@ RUN = "clusterspec/run"
 """The label with the ID of the run whose scenario has created an object."""
 _MAX_PAGES = 200
 _MAX_LIST_RESTARTS = 2
-_CONNECT_TIMEOUT = 5.0
-_TOTAL_TIMEOUT_FACTOR = 3
-"""Timeout for a complete response, as a multiple of the read timeout."""
+_PLUGIN_WAIT_SECONDS = 30.0
+"""The default time to wait for a credential plugin."""
 _RETRIES = 10
 """The maximum number of retries after a Retry-After response, as in client-go."""
 _API = "the Kubernetes API"
@@ -69,6 +69,7 @@ class Api:
 
     burst = Burst()  # the default for subclasses that open no connections
     _cache: ListCache | None = None
+    _limits: request_timeout.Limits | None = None
 
     def __init__(
         self,
@@ -76,7 +77,7 @@ class Api:
         vantage: Vantage,
         *,
         address: str | None = None,
-        timeout: float = 10.0,
+        timeout: float | None = None,
         recorded: bool = True,
     ) -> None:
         """Read the kubeconfig.
@@ -85,7 +86,7 @@ class Api:
             kubeconfig: the file whose current context is used. Pass `Kubeconfig.path` to keep one context for a run.
             vantage: the machine or network namespace to connect from.
             address: "HOST" or "HOST:PORT" instead of the kubeconfig's server.
-            timeout: the read timeout in seconds.
+            timeout: the read timeout in seconds. By default `--request-timeout` applies (see `request_timeout`).
             recorded: whether to record the permissions that these requests need (see `probes.cluster.rights`).
 
         Raises:
@@ -94,7 +95,11 @@ class Api:
 
         """
         self.vantage = vantage
-        self._timeout = timeout
+        try:
+            self._limits = request_timeout.resolve_limits(timeout)
+        except ValueError as error:
+            raise CannotObserve(_API, vantage.name, f"{request_timeout.VARIABLE}: {error}") from None
+        self._plugin_wait_seconds = self._limits.total if timeout and self._limits else _PLUGIN_WAIT_SECONDS
         self._recorded = recorded
         self.burst = Burst()
         try:
@@ -120,7 +125,7 @@ class Api:
     def _sign_in(self, *_: object) -> str:
         """Pass the user's current credential to the client. Return the Authorization header, or ""."""
         try:
-            credential = kubeauth.credential(self._access, _TOTAL_TIMEOUT_FACTOR * self._timeout)
+            credential = kubeauth.credential(self._access, self._plugin_wait_seconds)
         except kubeauth.NoCredential as error:
             raise CannotObserve(_API, self.vantage.name, f"kubeconfig {self._access}: {error}") from None
         if credential.authorization:
@@ -178,10 +183,15 @@ class Api:
             "GET", path, what=what, extra={"Accept": _METADATA_MEDIA_TYPE} if metadata else None
         )
         if isinstance(reply, NetworkFailure):
-            proxy = urlsplit(self._access.cluster.get("proxy-url") or "").netloc.rpartition("@")[2]
-            reason = f"{reply} ({self.server}{proxy and f' through the proxy {proxy}'}, {self._access})"
-            raise CannotObserve(what, self.vantage.name, reason)
+            raise CannotObserve(what, self.vantage.name, f"{reply} ({self._describe_route()})")
         return reply
+
+    def _describe_route(self) -> str:
+        proxy = self.client.proxy_description
+        return f"{self.server}{proxy and f' through {proxy}'}, {self._access}"
+
+    def _get_limits(self, method: str, path: str) -> request_timeout.Limits:
+        return self._limits or request_timeout.choose_default_limits(method, path)
 
     def _parse_object(
         self, what: str, reply: urllib3.BaseHTTPResponse, *, optional: bool = False
@@ -241,22 +251,21 @@ class Api:
     ) -> urllib3.BaseHTTPResponse | NetworkFailure:
         """Send one request and return the complete response, whatever its status, or the network failure.
 
-        `kind` is the content type of `body`, and `extra` holds additional headers. A 429 response with Retry-After is
-        retried, waiting at most the timeout in total. Raises CannotObserve if the vantage point is unavailable.
+        `kind` is the content type of `body`, and `extra` holds additional headers. A 429 or 5xx response with
+        Retry-After is retried within the timeout. Raises CannotObserve if the vantage point is unavailable.
         """
         headers = {"Accept": "application/json", **(extra or {})}
         if kind:
             headers["Content-Type"] = kind
         if self._recorded:
             rights.need(*rights.list_request_permissions(method, path, headers))
-        remaining_seconds = self._timeout
+        retry_deadline = time.monotonic() + self._get_limits(method, path).read
         reply = self._send(method, path, what, body, headers)
         for _ in range(_RETRIES):
             seconds = _parse_retry_after(reply)
-            if seconds is None or seconds > remaining_seconds:
+            if seconds is None or time.monotonic() + seconds > retry_deadline:
                 break
             pause(seconds)
-            remaining_seconds -= seconds
             reply = self._send(method, path, what, body, headers)
         if not isinstance(reply, NetworkFailure) and reply.status == HTTPStatus.UNAUTHORIZED:
             kubeauth.invalidate_credential(self._access)
@@ -272,11 +281,15 @@ class Api:
         authorization = self._sign_in()
         sent.announce_request({"authorization": authorization}, None)
         try:
-            sock = pools.open_connection(self._pools, self.server, min(_CONNECT_TIMEOUT, self._timeout))
+            sock = pools.open_connection(self._pools, self.server, self._get_limits("GET", "/").connect)
         except (urllib3.exceptions.HTTPError, OSError) as error:
             raise CannotObserve(what, self.vantage.name, str(classify(error) or error)) from error
         auth_headers = [("Authorization", authorization)] if authorization else []
-        return sock, [*auth_headers, *kubeauth.impersonation(self._access)]
+        return sock, [
+            ("User-Agent", kubeclient.build_user_agent()),
+            *auth_headers,
+            *kubeauth.impersonation(self._access),
+        ]
 
     def _send(
         self, method: str, path: str, what: str, body: Mapping[str, Any] | None, headers: dict[str, str]
@@ -295,8 +308,9 @@ class Api:
     ) -> urllib3.BaseHTTPResponse | NetworkFailure:
         if authorization := self._sign_in():
             headers = {**headers, "authorization": authorization}
-        total_timeout = _TOTAL_TIMEOUT_FACTOR * self._timeout
-        with Bounded(self.vantage, total_timeout) as bounded:
+        limits = self._get_limits(method, path)
+        started_at = time.monotonic()
+        with Bounded(self.vantage, limits.total) as bounded:
             try:
                 reply = self._pools.request(
                     method,
@@ -304,26 +318,32 @@ class Api:
                     body=None if body is None else json.dumps(body).encode(),
                     headers=headers,
                     timeout=urllib3.Timeout(
-                        connect=min(_CONNECT_TIMEOUT, self._timeout),
-                        read=deadlines.scale_timeout(self._timeout),
+                        connect=limits.connect,
+                        read=deadlines.scale_timeout(limits.read),
                     ),
                     redirect=False,
                     retries=False,
                 )
             except (urllib3.exceptions.HTTPError, OSError) as error:
-                failure = TimedOut(total_timeout) if bounded.expired else classify(error, after=self._timeout)
+                # urllib3 reports a stalled TLS handshake as a read timeout, so only the clock tells the limits apart.
+                waited = limits.connect if time.monotonic() - started_at < limits.read else limits.read
+                failure = TimedOut(limits.total) if bounded.expired else classify(error, after=waited)
                 if failure is None:
                     reason = f"{type(error).__name__}: {error}"
+                    if isinstance(error, urllib3.exceptions.ProxyError):
+                        reason = f"{error.original_error} ({self._describe_route()})"
                     raise CannotObserve(what, self.vantage.name, reason) from error
                 return failure
             return (
-                TimedOut(total_timeout) if bounded.expired else reply
+                TimedOut(limits.total) if bounded.expired else reply
             )  # a truncated answer may look complete
 
 
 def _parse_retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int | None:
-    """Return the Retry-After seconds of a 429 response, sent for example while a watch cache starts."""
-    if isinstance(reply, NetworkFailure) or reply.status != HTTPStatus.TOO_MANY_REQUESTS:
+    """Return the Retry-After seconds of a 429 or 5xx response, the statuses that client-go retries."""
+    if isinstance(reply, NetworkFailure) or not (
+        reply.status == HTTPStatus.TOO_MANY_REQUESTS or reply.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+    ):
         return None
     seconds = reply.headers.get("Retry-After", "")
     return int(seconds) if seconds.isdecimal() else None

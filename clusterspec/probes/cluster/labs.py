@@ -72,6 +72,11 @@ class Guard:
             raise OutsideTheLab("the Kubernetes API", vantage.name, because, _describe_lab_access(lab))
 
 
+def is_lab_context(access: Kubeconfig) -> bool:
+    """Return whether a kubeconfig context belongs to a lab."""
+    return bool(_identify_lab(access))
+
+
 def is_local_lab(identity: str) -> bool:
     """Return whether the cluster with this identity is a lab on this host, whichever inventory describes it."""
     with contextlib.suppress(OSError):  # only root may read a lab's files

@@ -8,7 +8,9 @@ import ssl
 def disable_strict_x509(context: ssl.SSLContext) -> ssl.SSLContext:
     """Disable the strict X.509 checks that Python 3.13 enables, and return the context.
 
-    Browsers, curl and kubectl accept certificates without key identifiers, which many private CAs issue.
+    Browsers, curl and kubectl accept certificates without key identifiers, which many private CAs issue. They
+    also accept an intermediate CA as a trust anchor, which Python does by default only from 3.13.
     """
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     return context

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.inventory.problem import UserError
+from clusterspec.probes.network import proxy_variables
 from clusterspec.provisioning.identity.administration import realm_of
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.lab import require_section
@@ -180,7 +181,7 @@ def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
         # Drop the user's Terraform settings, which are meant for the user's own modules.
         **{
             name: value
-            for name, value in os.environ.items()
+            for name, value in proxy_variables.build_direct_environment().items()
             if not name.startswith(("TF_", "TOFU_", "OTEL_"))
         },
         machine.MARK: lab.name,

@@ -222,7 +222,7 @@ def test_a_busy_server_is_asked_again_when_it_says(home, staging, monkeypatch):
     api = Api(write(home / "config", staging), HERE)
     staging.first += [(429, {"Retry-After": "1"}, {}), (429, {"Retry-After": "4"}, {})]
     assert (identity(api), paused) == ("staging", [1, 4])
-    for headers in ({}, {"Retry-After": "11"}):
+    for headers in ({}, {"Retry-After": "61"}):
         staging.first.append((429, headers, {}))
         with pytest.raises(CannotObserve, match="429"):
             identity(api)

@@ -207,7 +207,7 @@ def test_a_kubeconfig_that_is_none_cannot_observe(here: LocalVantage, tmp_path: 
         probe.Api(tmp_path / "empty", here)
 
 
-def test_the_environments_proxy_is_not_used(
+def test_the_environments_proxy_is_not_used_for_loopback(
     web: WebServer, kubeconfig: Callable[..., Path], here: LocalVantage, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HTTP_PROXY", "http://127.0.0.1:1")

@@ -10,6 +10,7 @@ import pytest
 
 from clusterspec.inventory import Inventory, PowerCommands, Service, VantageSpec, load
 from clusterspec.inventory.problem import UserError
+from clusterspec.probes.network import proxy_variables
 from clusterspec.probes.vantage import ExecVantage, LocalVantage, NamespaceVantage, Vantage
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.power import CommandPower
@@ -88,7 +89,13 @@ def test_a_pod_is_reached_from_where_the_workstation_is() -> None:
         "pdns",
         "--",
     )
-    assert inside.prefix == ("nsenter", "--net=/run/netns/desk", "--", *kubectl)
+    assert inside.prefix == (
+        *proxy_variables.build_direct_prefix(),
+        "nsenter",
+        "--net=/run/netns/desk",
+        "--",
+        *kubectl,
+    )
     assert inside.name == "the pod dns-system/powerdns-0"
 
 
