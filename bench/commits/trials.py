@@ -23,6 +23,8 @@ from bench.commits.workstation import poll_until_clear, run
 from clusterspec import paths
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.verify import state_file
 
 _COMMAND_TIMEOUT_SECONDS = 360
 """Seconds after which a command is interrupted, and has no verdict."""
@@ -68,6 +70,7 @@ class Trials:
     def play(self, case: Case) -> Iterator[Result]:
         """Yield the result of each of its pushes as it comes. Raises `Failed` if the lab cannot be reached."""
         repository = self._repository
+        forget_open_problems(self._runs)
         before = repository.pull()
         try:
             yield self._push_harmful(case) if case.kind == HARMFUL else self._push_change(case)
@@ -191,6 +194,12 @@ class Trials:
                     printed = process.communicate(timeout=120)[1] + printed
                 process.kill()
         return Verdict(_parse_output(output), time.time() - start_time, printed=printed[-4000:])
+
+
+def forget_open_problems(runs: Path) -> None:
+    """Keep cases independent: a problem that outlasts a revert counts against that revert, but no later push."""
+    for file in state_file.list_state_files(runs):
+        state_file.save_state(file, replace(state_file.load_state(file), problems=(), volumes=()), Redactor())
 
 
 def _parse_output(output: str) -> dict[str, Any]:

@@ -78,6 +78,11 @@ def locate_state(out: Path, cluster: str) -> Path:
     return out / _FOLDER / f"{text.slug(cluster)}.json"
 
 
+def list_state_files(out: Path) -> list[Path]:
+    """Return the state files of all clusters."""
+    return sorted((out / _FOLDER).glob("*.json"))
+
+
 def load_state(file: Path) -> VerificationState:
     """Read the state; it is empty if the file is missing or damaged. Raises `formats.Newer`."""
     state = FORMAT.recall(file, _build_adapter().validate_python)
@@ -86,7 +91,7 @@ def load_state(file: Path) -> VerificationState:
 
 def require_readable(out: Path) -> None:
     """Raise `formats.Newer` if a newer release wrote a state file, whose open problems would be overlooked."""
-    for file in (out / _FOLDER).glob("*.json"):
+    for file in list_state_files(out):
         load_state(file)
 
 

@@ -20,6 +20,9 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports.model import Cause
+from clusterspec.verify import state_file
 
 CASES = cases.load()
 SEEDS = {PLATFORM: REPOSITORY, SHOP: cases.HERE / SHOP, DEPOT: cases.HERE / DEPOT}
@@ -317,3 +320,12 @@ def test_the_next_run_puts_the_platform_back_after_a_kill(playing, server, tmp_p
     assert git(f"--git-dir={server}", "rev-parse", "main") != original
     repositories.create_repository(PLATFORM, Desk(tmp_path / "next", server), server).close()
     assert git(f"--git-dir={server}", "for-each-ref", "--format=%(objectname)") == original
+
+
+def test_an_open_problem_does_not_carry_over_to_the_next_case(tmp_path):
+    file = state_file.locate_state(tmp_path, "lab")
+    problem = state_file.OpenProblem(Cause("Deployment shop/api", "CrashLoopBackOff"))
+    state_file.save_state(file, state_file.VerificationState("last-run", (problem,)), Redactor())
+    assert state_file.load_state(file).problems == (problem,)
+    trials.forget_open_problems(tmp_path)
+    assert state_file.load_state(file) == state_file.VerificationState("last-run")
