@@ -44,7 +44,14 @@ _PATHS_BY_IMAGES: Mapping[tuple[str, ...], tuple[str, ...]] = {
 """Paths that an anonymous GET does not modify. A path counts only after it has worked once."""
 _PROTOCOL_PREFIXES = ("/v2/", "/_matrix/", "/.well-known/", "/remote.php/", "/v1/sys/", "/realms/")
 """Paths whose clients are programs that cannot follow a redirect to a login page."""
-_OPTIONAL_PREFIXES = ("/_matrix/federation/", "/_matrix/key/")
+_OPTIONAL_PREFIXES = (
+    "/_matrix/federation/",
+    "/_matrix/key/",
+    "/api/version",
+    "/api/health",
+    "/minio/health/",
+)
+"""Paths that operators hide on purpose: federation, and endpoints that only disclose a version or health."""
 _WORKING_RESPONSES = frozenset({"data", "challenge"})
 
 

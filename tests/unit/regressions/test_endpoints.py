@@ -131,3 +131,13 @@ def test_an_artifact_url_must_lead_to_a_pod(world, address, is_lost):
     world.pod(wiki)
     assert run(*workload(), source("wiki.shop.svc.cluster.local.")) == []
     assert [name.split()[-1] for name in run(*workload(), source(address))] == ["EndpointLost"] * is_lost
+
+
+@pytest.mark.parametrize(("image", "path"), [("argocd", "/api/version"), ("grafana", "/api/health")])
+@pytest.mark.parametrize(("status", "finding"), [(404, f"{LOST} (warning)"), (500, LOST)])
+def test_hiding_a_version_endpoint_is_only_a_warning(world, image, path, status, finding):
+    run, responses = Runs(world, apis.observe_apis), {path: always(200, b"{}")}
+    serve(world, responses)
+    assert run(*site(image)) == []
+    responses[path] = always(status)
+    assert run(*site(image)) == [finding]
