@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from pydantic import ValidationError
 
 from clusterspec.cli import parser
 from clusterspec.cli.mcp_tools import TOOLS, ServerConfig
@@ -10,7 +11,11 @@ from clusterspec.provisioning import kubeconfig
 
 ARGUMENTS = {
     "check": {"namespace": "shop"},
-    "verify": {"revision": "@{upstream}~1", "timeout_seconds": 90},
+    "verify": {
+        "revision": "@{upstream}~1",
+        "timeout_seconds": 90,
+        "allow_data_loss": ["shop/db-0", "wiki/a.b"],
+    },
     "backups": {"namespace": "shop"},
     "next_node": {"wait_seconds": 60},
     "explain": {"name": "axfr-complete[the VPS]"},
@@ -46,3 +51,16 @@ def test_no_tool_asks_for_scenarios_or_a_command(read):
     assert (verify.profile, verify.inventory, verify.passed, verify.commit_status) == ("none", None, [], None)
     assert verify.network not in {None, False, "all"}
     assert read("check").network == "websites"
+
+
+def test_data_loss_is_allowed_only_for_the_named_pvcs(read):
+    assert read("verify").allow_data_loss == ["shop/db-0", "wiki/a.b"]
+    assert TOOLS["verify"].model_validate({}).allow_data_loss == []
+
+
+@pytest.mark.parametrize(
+    "value", [True, "shop/db", ["db"], ["shop/*"], ["shop/db\n"], ["a/b --run-cronjobs"]]
+)
+def test_data_loss_needs_a_list_of_exact_pvc_names(value):
+    with pytest.raises(ValidationError, match="allow_data_loss"):
+        TOOLS["verify"].model_validate({"allow_data_loss": value})
