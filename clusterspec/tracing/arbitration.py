@@ -27,6 +27,7 @@ from clusterspec.diagnosis.causes import RootCauseMatcher, discover
 from clusterspec.diagnosis.known_issue import EACH, fill_template, never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
+from clusterspec.health.operators.rules import SUSPENDED
 from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
 from clusterspec.probes.deadlines import HOST_OVERLOADED
 from clusterspec.reports.causes import cause_of, finding_of, headline
@@ -59,7 +60,11 @@ def assign_causes(
     traced = [finding_of(cause) for cause in scenario.diagnosis if not cause.blamed] or get_failing_findings(
         scenario
     )
-    traced = [replace(cause, slug=signatures.slug_of(cause)) for cause in traced]
+    traced = [
+        replace(cause, slug=signatures.slug_of(cause))
+        for cause in traced
+        if not _is_bypassed_suspension(cause, scenario)
+    ]
     root = "" if slugs else naming.root(scenario)
     issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
     issues = [issue for issue in issues if not _is_for_other_host(issue, scenario)]
@@ -78,6 +83,11 @@ def assign_causes(
         diagnosis=tuple(causes),
         tls_failed_at=failed_step.find_tls_failure_hosts(scenario),
     )
+
+
+def _is_bypassed_suspension(cause: Finding, scenario: Scenario) -> bool:
+    """Whether the finding is about a suspended CronJob from which the scenario started a Job anyway."""
+    return cause.rule is SUSPENDED and str(cause.object) in scenario.contacted
 
 
 def get_failing_findings(scenario: Scenario) -> tuple[Finding, ...]:

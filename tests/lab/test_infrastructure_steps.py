@@ -47,6 +47,8 @@ CASES = {
         f"""the command "sh -c '! mkdir /dev/shm/once'" succeeds in {WEB}""": "fail: exited with status 1",
         f'the command "false" exits with the status 1 in the container "absent" of {WEB}': "unknown: absent",
         f'the command "echo 12" succeeds in {WEB} ; the command output is 1': "fail: 12",
+    },
+    "restarts": {
         f'the command "touch /dev/shm/old" succeeds in {WEB} ; {WEB} is restarted ; '
         f'the command "test -e /dev/shm/old" exits with the status 1 in {WEB}': "pass",
         f'the StatefulSet "{NAMESPACE}/web" is restarted': "fail: no pod to restart",
@@ -132,8 +134,10 @@ def application(kept):
 @pytest.mark.parametrize("area", CASES)
 def test_steps_pass_and_fail(kept, tmp_path, area):
     (tmp_path / "inventory.toml").write_text(kept.inventory.read_text())
-    written = run_cases(tmp_path, CASES[area], "--confirm-target=lab", conftest=EXAMPLE_STEPS)
+    options = ("--profile=disruptive", "--confirm-target=lab") if area == "restarts" else ()
+    written = run_cases(tmp_path, CASES[area], *options, conftest=EXAMPLE_STEPS)
     assert "PRIVATE KEY" not in written
+    assert "/false  Suspended" not in written
 
 
 def test_a_vault_token_is_used_at_its_own_host(kept, tmp_path):
