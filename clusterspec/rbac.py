@@ -201,6 +201,9 @@ def _build_rules(rights: Iterable[Right]) -> Iterator[dict[str, list[str]]]:
     verbs: dict[tuple[str, str], set[str]] = {}
     for permission in rights:
         verbs.setdefault((permission.group, permission.resource), set()).add(permission.verb)
+        # The shared steps in users' features get objects by name, which reveals nothing that a list does not.
+        if permission.verb == "list" and permission.role == READ:
+            verbs[permission.group, permission.resource].add("get")
     grouped: dict[tuple[str, bool, tuple[str, ...]], list[str]] = {}
     for (group, resource), resource_verbs in sorted(verbs.items()):
         grouped.setdefault((group, resource.startswith("/"), tuple(sorted(resource_verbs))), []).append(

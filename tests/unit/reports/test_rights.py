@@ -67,7 +67,7 @@ def roles(made: Run, profile: str) -> dict[str, set[str]]:
 
 
 def test_the_profiles_have_the_least_roles() -> None:
-    reading = {"get /metrics", "get namespaces", "get pods", "list nodes", "list pods"}
+    reading = {"get /metrics", "get namespaces", "get nodes", "get pods", "list nodes", "list pods"}
     assert roles(RUN, "readonly") == {
         "clusterspec-read": reading,
         "dns/clusterspec-secrets": {"get secrets"},
