@@ -25,6 +25,8 @@ NO_CACHE = ("-p", "no:cacheprovider")
 """Options without which pytest would leave a cache in the working folder."""
 ID = re.compile(r"@id:([a-z0-9-]+)")
 _OUR_PROJECT = re.compile(r'^name = "clusterspec"$', re.MULTILINE)
+_VOLUME_DATA = re.compile(r"\.\.(data|\d{4}_[\d_.]+)")
+"""The kubelet stores a ConfigMap's files in a folder with such a name, and links to them from the mount point."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +106,20 @@ def find_suites(explicit_suite: Path | None, inventory: Path | None) -> tuple[Su
     return (Suite(paths.ROOT), *([Suite(user_suite.resolve(), own=True)] if user_suite else []))
 
 
+def list_files(folder: Path, pattern: str = "*.feature") -> list[Path]:
+    """Return the matching files below a folder, sorted, without their duplicates in a ConfigMap volume."""
+    return sorted(
+        file
+        for file in folder.rglob(pattern)
+        if not any(_VOLUME_DATA.fullmatch(part) for part in file.relative_to(folder).parts)
+    )
+
+
+def resolve_path(path: Path) -> Path:
+    """Resolve symbolic links, except the links into the data folder of a ConfigMap volume."""
+    return Path(*(part for part in path.resolve().parts if not _VOLUME_DATA.fullmatch(part)))
+
+
 def selects(word: str, name: Name) -> bool:
     """Whether the command-line argument ``word`` selects a scenario by id, example row, feature or category.
 
@@ -117,7 +133,7 @@ def names() -> list[str]:
     """The ids and categories of all scenarios, for completion."""
     words: set[str] = set()
     for suite in find_suites(None, None):
-        for file in suite.features.rglob("*.feature"):
+        for file in list_files(suite.features):
             words |= {
                 file.relative_to(suite.features).with_suffix("").parts[0],
                 *ID.findall(_read_text(file)),
@@ -130,7 +146,7 @@ def features_of(word: str, suite: Suite) -> list[Path]:
     prefix, ids = word.strip("/"), {name.partition("[")[0] for name in (word, *successors(word))}
     return [
         file
-        for file in sorted(suite.features.rglob("*.feature"))
+        for file in list_files(suite.features)
         if f"{file.relative_to(suite.features).with_suffix('').as_posix()}/".startswith(f"{prefix}/")
         or ids.intersection(ID.findall(_read_text(file)))
     ]

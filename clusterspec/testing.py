@@ -91,7 +91,7 @@ def feature_of(module: str | Path) -> str:
         FileNotFoundError: there is no such feature.
 
     """
-    file = Path(module).resolve()
+    file = suites.resolve_path(Path(module))
     roots = [ancestor.parent for ancestor in file.parents if ancestor.name == suites.STEPS]
     candidates = [suites.Suite(root).feature(file) for root in roots]
     if feature := next(filter(Path.is_file, candidates), None):

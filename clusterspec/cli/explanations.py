@@ -25,7 +25,7 @@ from clusterspec.faults import catalogue, fault
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports.console import Style
 from clusterspec.runner import feature_files
-from clusterspec.suites import Suite
+from clusterspec.suites import Suite, list_files
 
 _PROFILES = (
     "smoke",
@@ -63,7 +63,7 @@ def load_scenarios(suites: Iterable[Suite]) -> dict[str, ScenarioDefinition]:
     """Load all scenarios, keyed by id. Raises ``Failure`` for a file that is not valid Gherkin."""
     by_id: dict[str, ScenarioDefinition] = {}
     for suite in suites:
-        for file in sorted(suite.features.rglob("*.feature")):
+        for file in list_files(suite.features):
             try:
                 feature = FeatureParser(str(file.parent), file.name, feature_files.encoding_of(file)).parse()
             except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError) as error:

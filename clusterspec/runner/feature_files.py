@@ -7,6 +7,8 @@ import difflib
 from collections.abc import Iterator
 from pathlib import Path
 
+from clusterspec.suites import list_files
+
 SUFFIX = ".feature"
 _ADDED_BY_EDITORS = frozenset({".txt", ".text", ".rtf", ".doc", ".docx", ".odt"})
 """Extensions that editors append by accident. Any other, such as ".off" or ".orig", disables a file on purpose."""
@@ -26,7 +28,7 @@ def encoding_of(file: Path) -> str:
 
 def find_misnamed_files(folder: Path) -> Iterator[tuple[Path, str]]:
     """Yield each file whose extension looks like a mistyped ".feature", together with its corrected name."""
-    for file in sorted(folder.rglob("[!.]*")):
+    for file in list_files(folder, "[!.]*"):
         if file.suffix == SUFFIX or file.name.endswith(("~", "#")) or not file.is_file():
             continue
         name = Path(file.stem if file.suffix.lower() in _ADDED_BY_EDITORS else file.name)

@@ -22,6 +22,7 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.inventory import Inventory, needs
 from clusterspec.reports.run_evaluation import BUILT, PLANNED, profiles
 from clusterspec.runner import feature_files, layout, rows
+from clusterspec.suites import list_files
 
 PHASES = ("decision", "bootstrap", "conformance", "disruptive")
 """The phases of a run, in order: each scenario belongs to exactly one."""
@@ -64,7 +65,7 @@ def load_tags_by_id(folder: Path, inventory: Callable[[], Inventory]) -> dict[st
 def load_tags_by_name(folder: Path, inventory: Callable[[], Inventory]) -> dict[Name, frozenset[str]]:
     """Return the tags of every scenario in the feature files, by full name."""
     tags_by_name: dict[Name, frozenset[str]] = {}
-    for file in sorted(folder.rglob("*.feature")):
+    for file in list_files(folder):
         if str(file) not in features:
             prepare(file, inventory)
         feature, feature_path = features.get(str(file)), file.relative_to(folder).with_suffix("").as_posix()

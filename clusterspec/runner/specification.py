@@ -23,6 +23,7 @@ from clusterspec.reports.run_evaluation import PLANNED
 from clusterspec.runner import descriptions, feature_files, rows, scenarios, suggestions
 from clusterspec.runner.definitions import Definitions
 from clusterspec.runner.scenarios import PHASES
+from clusterspec.suites import list_files
 
 _SLUG = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 _QUOTED_CHARACTERS = 100
@@ -59,7 +60,7 @@ def check_feature_files(
             file.relative_to(root).as_posix(),
             f"this file is ignored because of its extension: rename it to {name}",
         )
-    for file in sorted(features.rglob("*.feature")):
+    for file in list_files(features):
         place = file.relative_to(root).as_posix()
         try:
             source = file.read_text(encoding=feature_files.encoding_of(file))
@@ -100,7 +101,7 @@ def _parse_document(file: Path, _content: str) -> GherkinDocument:
 
 def check_step_modules(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
     """Report feature files that have no step module of the same name."""
-    for file in sorted(features.rglob("*.feature")):
+    for file in list_files(features):
         step_module = get_step_module(file, features, steps)
         if not step_module.is_file():
             place = file.relative_to(root).as_posix()
@@ -144,7 +145,7 @@ def check_unbound_scenarios(
         file = Path(template.feature.filename)
         bound.setdefault(file, set()).add(template.name)
         declared[file] = set(template.feature.scenarios)
-    for file in sorted(features.rglob("*.feature")):
+    for file in list_files(features):
         step_module = get_step_module(file, features, steps)
         place, module = file.relative_to(root).as_posix(), step_module.relative_to(root)
         if file not in bound and step_module.is_file():
