@@ -124,7 +124,7 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
 def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
     """Return the paths to collect for a command-line argument. A feature maps to its step module, if any."""
     file, colons, test = argument.partition("::")
-    path = (config.invocation_params.dir / os.path.expanduser(file)).resolve()  # noqa: PTH111 - it never fails
+    path = suites.resolve_path(config.invocation_params.dir / os.path.expanduser(file))  # noqa: PTH111 - it never fails
     specification = get_suites(config)[0]
     if not path.exists():
         # Outside a checkout, resolve "steps/dns" and pytest node ids against the installed package.

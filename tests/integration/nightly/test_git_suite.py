@@ -52,3 +52,24 @@ def test_a_mounted_suite_has_each_file_once(tmp_path, volumes):
     assert suites.features_of("wiki-runs", suite) == [suite.features / "wiki.feature"]
     assert feature_of(suite.steps / "wiki.py") == str(suite.features / "wiki.feature")
     assert [name for _, name in feature_files.find_misnamed_files(suite.features)] == ["shop.feature"]
+
+
+def test_a_mounted_scenario_can_be_selected(folder, tmp_path):
+    git_suite.add_feature(folder, "wiki")
+    git_suite.mount_suite(git_suite.render_manifests(folder), tmp_path / "mounted")
+    options = [
+        "--collect-only",
+        "-q",
+        "--inventory=cluster.toml",
+        "--scenario=wiki",
+        f"--run-dir={tmp_path}/out",
+    ]
+    process = subprocess.run(
+        [*suites.pytest_command(), *options],
+        cwd=tmp_path / "mounted",
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert process.returncode == 0, process.stdout + process.stderr
+    assert "features/wiki.feature" in process.stdout
