@@ -1,4 +1,5 @@
 # On a tag such as v0.2.0: builds and checks the wheel, saves the lab's cache, and drafts a release with both.
+# It also publishes the image for amd64 and arm64 as ghcr.io/OWNER/REPOSITORY:0.2.0.
 name: release
 on:
   push:
@@ -51,8 +52,53 @@ jobs:
           sha256sum --check lab-cache.tar.gz.sha256
       - uses: actions/upload-artifact@v4
         with: {name: cache, path: dist/, if-no-files-found: error, compression-level: 0}
+  image:
+    needs: [wheel, cache] # an image cannot be a draft, so it is published last
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    permissions:
+      contents: read
+      packages: write
+    outputs:
+      reference: ${{ steps.publish.outputs.reference }}
+    steps:
+      - uses: actions/checkout@v4
+        with: {persist-credentials: false}
+      - name: Install the build tools and the arm64 emulator
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends qemu-user-static skopeo
+          sudo make setup-image
+      - name: Build the image
+        run: |
+          sudo .venv/bin/clusterspec lab image --architecture=amd64 --architecture=arm64 | tee "$RUNNER_TEMP/build.log"
+          grep '^image  *oci:' "$RUNNER_TEMP/build.log" | sed 's/^image  */IMAGE=/' >>"$GITHUB_ENV"
+      - name: Run it on both architectures
+        run: |
+          for architecture in amd64 arm64; do
+            name="clusterspec:$architecture" archive="$RUNNER_TEMP/$architecture.tar"
+            sudo skopeo --override-arch="$architecture" copy "$IMAGE" "docker-archive:$archive:$name"
+            sudo docker load --input="$archive"
+            sudo rm "$archive"
+            run=(docker run --rm --pull=never --network=none --platform="linux/$architecture")
+            "${run[@]}" --entrypoint=kubectl "$name" version --client
+            "${run[@]}" --entrypoint=chromium "$name" --version
+            # The example has problems, so the exit status is 1. The report distinguishes that from a crash.
+            "${run[@]}" --entrypoint=sh "$name" -c 'python -m clusterspec check --snapshot example --run-dir=/tmp/out
+              test $? = 1 && test -s /tmp/out/index.html'
+          done
+      - name: Publish it
+        id: publish
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          name="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
+          auth="--authfile=$RUNNER_TEMP/auth.json"
+          skopeo login "$auth" --username="$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
+          sudo skopeo copy "$auth" --all --retry-times=3 --digestfile="$RUNNER_TEMP/digest" "$IMAGE" "docker://$name"
+          echo "reference=$name@$(cat "$RUNNER_TEMP/digest")" >>"$GITHUB_OUTPUT"
   release:
-    needs: [wheel, cache]
+    needs: [wheel, cache, image]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -63,7 +109,8 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+          IMAGE: ${{ needs.image.outputs.reference }}
         run: |
           read -r hash file <dist/lab-cache.tar.gz.sha256
           gh release create "$GITHUB_REF_NAME" dist/* --draft --verify-tag --title "$GITHUB_REF_NAME" --notes \
-            "Read CHANGELOG.md before you update. To spare the lab's compilation: \`clusterspec lab cache --restore $file --sha256 $hash\`"
+            "Read CHANGELOG.md before you update. The image is \`$IMAGE\`. To spare the lab's compilation: \`clusterspec lab cache --restore $file --sha256 $hash\`"

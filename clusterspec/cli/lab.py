@@ -92,6 +92,12 @@ def add_image(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--push", metavar="REGISTRY/NAME:TAG", help="push the image, with the credentials of `skopeo login`"
     )
+    parser.add_argument(
+        "--architecture",
+        action="append",
+        choices=("amd64", "arm64"),
+        help="the CPU architecture (default: amd64); repeat it for a multi-architecture image",
+    )
 
 
 def _create_provider(args: argparse.Namespace) -> LabProvider:
@@ -286,12 +292,12 @@ def image(args: argparse.Namespace) -> CommandResult:
     from clusterspec.provisioning.image import build
     from clusterspec.provisioning.lab.artifacts.progress import Console
 
-    built_image = build.build(Console())
+    built_image = build.build_architectures(getattr(args, "architecture", None) or ["amd64"], Console())
     name = f"oci:{built_image.layout}:{build.TAG}"
     print(
         f"image   {name}\ndigest  {built_image.digest}\nsize    {built_image.size / 1e6:.0f} MB", flush=True
     )
-    copy = ["skopeo", "copy", name, f"docker://{args.push}"]
+    copy = ["skopeo", "copy", "--all", name, f"docker://{args.push}"]
     failed = args.push and subprocess.run(copy, check=False).returncode
     data = {"image": name, "digest": built_image.digest, "bytes": built_image.size}
     return CommandResult(data=data, status=Status.RED if failed else Status.OK)

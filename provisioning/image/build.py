@@ -5,16 +5,17 @@ Layers are cached, so a change rebuilds only the changed layer and the layers ab
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import shutil
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
 from clusterspec import paths
-from clusterspec.provisioning.image import layers
+from clusterspec.provisioning.image import architectures, layers
 from clusterspec.provisioning.image.layers import Layer
 from clusterspec.provisioning.lab.artifacts import cache, processes, tools
 from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout, obtain
@@ -24,6 +25,7 @@ from clusterspec.provisioning.lab.images import definitions, layout
 ROOT = paths.ROOT
 TAG = "clusterspec"
 _LAYOUT = "layout"
+_INDEX_TYPE = "application/vnd.oci.image.index.v1+json"
 _CACHE_VERSION = b"1"  # increase it when this module's output changes for the same inputs
 
 
@@ -35,36 +37,89 @@ class BuiltImage:
 
     @property
     def digest(self) -> str:
-        """The digest of its manifest: "sha256:…"."""
+        """The digest of its manifest, or of its index if it has several architectures: "sha256:…"."""
         return str(json.loads((self.layout / "index.json").read_bytes())["manifests"][0]["digest"])
 
     @property
     def size(self) -> int:
-        """The total compressed size of the layers in bytes."""
-        manifest = json.loads((self.layout / "blobs" / self.digest.replace(":", "/")).read_bytes())
+        """The total compressed size of the layers in bytes, for all architectures."""
+        return self._sum_layer_sizes(self.digest)
+
+    def _sum_layer_sizes(self, digest: str) -> int:
+        manifest = json.loads((self.layout / "blobs" / digest.replace(":", "/")).read_bytes())
+        if "manifests" in manifest:
+            return sum(self._sum_layer_sizes(child["digest"]) for child in manifest["manifests"])
         return sum(layer["size"] for layer in manifest["layers"])
 
 
-def build(progress: Progress = silent, root: Path | None = None) -> BuiltImage:
+def build(
+    progress: Progress = silent, root: Path | None = None, architecture: str = architectures.NATIVE
+) -> BuiltImage:
     """Return the image of this checkout; the first build takes minutes. `root` is the cache folder.
 
     Raises UserError if Debian's mirrors do not answer, or a build fails.
     """
+    architectures.require_emulator(architecture)
     tools.use()
     version = paths.version()
     (image,) = definitions.load(Path(__file__).parent)
     image = replace(image, environment=(*image.environment, f"CLUSTERSPEC_VERSION={paths.commit()}"))
     stack = (
-        layers.debian(),
-        layers.packages((ROOT / "requirements.lock").read_text(encoding="utf-8")),
+        layers.debian(architecture),
+        layers.packages((ROOT / "requirements.lock").read_text(encoding="utf-8"), architecture),
         layers.checkout(image, ROOT),
     )
     configuration = (
         *layout.settings(image, {image.version_of: version}),
+        f"--architecture={architecture}",
         f"--config.user={layers.USER}",
         f"--config.workingdir=/{layers.CHECKOUT}",
     )
     return stack_layers(stack, configuration, CacheLayout(root or cache.default_root()), progress)
+
+
+def build_architectures(names: Sequence[str], progress: Progress = silent) -> BuiltImage:
+    """Return one image for the named architectures. Raises UserError, before any build if an emulator is missing."""
+    for name in names:
+        architectures.require_emulator(name)
+    images = {name: build(progress, architecture=name) for name in dict.fromkeys(names)}
+    if len(images) == 1:
+        return images[names[0]]
+    return combine_images(images, CacheLayout(cache.default_root()), progress)
+
+
+def combine_images(images: Mapping[str, BuiltImage], place: CacheLayout, progress: Progress) -> BuiltImage:
+    """Return an OCI image index of `images`, from which each node pulls the image for its architecture."""
+    manifests: list[dict[str, object]] = []
+    for architecture, image in sorted(images.items()):
+        (descriptor,) = json.loads((image.layout / "index.json").read_bytes())["manifests"]
+        del descriptor["annotations"]
+        manifests.append({**descriptor, "platform": {"architecture": architecture, "os": "linux"}})
+    index = json.dumps({"schemaVersion": 2, "mediaType": _INDEX_TYPE, "manifests": manifests}).encode()
+    sha256 = hashlib.sha256(index).hexdigest()
+
+    def write_layout(folder: Path) -> None:
+        blobs = folder / _LAYOUT / "blobs/sha256"
+        blobs.mkdir(parents=True)
+        sources = {
+            blob.name: blob for image in images.values() for blob in image.layout.glob("blobs/sha256/*")
+        }
+        for name, source in sources.items():
+            os.link(source, blobs / name)
+        (blobs / sha256).write_bytes(index)
+        tagged = {
+            "mediaType": _INDEX_TYPE,
+            "digest": f"sha256:{sha256}",
+            "size": len(index),
+            "annotations": {"org.opencontainers.image.ref.name": TAG},
+        }
+        (folder / _LAYOUT / "index.json").write_text(json.dumps({"schemaVersion": 2, "manifests": [tagged]}))
+        (folder / _LAYOUT / "oci-layout").write_text(json.dumps({"imageLayoutVersion": "1.0.0"}))
+
+    key = cache.key({"recipe": _CACHE_VERSION, "index": index})
+    return BuiltImage(
+        obtain("image-index", key, write_layout, place, Task(progress, "index", 1, 1)) / _LAYOUT
+    )
 
 
 def stack_layers(

@@ -8,11 +8,12 @@ from __future__ import annotations
 import re
 import shutil
 import subprocess
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.inventory.problem import UserError
+from clusterspec.provisioning.image.architectures import MACHINES, NATIVE
 from clusterspec.provisioning.lab.artifacts import conda, pins, processes, pythons, system, tools
 from clusterspec.provisioning.lab.artifacts.pins import PythonTree
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
@@ -23,6 +24,18 @@ RESULTS = "/var/lib/clusterspec-nightly"
 USER = 10001
 _ACCOUNT = f"clusterspec:x:{USER}:"
 _SUITE = "bookworm"  # the Debian release whose Python byte-compiles the packages
+_KUBECTL_SUITE = "trixie"  # bookworm has kubectl 1.20; this newer one also runs with bookworm's C library
+# In namespaces of its own, so that nothing stays mounted if it is killed.
+_MMDEBSTRAP = (
+    "unshare",
+    "--mount",
+    "--pid",
+    "--fork",
+    "--kill-child",
+    "--mount-proc",
+    "mmdebstrap",
+    "--verbose",
+)
 _PACKAGES = (
     "ca-certificates",
     "chromium-headless-shell",  # Chromium without windows, which is smaller
@@ -43,7 +56,7 @@ _EXCLUDED_DEBIAN_PATHS = (
     *(f"/usr/share/{name}/*" for name in ("bug", "doc", "icons", "info", "lintian", "locale", "man")),
     "/usr/lib/chromium/libVkLayer*",
     # Drivers of graphics cards, and the compiler that they need.
-    *(f"/usr/lib/x86_64-linux-gnu/{name}*" for name in ("dri/", "libLLVM", "libz3")),
+    *(f"/usr/lib/{{machine}}-linux-gnu/{name}*" for name in ("dri/", "libLLVM", "libz3")),
 )
 _INCLUDED_DEBIAN_PATHS = ("/usr/share/doc/*/copyright",)
 _EXCLUDED_PYTHON_PACKAGES = frozenset(
@@ -88,22 +101,29 @@ class Layer:
     fill: Callable[[Path, Path, Task], None]
 
 
-def debian() -> Layer:
-    """Return the layer with current Debian packages. Raises UserError if the mirrors are unreachable."""
-    argv = (
-        # In namespaces of its own, so that nothing stays mounted if it is killed.
-        *("unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
-        *("mmdebstrap", "--verbose", "--variant=essential", f"--include={','.join(_PACKAGES)}"),
-        *(f"--dpkgopt=path-exclude={pattern}" for pattern in _EXCLUDED_DEBIAN_PATHS),
-        *(f"--dpkgopt=path-include={pattern}" for pattern in _INCLUDED_DEBIAN_PATHS),
-    )
-    command = system.command(tools.system(), argv)
+def _resolve_versions(command: Sequence[str], suite: str) -> list[tuple[str, str]]:
+    """Return the packages and versions that an mmdebstrap command would install. Raises UserError."""
     process = subprocess.run(
-        [*command, "--simulate", _SUITE, "/dev/null"], capture_output=True, text=True, check=False
+        [*command, "--simulate", suite, "/dev/null"], capture_output=True, text=True, check=False
     )
     versions = sorted(set(_INSTALLED.findall(process.stdout + process.stderr)))
     if process.returncode or not versions:
         raise UserError(f"Debian's packages cannot be determined:\n{process.stderr[-1000:]}", "try it again")
+    return versions
+
+
+def debian(architecture: str = NATIVE) -> Layer:
+    """Return the layer with current Debian packages. Raises UserError if the mirrors are unreachable."""
+    excluded = (pattern.format(machine=MACHINES[architecture]) for pattern in _EXCLUDED_DEBIAN_PATHS)
+    argv = (
+        *(*_MMDEBSTRAP, "--variant=essential", f"--include={','.join(_PACKAGES)}"),
+        *(f"--dpkgopt=path-exclude={pattern}" for pattern in excluded),
+        *(f"--dpkgopt=path-include={pattern}" for pattern in _INCLUDED_DEBIAN_PATHS),
+        # `require_emulator` replaces mmdebstrap's check, which needs the package arch-test.
+        *(() if architecture == NATIVE else (f"--architectures={architecture}", "--skip=check/qemu")),
+    )
+    command = system.command(tools.system(), argv)
+    versions = _resolve_versions(command, _SUITE)
 
     def fill(root: Path, log: Path, task: Task) -> None:
         processes.run(
@@ -120,29 +140,54 @@ def debian() -> Layer:
     return Layer("debian", {"argv": repr(argv).encode(), "versions": repr(versions).encode()}, fill)
 
 
-def packages(lock: str) -> Layer:
+def _select_kubectl(architecture: str) -> Layer:
+    """Return kubectl's part of the packages layer: the pinned amd64 build, or Debian's for other architectures."""
+    if architecture == NATIVE:
+        return Layer(
+            "kubectl",
+            {"kubectl": conda.key(pins.load().conda("kubectl")).encode()},
+            lambda root, _log, _task: conda.install(["kubectl"], root / "usr/local/bin"),
+        )
+    argv = (*_MMDEBSTRAP, "--variant=extract", f"--architectures={architecture}", "--include=kubectl")
+    command = system.command(tools.system(), argv)
+    version = dict(_resolve_versions(command, _KUBECTL_SUITE))["kubectl"]
+
+    def fill(root: Path, log: Path, task: Task) -> None:
+        extracted = root.with_name("kubectl")
+        processes.run(
+            [*command, "--format=directory", _KUBECTL_SUITE, str(extracted)],
+            log=log,
+            tick=lambda: task.report_state(State.BUILDING, "downloading kubectl"),
+        )
+        for name in ("bin/kubectl", "share/doc/kubectl/copyright"):
+            (root / "usr/local" / name).parent.mkdir(parents=True, exist_ok=True)
+            (extracted / "usr" / name).rename(root / "usr/local" / name)
+        shutil.rmtree(extracted)
+
+    return Layer("kubectl", {"kubectl": f"{version} {architecture}".encode()}, fill)
+
+
+def packages(lock: str, architecture: str = NATIVE) -> Layer:
     """Return the layer with kubectl and the runtime Python packages. `lock` is the text of requirements.lock."""
     needed = remove_from_lock(lock, _EXCLUDED_PYTHON_PACKAGES)
+    kubectl = _select_kubectl(architecture)
 
     def fill(root: Path, log: Path, task: Task) -> None:
         file = root.with_name("requirements.lock")
         file.write_text(needed)
-        installed = pythons.install(PythonTree("clusterspec", "", "", file, ()), root, log, task)
+        tree = PythonTree("clusterspec", "", "", file, ())
+        installed = pythons.install(tree, root, log, task, MACHINES[architecture])
         file.unlink()
         programs = root / "usr/local/bin"
         programs.mkdir()
         # The installed scripts have shebangs that point to the build machine's Python.
         shutil.rmtree(installed / "bin")
-        conda.install(["kubectl"], programs)
+        kubectl.fill(root, log, task)
         (programs / "python").symlink_to("/usr/bin/python3.11")
         (programs / "chromium").symlink_to("/usr/bin/chromium-headless-shell")
         pythons.compile_all(root, log, task, tools.system())
 
-    return Layer(
-        "packages",
-        {"lock": needed.encode(), "kubectl": conda.key(pins.load().conda("kubectl")).encode()},
-        fill,
-    )
+    return Layer("packages", {"lock": needed.encode(), **kubectl.inputs}, fill)
 
 
 def remove_from_lock(lock: str, left_out: Collection[str]) -> str:

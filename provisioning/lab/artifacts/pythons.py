@@ -32,11 +32,9 @@ _STDLIB_EXCLUDES = (
 )
 _CACHE_VERSION = b"1"  # increase it when this module's output changes for the same inputs
 # The platforms of accepted wheels, independent of the interpreter that runs pip.
-_PIP_PLATFORM_OPTIONS = (
-    *("--implementation", "cp", "--python-version", "3.11"),
-    *("--platform", "manylinux_2_34_x86_64", "--platform", "manylinux_2_28_x86_64"),
-    *("--platform", "manylinux_2_17_x86_64", "--platform", "manylinux2014_x86_64"),
-    *("--platform", "manylinux_2_12_x86_64", "--platform", "manylinux_2_5_x86_64"),
+_PLATFORMS = (
+    *("manylinux_2_34", "manylinux_2_28", "manylinux_2_17"),
+    *("manylinux2014", "manylinux_2_12", "manylinux_2_5"),
 )
 
 
@@ -65,12 +63,14 @@ def build(tree: PythonTree, into: Path, log: Path, task: Task, system: Path = sy
     compile_all(into, log, task, system)
 
 
-def install(tree: PythonTree, into: Path, log: Path, task: Task) -> Path:
-    """Install the packages below ``into``; return their folder. Raises UserError if pip fails."""
+def install(tree: PythonTree, into: Path, log: Path, task: Task, machine: str = "x86_64") -> Path:
+    """Install the wheels for ``machine`` below ``into``; return their folder. Raises UserError if pip fails."""
     packages = into / _PACKAGES
     pip = (sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile")
     strict = ("--no-deps", "--only-binary=:all:", "--require-hashes")
-    argv = (*pip, *strict, *_PIP_PLATFORM_OPTIONS, "--target", str(packages), "-r", str(tree.lock))
+    interpreter = ("--implementation=cp", "--python-version=3.11")
+    platforms = (f"--platform={platform}_{machine}" for platform in _PLATFORMS)
+    argv = (*pip, *strict, *interpreter, *platforms, "--target", str(packages), "-r", str(tree.lock))
     processes.run(argv, log=log, tick=lambda: task.report_state(State.BUILDING, "installing"))
     for pattern in tree.without:
         for path in sorted(packages.glob(pattern)):
