@@ -23,6 +23,7 @@ PRINTED_BY = {
     **{f"clusterspec/cli/{module}": (module.replace("_", "-"),) for module in COMMANDS},
     "clusterspec/cli/lab.py": ("",),  # it also narrates the commands that a rehearsal runs
     "clusterspec/cli/reference.py": ("check",),
+    "clusterspec/changes/data_risks.py": ("verify",),
     "clusterspec/verify/gate.py": ("nightly run",),
     "clusterspec/discovery/scope.py": ("check", "verify", "backups", "snapshot"),
     "clusterspec/runner/lab_subset.py": ("lab",),
