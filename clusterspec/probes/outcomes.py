@@ -23,6 +23,10 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 
+class CleanupFailed(Exception):
+    """A scenario could not remove its test data. This does not violate a requirement, so it is never a *fail*."""
+
+
 class CannotObserve(Exception):
     """The state of the target could not be observed, so the verdict is `unknown`.
 

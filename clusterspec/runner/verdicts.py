@@ -27,7 +27,7 @@ from _pytest._code.code import TerminalRepr, TracebackEntry
 from clusterspec import paths
 from clusterspec.drills.model import CannotDrill
 from clusterspec.inventory import LeftOut
-from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.outcomes import CannotObserve, CleanupFailed
 from clusterspec.reports.model import Verdict
 from clusterspec.runner import overload, scenarios
 from clusterspec.text import first_line
@@ -74,6 +74,7 @@ class Outcome:
 _EXPECTED_ERRORS = (
     AssertionError,
     CannotObserve,
+    CleanupFailed,
     NotRun,
     Unsupported,
     LeftOut,
