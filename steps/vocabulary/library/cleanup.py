@@ -13,6 +13,7 @@ import pytest
 from pytest_bdd.parser import Step
 from pytest_bdd.utils import get_required_args
 
+from clusterspec.probes.outcomes import CleanupFailed
 from clusterspec.steps.vocabulary.library.declaration import (
     AFTERWARDS,
     LIBRARY,
@@ -95,7 +96,7 @@ class CleanupBlock:
         return senders
 
     def __call__(self) -> None:
-        """Run the steps. Raises AssertionError with all failures."""
+        """Run the steps. Raises CleanupFailed with all failures."""
         self.get_fixture("journey").restore_context(self.context)
         # Requests are independent of each other, but a click or a check relies on the step before it.
         are_independent = all(LIBRARY[step.parser] is send_request for step in self.steps)
@@ -111,7 +112,7 @@ class CleanupBlock:
             if not are_independent:
                 break
         if failures:
-            raise AssertionError("\n".join(failures))
+            raise CleanupFailed("\n".join(failures))
 
 
 @library_step(
@@ -152,7 +153,7 @@ def pytest_bdd_before_step(request: pytest.FixtureRequest, step: Step) -> None:
 def pytest_bdd_after_scenario(request: pytest.FixtureRequest) -> None:
     """Clean up after an interruption, for which pytest does not call its teardown hook."""
     if isinstance(sys.exception(), KeyboardInterrupt):
-        with contextlib.suppress(AssertionError):
+        with contextlib.suppress(CleanupFailed):
             _run_cleanups(get_item(request))
 
 
@@ -179,4 +180,4 @@ def _run_cleanups(item: pytest.Item) -> None:
             failures.append(f"{description}: {'; '.join(str(error).splitlines())}")
     report_progress()
     if failures:
-        raise AssertionError("\n".join(failures))
+        raise CleanupFailed("\n".join(failures))

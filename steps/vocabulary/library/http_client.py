@@ -10,9 +10,9 @@ from dataclasses import dataclass, field, replace
 from http import HTTPStatus
 from pathlib import Path
 from urllib.parse import unquote, urljoin, urlsplit
-from urllib.request import Request as CookieRequest
 
 import pytest
+from requests import Request as CookieRequest
 from requests.cookies import RequestsCookieJar
 
 from clusterspec.inventory.users import get_origin
@@ -178,9 +178,8 @@ def _build_basic_header(account: Account, url: str) -> str:
 
 def _merge_cookies(browser_cookies: str, jar: RequestsCookieJar, url: str) -> str:
     """Return the browser's Cookie header, updated with the cookies that HTTP steps have received."""
-    carrier = CookieRequest(url)  # noqa: S310 - never opened
-    jar.add_cookie_header(carrier)
-    pairs = f"{browser_cookies}; {carrier.get_header('Cookie', '')}".split("; ")
+    carrier = CookieRequest("GET", url, cookies=jar).prepare()
+    pairs = f"{browser_cookies}; {carrier.headers.get('Cookie', '')}".split("; ")
     return "; ".join({pair.partition("=")[0]: pair for pair in pairs if pair}.values())
 
 
