@@ -53,7 +53,8 @@ class Stuck:
     because: str = field(default="", compare=False)
 
     def __str__(self) -> str:
-        return f"stuck at {self.url} ({self.title!r}): {self.because}"
+        title = f" ({self.title!r})" if self.title else ""
+        return f"stuck at {self.url}{title}: {self.because}"
 
 
 @dataclass(frozen=True, slots=True)
