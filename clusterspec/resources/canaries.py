@@ -33,6 +33,7 @@ from clusterspec.resources.vault import VaultServers
 from clusterspec.resources.zones import Zones
 
 _ZONE_RECORDS = 2
+_VICTORIA_LOGS_PREFIX = "/insert"
 _CLOCK_TOLERANCE_SECONDS = 300
 
 
@@ -263,7 +264,10 @@ class LogLine(CanaryData):
     retention_seconds: float
 
     def _write(self) -> None:
-        server, path = self.backend(), f"{'' if self.kind == 'loki' else '/insert'}/loki/api/v1/push"
+        server, path = (
+            self.backend(),
+            f"{'' if self.kind == 'loki' else _VICTORIA_LOGS_PREFIX}/loki/api/v1/push",
+        )
         stream = {"stream": {"clusterspec_canary": self._name}, "values": [[str(time.time_ns()), self._name]]}
         response = server.ask(path, {"streams": [stream]})
         if response.status not in {HTTPStatus.OK, HTTPStatus.NO_CONTENT}:

@@ -1,8 +1,11 @@
 """Every request to Harbor."""
 
+from unittest import mock
+
 from clusterspec.applications import harbor
 from clusterspec.applications.harbor import api, audit, pages
 from clusterspec.probes.workloads import registry
+from clusterspec.regressions import apis
 from clusterspec.resources import images
 from clusterspec.resources.run import Run
 from tests.described.applications import sign_in_and_remove, visit
@@ -11,7 +14,9 @@ from tests.recorded import Answer, answers
 
 MARK = r"/api/v2\.0|/c/oidc/"
 MODULES = {
-    api: (),
+    api: ("def is_onboarding_url",),  # It only recognizes the target of a redirect.
+    # These have the paths of many products; `talk` requests those of Harbor.
+    apis: ("_OIDC", "_MATRIX_", "_PATHS_BY_IMAGES", "_PROTOCOL_", "_OPTIONAL_", "def _list_paths"),
     audit: (),
     harbor: (),
     pages: (),
@@ -36,7 +41,7 @@ def _answer(asked):
         return RECORDED[f"administrator: {asked.path}?q={asked.query['q']}"]
     return (
         Answer()
-        if asked.path == "/"
+        if asked.path in {"/", "/v2/", "/api/v2.0/ping"}
         else RECORDED.get(asked.path) or RECORDED[f"administrator: {asked.path}"]
     )
 
@@ -50,8 +55,20 @@ def talk(wire):
 
     assert registry.images(HERE, f"{ORIGIN}/v2/quay-proxy") == {"prometheus/busybox"}
     pushed = images.Images(Run("1-ours", is_over=lambda _nonce: True), HERE, ORIGIN, None, lambda: ACCESS)
-    pushed.make(0, "amd64")
+    # A recorded response is text, so the layer is not compressed.
+    with mock.patch.object(images.gzip, "compress", return_value=b"layer"):
+        reference = pushed.make(0, "amd64")
+    uploads = {
+        images.digest(request.body): Answer(request.body.decode())
+        for request in wire.requests
+        if request.method == "PUT" and request.path.startswith("/v2/")
+    }
+    wire.answer = lambda request: uploads.get(request.path.rpartition("/")[2]) or _answer(request)
+    assert pushed.has_image(reference)
     pushed.remove()
     assert list(pushed.sweep()) == []
+
+    for path in apis._PATHS_BY_IMAGES["harbor-core", "nginx-photon"]:
+        assert wire.request(HERE, "GET", f"{ORIGIN}{path}").status == 200
 
     visit(wire, harbor.APPLICATION, RECORDED, "/api/v2.0/users/current, without a session")

@@ -1,13 +1,24 @@
 """Every request to Loki, as a tenant, and with a limit that makes the probe read several pages."""
 
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import grafana, logs, retention, strangers
 from clusterspec.probes.observability.retention import DAY, HOUR
 from clusterspec.probes.observability.servers import Server
+from clusterspec.resources import canaries
 from tests.described.traffic import HERE, ORIGIN
+from tests.recorded import Answer
 from tests.unit.probes.monitors import loki
 
 MARK = r"/loki/api/|\.logs\(\)\."
 MODULES = {
+    canaries: (
+        *(
+            f"class {kind.__name__}"
+            for kind in canaries.CanaryData.__subclasses__()
+            if kind.__name__ != "LogLine"
+        ),
+        "_VICTORIA_LOGS_PREFIX =",
+    ),
     grafana: (
         "def ",
         "class ",
@@ -28,6 +39,8 @@ def talk(wire):
     monitor = loki(entries, most=5, tenant="home", metrics=metrics)
 
     def answer(asked):
+        if asked.path.endswith("/push"):
+            return Answer(status=204)
         if asked.path.endswith("/labels"):
             return {"status": "success", "data": ["namespace"]}
         if asked.path.endswith("/query"):
@@ -45,5 +58,8 @@ def talk(wire):
     assert [each.reason for each in retention.logs_lost(store, "namespace", 40 * DAY, NOW)] == [
         "RetentionShort"
     ]
+    canaries.LogLine(
+        Ref("Service", "logs", "loki"), {"unique": "abc123"}, lambda: server, "loki", DAY
+    ).write()
     entrance = strangers.Entrance("it", ORIGIN, public=True)
     assert list(strangers.find_anonymous_access("loki", server, [entrance], internet=HERE, lan=HERE))
