@@ -21,6 +21,7 @@ from clusterspec.verify.usage import Usage
 from clusterspec.websites import promises
 
 _HELM_HISTORY_PREFIX = "sh.helm.release."
+_NAMESPACE_DEFAULTS = frozenset({("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")})
 _SCENARIOS_SHOWN = 3
 
 
@@ -57,9 +58,7 @@ def measure_coverage(
                 usage.add_scenario(result, find_starts)
         return usage
 
-    changes = [
-        change for change in comparison.differences if not change.object.name.startswith(_HELM_HISTORY_PREFIX)
-    ]
+    changes = [change for change in comparison.differences if not _is_side_effect(change)]
     if not changes and has_unread_secrets(snapshot):
         return Coverage(unknown_reason="no change is visible, but Secrets were not compared")
     activation = Activation(snapshot, comparison.now)
@@ -70,6 +69,14 @@ def measure_coverage(
         entries |= {change.object: former.assess_removal(change) for change in removals}
     _inherit_from_generated(entries, changes)
     return Coverage(tuple(sorted(entries.values(), key=lambda entry: (entry.strength, entry.object))))
+
+
+def _is_side_effect(change: Difference) -> bool:
+    """Whether a change is to Helm's release history, or to an object that comes and goes with its namespace."""
+    ref = change.object
+    if (ref.kind, ref.name) in _NAMESPACE_DEFAULTS:
+        return change.action != "changed" and not change.applier
+    return ref.name.startswith(_HELM_HISTORY_PREFIX)
 
 
 def _inherit_from_generated(entries: dict[Ref, ObjectCoverage], changes: Sequence[Difference]) -> None:

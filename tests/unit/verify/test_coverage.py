@@ -179,3 +179,14 @@ def test_a_failed_step_without_a_host_is_traced_from_the_host_of_its_journey():
     scenario = make_scenario(Verdict.FAIL, 'she sees "Saved"', subjects=(HOST,), contacted=(HOST,))
     failure = failed_step.Failure(scenario, scenario.steps[0], None, {})
     assert failed_step.urls(failure, health.of_objects(make_site().items)) == ["https://shop.example.org/"]
+
+
+def test_the_default_objects_of_a_namespace_count_only_when_edited():
+    site, edited = make_site(), make_site()
+    for version in (site, edited):
+        version.add("ConfigMap", "kube-root-ca.crt", data={"ca.crt": "a"})
+        version.add("ServiceAccount", "default")
+    assert compare(site).differences
+    assert measure_levels(site) == measure_levels(make_site(), original=site) == {}
+    write(edited.item("ServiceAccount"))["automountServiceAccountToken"] = False
+    assert measure_levels(edited, original=site).keys() == {"ServiceAccount"}
