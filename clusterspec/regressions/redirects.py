@@ -8,6 +8,7 @@ from dataclasses import replace
 from clusterspec.health.ingress.listeners import HTTP_PORT
 from clusterspec.health.ingress.routes import find_controller_services
 from clusterspec.probes.network import tcp
+from clusterspec.probes.outcomes import Malformed
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
@@ -86,5 +87,5 @@ def _follow(context: Context, secure: Endpoint, previous: Signal | None) -> tupl
     state = served.classify_response(page)
     is_dead = state == "fails" or state == "missing" != served.classify_response(survey.page(secure, path))
     if is_dead or not isinstance(page, Page):
-        return "broken", browser.describe_response(page)
+        return "broken", page.reason if isinstance(page, Malformed) else browser.describe_response(page)
     return "works", detail

@@ -50,7 +50,7 @@ def test_a_dead_redirect_behind_an_outer_proxy_is_reported_with_its_target(world
         world.proxy(always(301, Location=f"https://{WIKI}{port}/"), address, 80)
     run = Runs(world, redirects.observe_redirects)
     assert run(*site()) == [f"{REDIRECT} (warning)"]
-    assert "load balancer: " in run.result.findings[0].message
+    assert "load balancer: it redirects to" in run.result.findings[0].message
     assert f"https://{WIKI}:8443/" in run.result.findings[0].message
 
 
