@@ -22,6 +22,9 @@ from clusterspec.verify.watch import ClusterObservation
 _CHANGES_SHOWN = 3
 _MAX_UNVERIFIED_RUNS = 20
 _MAX_ALLOWED_LOSSES = 1000
+_MOVED_BACK_ADVICE = (
+    "This restores an earlier location. Copy any data that was written to the other location."
+)
 Binding = tuple[str, BoundVolume]
 """A PVC and its volume."""
 
@@ -67,6 +70,8 @@ def review_data(
         cause = describe_change(cause_of(finding), differences, origin.blame_of(differences, checkout))
         if finding.rule in {data_risks.VOLUME_DELETED, data_risks.VOLUME_RETAINED}:
             cause = replace(cause, revert="")  # a revert would start the application on an empty volume
+        elif finding.rule is data_risks.DATA_LOCATION_CHANGED and _has_moved_back(comparison, finding.object):
+            cause = replace(cause, revert="", remediation=_MOVED_BACK_ADVICE)
         if not is_suppressed(snapshot, cause, accepted):
             (warnings if cause.warning and not snapshot.expectations.strict else problems).append(
                 Entry(cause, ())
@@ -78,6 +83,16 @@ def review_data(
         tuple(volumes),
         tuple(allowed_losses[-_MAX_ALLOWED_LOSSES:]),
     )
+
+
+def _has_moved_back(comparison: Comparison, workload: Ref) -> bool:
+    """Whether a recent run saw a workload with its current data locations, as after a revert."""
+    earlier, current = comparison.earlier, comparison.now.objects[workload]
+    if earlier is None:
+        return False
+    fingerprints = filter(None, map(earlier.load_fingerprint, earlier.folders[:_MAX_UNVERIFIED_RUNS]))
+    states = filter(None, (fingerprint.objects.get(workload) for fingerprint in fingerprints))
+    return any((old.mounts, old.data_settings) == (current.mounts, current.data_settings) for old in states)
 
 
 def _list_expected_volumes(comparison: Comparison) -> list[Binding]:
