@@ -28,7 +28,7 @@ _ASSIGNMENT = re.compile(r"""(\s*)(?:- |export )?["'<]?([\w.-]{1,80})["']?(?:\s*
 _OPTION = re.compile(r"(--?[a-zA-Z][\w.-]{0,60})(?:=(.*))?")
 _ABSOLUTE_PATH = re.compile(r"(?:(?<![\w./-])(?!//)|(?<=://))/[\w./-]*")
 _DISPOSABLE = re.compile(
-    r"(?i)cache|(?<![a-z])(?:te?mp(?:dir)?|(?:access)?log(?:s|file|dir|ging)?|pid(?:file)?|sock(?:et)?)(?![a-z])"
+    r"(?i)cache|(?<![a-z])(?:t[e]?mp(?:dir)?|(?:access)?log(?:s|file|dir|ging)?|pid(?:file)?|sock(?:et)?)(?![a-z])"
 )
 _STORE_SETTING = re.compile(
     r"(?i)(?:.*[_.-])?(?:pgdata|dbfilename|postgres_db|(?:mysql|mariadb)_database|bucket(?:_?name)?"

@@ -97,7 +97,7 @@ def _select_affected(
     affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
-        *config.getoption("also_select"),
+        *(config.getoption("also_select") or ()),
     }
     return [
         item

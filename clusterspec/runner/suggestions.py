@@ -62,7 +62,7 @@ def _generate_variants(step_text: str, vocabulary: Sequence[str]) -> Iterator[st
                     *difflib.get_close_matches(word, vocabulary),
                 )
             ):
-                yield step_text[: match.start()] + other + step_text[match.end() :]
+                yield f"{step_text[: match.start()]}{other}{step_text[match.end() :]}"
 
 
 def _nearest_pattern(step: Step, defined: Sequence[StepFunctionContext]) -> str:

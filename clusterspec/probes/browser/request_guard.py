@@ -47,7 +47,7 @@ class RequestGuard:
 
 def _carries_secret(request: Mapping[str, Any], secret: str) -> bool:
     # Only whole query values count, because a weak password such as "admin" also occurs in ordinary URLs.
-    if any(value == secret for _, value in parse_qsl(urlsplit(request["url"]).query)):
+    if any(value == secret for _, value in parse_qsl(urlsplit(str(request["url"])).query)):
         return True
     texts = ["".join(_decode_base64(entry.get("bytes", "")) for entry in request.get("postDataEntries", ()))]
     for name, value in request["headers"].items():

@@ -6,6 +6,7 @@ import time
 import warnings
 
 import pyotp
+from pyotp.totp import TOTP
 
 from clusterspec.probes import refusals
 
@@ -13,22 +14,22 @@ _MIN_VALIDITY_SECONDS = 6
 """A code that expires sooner than this might reach the server too late. Canaille, for example, has no grace period."""
 
 
-def parse_seed(seed: str) -> pyotp.TOTP:
+def parse_seed(seed: str) -> TOTP:
     """Parse a base32 seed or an otpauth:// URI. The ValueError for a malformed seed does not quote it."""
     try:
         is_uri = seed.startswith("otpauth://")
         with warnings.catch_warnings(
             action="ignore"
         ):  # pyotp warns about short seeds, which the server chose
-            generator = pyotp.parse_uri(seed.strip()) if is_uri else pyotp.TOTP("".join(seed.split()))
-        if isinstance(generator, pyotp.TOTP) and generator.byte_secret() and generator.interval > 0:
+            generator = pyotp.parse_uri(seed.strip()) if is_uri else TOTP("".join(seed.split()))
+        if isinstance(generator, TOTP) and generator.byte_secret() and generator.interval > 0:
             return generator
     except ValueError:
         pass
     raise ValueError("the TOTP seed is neither base32 text nor an otpauth://totp/ URI")
 
 
-def reserve_code(generator: pyotp.TOTP, credential: refusals.Credential) -> tuple[str, float]:
+def reserve_code(generator: TOTP, credential: refusals.Credential) -> tuple[str, float]:
     """Return an unused code for an account, and the seconds until the code becomes valid."""
     now = time.time()
     period = refusals.reserve_totp_period(credential, int(now + _MIN_VALIDITY_SECONDS) // generator.interval)

@@ -147,7 +147,8 @@ class ShellSystem(NodeSystem):
         if self.uses_s6:
             return _find_state(node.services(self.host, "s6"), service)
         process = self.host.run("systemctl show --property=LoadState,ActiveState -- %s", service)
-        properties = dict(line.partition("=")[::2] for line in process.stdout.splitlines())
+        assignments = (line.partition("=") for line in process.stdout.splitlines())
+        properties = {key: value for key, _, value in assignments}
         if process.rc or "ActiveState" not in properties:
             reason = process.stderr.strip() or "systemctl printed no state"
             raise self._build_error(f"the service {service}", reason)
