@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - name: Make the environment
         run: ./setup.sh python3 .venv python
@@ -32,14 +32,14 @@ jobs:
           user/bin/clusterspec check --snapshot example || status=$?
           test "$status" = 1
           test -s reports/out/example/index.html
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with: {name: wheel, path: dist/, if-no-files-found: error}
   cache:
     needs: wheel
     runs-on: ubuntu-24.04 # the lab needs 8 GiB of memory, which the runners of private repositories may lack
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - name: Build the lab's programs
         run: sudo make artifacts
@@ -50,7 +50,7 @@ jobs:
           sudo ../.venv/bin/clusterspec lab cache --save lab-cache.tar.gz | tee lab-cache.tar.gz.sha256
           sudo chown "$USER" lab-cache.tar.gz
           sha256sum --check lab-cache.tar.gz.sha256
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with: {name: cache, path: dist/, if-no-files-found: error, compression-level: 0}
   image:
     needs: [wheel, cache] # an image cannot be a draft, so it is published last
@@ -62,7 +62,7 @@ jobs:
     outputs:
       reference: ${{ steps.publish.outputs.reference }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - name: Install the build tools and the arm64 emulator
         run: |
@@ -103,7 +103,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with: {path: dist, merge-multiple: true}
       - name: Draft the release
         env:

@@ -13,11 +13,11 @@ jobs:
     runs-on: [self-hosted, debian-12]
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - name: Build the components
         run: make artifacts
       - name: Run the specification
         run: .venv/bin/python -m nightly --inventory=inventories/lab.toml --tier=all --run-dir="$RUNNER_TEMP/runs"
-      - uses: actions/upload-artifact@v4 # on Forgejo https://code.forgejo.org/forgejo/upload-artifact@v4, on Gitea @v3
+      - uses: actions/upload-artifact@v6 # on Forgejo https://code.forgejo.org/forgejo/upload-artifact@v4, on Gitea @v3
         if: always()
         with: {name: report, path: "${{ runner.temp }}/runs/index.html"}

@@ -15,7 +15,7 @@ jobs:
     runs-on: self-hosted # a runner that reaches the API server, with git, Node.js and Python 3.11 with venv
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with: {fetch-depth: 0} # the history names the commit of a finding
       - name: Install clusterspec
         id: install
@@ -27,7 +27,7 @@ jobs:
           "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec @ $CLUSTERSPEC"
       # The saved runs name the cluster's objects, and a pull request can read a cache. For a public repository,
       # remove both steps of the cache, and give --run-dir a folder that the runner keeps.
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: ${{ runner.temp }}/runs
           key: verify-${{ github.run_id }}
@@ -40,7 +40,7 @@ jobs:
         run: |
           "$RUNNER_TEMP/clusterspec/bin/clusterspec" verify --revision="$GITHUB_SHA" --commit-status \
             --kubeconfig=<(printenv KUBECONFIG_CONTENT) --run-dir="$RUNNER_TEMP/runs"
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always()
         with:
           path: ${{ runner.temp }}/runs
