@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cache
@@ -21,7 +22,7 @@ from pytest_bdd.steps import StepFunctionContext, StepNamePrefix, step_function_
 from pytest_bdd.utils import get_required_args
 
 from clusterspec.runner.step_analysis import can_fail
-from clusterspec.steps.vocabulary.library.declaration import LibraryParser
+from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, LibraryParser
 
 _RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
 
@@ -162,6 +163,8 @@ class Definitions:
 
 def is_defined(sentence: str) -> bool:
     """Whether any module of the session defines a step with this sentence."""
+    # The clean-up step matches any text after its prefix, including the prose of a description.
+    sentence = re.sub(f"^(?:{AFTERWARDS})+", "", sentence)
     return any(context.parser.is_matching(sentence) for context in step_function_context_registry.values())
 
 
