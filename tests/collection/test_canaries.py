@@ -36,7 +36,7 @@ AUTOMATIC = INVENTORY.replace("[cluster]", '[cluster]\ncanaries = "automatic"')
 @pytest.fixture(autouse=True)
 def notes_suite(suite, monkeypatch):
     monkeypatch.setenv("XDG_STATE_HOME", str(suite.root / "state"))
-    modules = ("sentences", "library.journey", "library.canaries")
+    modules = ("sentences", "library.journey", "library.canaries", "library.http_requests")
     checkout(
         suite.root,
         *(f"clusterspec.steps.vocabulary.{name}" for name in modules),
@@ -131,6 +131,10 @@ def test_malformed_scenarios_are_rejected_before_anything_runs(suite):
         "has no Then after": ("Then the note exists", "When a note is stored"),
         "checks the response to a creating step": ("the note exists", "the response status is 200"),
         "uses {unique} before": ("Given the", 'Given the base URL is "http://localhost/{unique}"\nAnd the'),
+        "relies on a user": (
+            "And the canary is checked in every run",
+            'And "bob" uses basic authentication\nAnd the canary is checked in every run\nAnd he sends GET to "/"',
+        ),
         "must be @conformance": ("@conformance", "@bootstrap"),
     }
     for number, edit in enumerate(mistakes.values()):
