@@ -36,6 +36,10 @@ named last. Inside quotes, write a quote as `\\"`. Wherever an example compares 
 | `is at least 3`, `is at most 3`, `is more than 3`, `is less than 3` | A bound on a number. |
 | `is empty`, `is not empty` | An empty text, list or object. |
 | `exists`, `does not exist` | A missing or null value fails every comparison except `does not exist`. |
+
+A filter such as `items[?name=='a'].id` returns a list, and `does not exist` if it selects nothing. On a list, `matches`
+must hold for one element. `is`, `is not` and the bounds must hold for all elements, and there must be at least one.
+To save a single element, append `| [0]` to the field.
 """
 
 

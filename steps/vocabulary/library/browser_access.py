@@ -110,7 +110,7 @@ def check_access_denied(
     session = browser_sessions.get_session(None, url)
     if url:
         browser_sessions.open_url(session, url)
-    page_exists = session.window.page.url in browser_sessions.opened_urls
+    page_exists = browser_sessions.was_opened_by_another_user(session.window.page.url)
     explain = partial(
         page_checks.explain_no_denial, session.window, signed_in=session.is_signed_in, page_exists=page_exists
     )

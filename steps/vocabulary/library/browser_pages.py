@@ -43,7 +43,10 @@ def _reject_blank(arguments: Arguments) -> None:
 def open_page(
     journey: Journey, browser_sessions: BrowserSessions, user: str | None, visitor: str | None, url: str
 ) -> None:
-    """Open a URL or a path in the user's window. A visitor is not signed in. A network or server error fails."""
+    """Open a URL or a path in the user's window. A network or server error fails, but a 4xx page does not.
+
+    A visitor is not signed in. Later steps refer to the visitor as `she`, `he` or `they`.
+    """
     browser_sessions.select_user("" if visitor else user)
     url = journey.expand_url(url)
     browser_sessions.open_url(browser_sessions.get_session(None, url), url)

@@ -73,13 +73,13 @@ class BrowserSession:
 
 
 class BrowserSessions:
-    """Gives each user of a scenario a window. `opened_urls` holds the pages that some user was able to open."""
+    """Gives each user of a scenario a window."""
 
     def __init__(
         self, journey: Journey, windows: UserWindows, eventually: Wait, timeouts: Table, *, may_sign_out: bool
     ) -> None:
         self._may_sign_out = may_sign_out
-        self.opened_urls: set[str] = set()
+        self._users_by_opened_url: dict[str, set[str]] = {}
         self._journey, self._windows, self._eventually, self._timeouts = (
             journey,
             windows,
@@ -204,7 +204,11 @@ class BrowserSessions:
         has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
         self.require(window, UNEXPECTED_PAGE, url, f"{strip_query(url)} loads", actual, holds=has_loaded)
         if window.status < HTTPStatus.BAD_REQUEST:
-            self.opened_urls.add(window.page.url)
+            self._users_by_opened_url.setdefault(window.page.url, set()).add(self._journey.current.name)
+
+    def was_opened_by_another_user(self, url: str) -> bool:
+        """Return whether anyone but the current user was able to open a page in this scenario."""
+        return any(user != self._journey.current.name for user in self._users_by_opened_url.get(url, ()))
 
     def wait_until(
         self,

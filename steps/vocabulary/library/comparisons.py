@@ -9,7 +9,9 @@ import unicodedata
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from decimal import Decimal
-from typing import cast
+from typing import Any, cast
+
+import jmespath
 
 from clusterspec.steps.vocabulary.library.declaration import QUOTED_TEXT, unescape_quotes
 from clusterspec.steps.vocabulary.library.placeholders import Lookup, expand_text, format_value
@@ -33,6 +35,19 @@ COMPARISON = rf"(?P<comparison>(?:{_BINARY}) (?:{_OPERAND})|exists|does not exis
 """Captures a comparison in the group `comparison`."""
 
 
+class _Selection(list[object]):
+    """The result of a JMESPath filter or wildcard. Unlike an empty list in the document, an empty one is missing."""
+
+
+def search_field(expression: str, document: object) -> object:
+    """Evaluate a JMESPath expression for a comparison."""
+    compiled: Any = jmespath.compile(expression)
+    value, node = compiled.search(document), compiled.parsed
+    while node["type"] in {"pipe", "subexpression"}:
+        node = node["children"][-1]
+    return _Selection(value) if value is not None and node["type"].endswith("projection") else value
+
+
 @dataclass(frozen=True, slots=True)
 class Comparison:
     """A condition on a value. A quoted operand is compared as text, so "1.10" differs from "1.1"."""
@@ -52,11 +67,25 @@ class Comparison:
         None is a missing value. It only meets `does not exist`, so that a mistyped field does not pass `is not`.
         """
         if actual is None or self.verb in {"exists", "does not exist"}:
-            return (actual is None) == (self.verb == "does not exist")
+            is_missing = actual is None or (isinstance(actual, _Selection) and not actual)
+            return is_missing == (self.verb == "does not exist")
+        if (elements := self._list_compared_elements(actual)) is not None:
+            if not elements:
+                return self.verb == "does not match"
+            return (any if self.verb == "matches" else all)(map(self.holds, elements))
         if self.verb in _BOUNDS:
             number = _parse_number(actual)
             return number is not None and _BOUNDS[self.verb](number, Decimal(self.operand or ""))
         return self._test(_NEGATIONS.get(self.verb, self.verb), actual) != (self.verb in _NEGATIONS)
+
+    def _list_compared_elements(self, actual: object) -> Collection[object] | None:
+        """Return the elements of a list that is compared with one value, so that ["a"] fails `is not "a"`."""
+        is_single_value = self.verb in {"is", "is not"} and not _is_json_list(self.operand or "")
+        if (is_single_value or self.verb in {*_BOUNDS, "matches", "does not match"}) and isinstance(
+            actual, list | tuple
+        ):
+            return cast("Collection[object]", actual)
+        return None
 
     def _test(self, verb: str, actual: object) -> bool:
         text, operand = _normalize(actual), _normalize(self.operand or "")
@@ -85,6 +114,13 @@ class Comparison:
         if self.operand is None:
             return self.verb
         return f'{self.verb} "{self.operand}"' if self.is_quoted else f"{self.verb} {self.operand}"
+
+
+def _is_json_list(text: str) -> bool:
+    try:
+        return isinstance(json.loads(text), list)
+    except ValueError:
+        return False
 
 
 def _normalize(value: object) -> str:

@@ -33,7 +33,7 @@ from clusterspec.steps.vocabulary.library.journey import (
 READING_METHODS = ("GET", "HEAD", "OPTIONS", "PROPFIND")
 _SECRET_NAME = re.compile(
     r"(?i)(?:pass(?:word|wd|phrase)|(?<!page)(?<!page_)(?<!next)(?<!next_)token|secret|jwt|cookie|authorization"
-    r"|(?:private|api|access|secret)[-_]?key)\W*$"
+    r"|(?:private|api|access|secret)[-_]?key)(?:\W|\[-?\d+\])*$"
 )
 _MAX_REDIRECTS = 10
 _TIMEOUT_SECONDS = 30.0

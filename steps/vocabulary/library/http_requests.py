@@ -28,6 +28,10 @@ from clusterspec.steps.vocabulary.sentences import PLACES
 
 _METHOD_OVERRIDE_HEADERS = frozenset({"x-http-method-override", "x-http-method", "x-method-override"})
 _ALREADY_REMOVED = frozenset({HTTPStatus.NOT_FOUND, HTTPStatus.GONE})
+_NOT_CARRIED_OUT = frozenset(
+    {HTTPStatus.MOVED_PERMANENTLY, HTTPStatus.TEMPORARY_REDIRECT, HTTPStatus.PERMANENT_REDIRECT}
+)
+"""These redirects ask for the request to be sent elsewhere, whereas 302 and 303 can follow a successful write."""
 
 
 def blame_host(request: Request) -> AbstractContextManager[None]:
@@ -164,5 +168,6 @@ def send_request(
         status = exchange.response.status
         # The body is not recorded, because it may contain a token that no step has identified yet.
         record(str(request), f"HTTP {status} in {exchange.response.seconds * 1000:.0f} ms", vantage)
-        if journey.is_cleaning_up and status >= HTTPStatus.BAD_REQUEST and status not in _ALREADY_REMOVED:
+        is_error = status >= HTTPStatus.BAD_REQUEST and status not in _ALREADY_REMOVED
+        if journey.is_cleaning_up and (is_error or status in _NOT_CARRIED_OUT):
             raise Mismatch(f"{request} succeeds", f"HTTP {status}")

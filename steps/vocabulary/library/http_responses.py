@@ -14,7 +14,7 @@ from clusterspec.inventory.users import get_origin
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.library import placeholders
-from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison
+from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison, search_field
 from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
 from clusterspec.steps.vocabulary.library.http_client import (
     READING_METHODS,
@@ -63,7 +63,7 @@ class _Part:
             except ValueError:
                 raise ValueError("a body that is not JSON") from None
             try:
-                return jmespath.search(self.selector, document)
+                return search_field(self.selector, document)
             except (JMESPathTypeError, TypeError):
                 raise ValueError("JSON of another structure") from None
         if self.kind == "text matching":
@@ -146,6 +146,8 @@ def _evaluate(journey: Journey, exchange: Exchange, part: _Part, comparison: Com
         )
         passed = exchange.is_status_checked = comparison.holds(actual) and not is_outage
         detail = _describe_status(journey, response)
+        if is_outage and comparison.holds(actual):
+            detail += "; a server error only passes a step that expects it"
     elif comparison.is_negative and not _is_intended(exchange):
         detail = ", which does not prove an absence; if this status is intended, check it first"
     elif actual is None:

@@ -169,8 +169,12 @@ class Journey:
             self.sentence.values[name] = value
         else:
             self.sentence.values.pop(name, None)
-            self._saved_secrets.append(self._make_secret(name, placeholders.format_value(value)))
+            self.redact_value(name, value)
             self._secret_hosts[name] = secret_for
+
+    def redact_value(self, name: str, value: object) -> None:
+        """Keep a value out of all output."""
+        self._saved_secrets.append(self._make_secret(name, placeholders.format_value(value)))
 
     def is_secret(self, name: str) -> bool:
         """Return whether a placeholder stands for a credential or a saved secret."""

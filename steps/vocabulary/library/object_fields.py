@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from base64 import b64decode
 from urllib.parse import quote
 
@@ -17,7 +18,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.redaction.shapes import redact_document
 from clusterspec.steps.vocabulary.any_object import validate_reference
 from clusterspec.steps.vocabulary.library import placeholders
-from clusterspec.steps.vocabulary.library.comparisons import COMPARISON
+from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, search_field
 from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
 from clusterspec.steps.vocabulary.library.http_client import is_secret_name
 from clusterspec.steps.vocabulary.library.infrastructure_rules import OBJECT_FIELD_DIFFERS
@@ -87,7 +88,8 @@ def check_field(
 ) -> None:
     """Compare or save a field, given as a JMESPath expression. The object must exist, even for `does not exist`.
 
-    The data of a Secret is decoded for the comparison, and never shown.
+    The data of a Secret is decoded for the comparison, and never shown. Neither is a value whose name ends in a word
+    such as `token` or `password`.
     """
     ref, expected = (
         _parse_ref(kind, journey.expand_text(name)),
@@ -103,14 +105,18 @@ def check_field(
         if (manifest := _fetch_object(api, kinds[0], ref)) is None:
             return Evaluation(is_met=False, description=f"{ref} does not exist")
         try:
-            value = jmespath.search(expression, manifest)
+            value = search_field(expression, manifest)
         except (JMESPathTypeError, TypeError):  # The error would quote the value.
             return Evaluation(
                 is_met=False, description="a field in the expression is missing or has another type"
             )
+        is_hidden = (
+            _is_secret(kind) or is_secret_name(save_as or "") or _selects_secret(expression, manifest, value)
+        )
         if save_as:
             journey.save(save_as, value)
-        is_hidden = _is_secret(kind) or is_secret_name(expression)
+            if is_hidden and value and isinstance(value, str):
+                journey.redact_value(save_as, value)
         return Evaluation(expected.holds(value), _describe_value(journey, value, is_hidden=is_hidden))
 
     with blaming(OBJECT_FIELD_DIFFERS, ref):
@@ -120,6 +126,16 @@ def check_field(
             expected=f"the field {expression} of {ref} {expected}",
             timeouts=get_timeouts(journey, within),
         )
+
+
+def _selects_secret(expression: str, manifest: JsonObject, value: object) -> bool:
+    """Return whether a value has a secret's name, also in a list of names and values such as a container's `env`."""
+    if any(map(is_secret_name, (expression, *re.findall(r"==([^\]]+)\]\.value\b", expression)))):
+        return True
+    try:
+        return search_field(expression, redact_document(manifest, str)) != redact_document(value, str)
+    except (JMESPathTypeError, TypeError):
+        return True
 
 
 def _describe_value(journey: Journey, value: object, *, is_hidden: bool) -> str:

@@ -49,6 +49,10 @@ def expand_url(written: str, lookup: Lookup) -> str:
     def substitute(match: re.Match[str]) -> str:
         if match["escaped"]:
             return match["escaped"]
+        is_list = isinstance(lookup(match["name"]), list)
+        if is_list and "?" not in written[: match.start()]:
+            # The request would get a 404, which a clean-up takes for a success.
+            raise ValueError(f"{match[0]} is a list; to save its first element, append `| [0]` to the field")
         value = format_value(lookup(match["name"]))
         if match.start() == 0:
             return value.rstrip("/") if written[match.end() :].startswith("/") else value
@@ -115,5 +119,5 @@ def expand_argv(written: str, lookup: Lookup) -> list[str]:
                 )
             break
         expects_script |= follows_shell and bool(re.fullmatch(r"-[a-z]*c[a-z]*", word))
-        follows_shell |= bool(re.fullmatch(r"(?:.*/)?(?:ba|da|a|k|z)?sh", word))
+        follows_shell |= bool(re.fullmatch(r"(?:.*/)?(?:(?:ba|da|a|k|z)?sh|su|runuser)", word))
     return [expand_text(word, lookup) for word in words]

@@ -20,6 +20,7 @@ from clusterspec.steps.vocabulary.any_object import build_workload_reader, is_av
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON
 from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.http_client import is_secret_name
 from clusterspec.steps.vocabulary.library.infrastructure_rules import CRON_JOB_RUN_FAILED, POD_COMMAND_FAILED
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.library.mismatch import Mismatch
@@ -157,17 +158,22 @@ def run_command(
 def check_command_output(
     journey: Journey, command_outputs: list[tuple[Ref, str]], comparison: str | None, save_as: str | None
 ) -> None:
-    """Compare or save the last command's standard output, without the white space around it."""
+    """Compare or save the last command's standard output, without the white space around it.
+
+    An empty output does not exist, and cannot be saved. A saved output is redacted if its name ends in a word
+    such as `token` or `password`.
+    """
     if not command_outputs:
         raise ValueError("no earlier step of this scenario has run a command")
     ref, output = command_outputs[-1]
+    expected = journey.parse_comparison(comparison or "is not empty")
+    with blaming(POD_COMMAND_FAILED, ref):
+        if not expected.holds(None if "exist" in expected.verb and not output else output):
+            raise Mismatch(f"the command output {expected}", f"“{format_excerpt(journey, output)}”")
     if save_as:
         journey.save(save_as, output)
-        return
-    expected = journey.parse_comparison(comparison or "")
-    with blaming(POD_COMMAND_FAILED, ref):
-        if not expected.holds(output):
-            raise Mismatch(f"the command output {expected}", f"“{format_excerpt(journey, output)}”")
+        if is_secret_name(save_as):
+            journey.redact_value(save_as, output)
 
 
 @library_step(
