@@ -16,6 +16,7 @@ from clusterspec.health.fields import WORKLOADS
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import (
     dependencies,
+    failure_text,
     overdue,
     reconciliation,
     status_conditions,
@@ -114,8 +115,26 @@ def _find_status_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Find
     # A PVC's phase is checked with its volume, and a scanner's report describes other objects.
     if ref.kind != "PersistentVolumeClaim" and not ref.kind.endswith("Report"):
         candidates += status_fields.failures(snapshot, ref, status, at_rest=at_rest)
-    return min(
-        filter(None, candidates),
-        key=lambda finding: (finding.young, finding.level == "warning"),
-        default=None,
-    )
+    failures = sorted(filter(None, candidates), key=_rank_severity)
+    return _add_missing_cause(*failures) if failures else None
+
+
+def _rank_severity(finding: Finding) -> tuple[bool, bool]:
+    return finding.young, finding.level == "warning"
+
+
+def _add_missing_cause(first: Finding, *others: Finding) -> Finding:
+    """Return the first failure. If it gives no cause, add the text of an equally severe status field."""
+    if not failure_text.names_only_action(first.message):
+        return first
+    for other in others:
+        explanation = other.message.partition(": ")[2]
+        has_cause = bool(explanation) and not failure_text.names_only_action(explanation)
+        if has_cause and _rank_severity(other) == _rank_severity(first):
+            # The rule and reason stay, because accepted findings refer to them.
+            return replace(
+                first,
+                message=f"{first.message.rstrip('.')}; {other.message}",
+                evidence=(*first.evidence, *other.evidence),
+            )
+    return first

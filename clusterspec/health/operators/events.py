@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import WORKLOADS, quote_event, to_single_line
+from clusterspec.health.fields import WORKLOADS, Pods, is_ready, quote_event, to_single_line
 from clusterspec.health.operators import suspensions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot, last_seen
@@ -36,12 +36,26 @@ FAILED_UPDATE = Rule(
     needs=("StatefulSet", "Event"),
     own_reasons=("FailedDelete",),
 )
+RELOAD_KEEPS_FAILING = Rule(
+    "ReloadKeepsFailing",
+    summary="A ready pod keeps emitting Events about failed configuration reloads, so changes do not take effect.",
+    remediation="Fix or revert the last configuration change, such as an Ingress annotation, before the pod restarts.",
+    failing="For ten minutes, ingress-nginx has emitted `Error reloading NGINX` because of an invalid snippet.",
+    harmless="The last of these Events is an hour old.",
+    check="workloads",
+    level="warning",
+    grace=60,
+    needs=("Pod", "Event"),
+)
 
 _CHECKED_ELSEWHERE = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "Node", "HorizontalPodAutoscaler"})
 # Reasons: SyncLoadBalancerFailed, ErrRegisterACMEAccount, BadConfig, Rejected
 _FAILED = re.compile(r"(?i)fail|err|invalid|bad|reject")
 _MIN_REPEATS = 3
 _IMMUTABLE = "pod updates may not change"
+_MAX_RETRY_SECONDS = 1000
+"""The longest delay between retries of a client-go work queue."""
+_NGINX_ERROR = re.compile(r"nginx: \[emerg\] .*?(?= nginx: |$)")
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
@@ -54,6 +68,8 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
             continue
         if ref.kind == "StatefulSet":
             yield from _check_failed_update(snapshot, ref)
+        elif ref.kind == "Pod":
+            yield from _check_failed_reloads(snapshot, ref)
         elif not (
             ref.kind in _CHECKED_ELSEWHERE or condition(item, "Ready") or suspensions.is_suspended(item)
         ):
@@ -91,6 +107,35 @@ def _is_ongoing(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> 
     writes = tables(snapshot.get(ref)["metadata"].get("managedFields"))
     unchanged = all(snapshot.age(write.get("time")) > silent_seconds for write in writes)
     return unchanged and silent_seconds <= 2 * span_seconds / (_count(event) - 1)
+
+
+def _check_failed_reloads(snapshot: Snapshot, pod: Ref) -> Iterator[Finding]:
+    """Report recurring reload failures. Each may be a separate Event, because it names a temporary file."""
+    events = [event for event in snapshot.events(pod) if "reload" in str(event.get("reason")).lower()]
+    if sum(map(_count, events)) < _MIN_REPEATS or not is_ready(snapshot.get(pod)):
+        return
+    since = min(
+        str(event.get("firstTimestamp") or event.get("eventTime") or last_seen(event)) for event in events
+    )
+    silent_seconds = snapshot.age(last_seen(events[0]))
+    span_seconds = snapshot.age(since) - silent_seconds
+    # A pod that became ready after the last failure has loaded a valid configuration.
+    ready_seconds = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
+    # With exponential back-off, the next delay is as long as all earlier delays together.
+    is_ongoing = silent_seconds <= min(span_seconds, _MAX_RETRY_SECONDS, ready_seconds)
+    if is_ongoing and span_seconds >= RELOAD_KEEPS_FAILING.grace:
+        message = " ".join(str(events[0].get("message") or "").split())
+        nginx_error = _NGINX_ERROR.search(message)
+        yield Finding.of(
+            RELOAD_KEEPS_FAILING,
+            snapshot.derived(Pods).top(pod),
+            f"its configuration reloads keep failing, most recently at {last_seen(events[0])}: "
+            + to_single_line(nginx_error[0] if nginx_error else message),
+            quote_event(pod, events[0]),
+            related=(pod,),
+            since=since,
+            aside=True,
+        )
 
 
 def _check_failed_update(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:

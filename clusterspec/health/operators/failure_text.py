@@ -13,6 +13,9 @@ from clusterspec.kube.conditions import condition
 
 _SUCCESS_REASON = re.compile(r"(?<!Not)(?:Succeeded|Successful)$")
 _ONLY_RETRIES = re.compile(r"\w+ retries exhausted|Failed to \w+ after \d+ attempt\(s\)")
+_ONLY_ACTION = re.compile(
+    r"(?i)(?:failed to|unable to|could not)(?: [a-z]+){1,4}\.?|(?:[a-z]+ ){1,3}failed\.?"
+)
 _FILLER_WORDS = frozenset({"the", "is", "are", "has", "not", "yet", "resource"})
 _EXPLANATION_KEYS = (
     "phaseReason",
@@ -34,6 +37,11 @@ def is_uninformative(ref: Ref, status_condition: JsonObject) -> bool:
     message = str(status_condition.get("message") or "")
     restated_words = {*_FILLER_WORDS, *words(ref.kind), *words(type_of(status_condition))}
     return restated_words.issuperset(words(message)) or bool(_ONLY_RETRIES.fullmatch(message))
+
+
+def names_only_action(message: str) -> bool:
+    """Whether a message says what failed but not why: "Failed to configure ceph cluster"."""
+    return bool(_ONLY_ACTION.fullmatch(message))
 
 
 def read_explanation(status: Status) -> str:

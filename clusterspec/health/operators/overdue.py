@@ -9,11 +9,11 @@ from clusterspec.durations import duration
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, get_creation_time
+from clusterspec.health.fields import Pods, get_creation_time, is_alive
 from clusterspec.health.operators import descriptions, reconciliation
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.health.workloads import schedules
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, table, tables
 
 OVERDUE = Rule(
     "Overdue",
@@ -134,7 +134,19 @@ def may_have_worker(snapshot: Snapshot, ref: Ref) -> bool:
     if pods := [pod for _, pod in index.alive(ref)]:
         return any(table(pod, "status").get("phase") == "Running" for pod in pods)
     jobs = (snapshot.get(child) for child in index.owned.get(ref, ()) if child.kind == "Job")
-    return any(table(job, "status").get("active") for job in jobs) or not snapshot.knows("Job", ref.namespace)
+    if any(table(job, "status").get("active") for job in jobs):
+        return True
+    return not snapshot.knows("Job", ref.namespace) and _may_have_job_pod(snapshot, ref.namespace)
+
+
+def _may_have_job_pod(snapshot: Snapshot, namespace: str) -> bool:
+    """Whether any Job may be running in a namespace. Pods show this even in a file that lists no Jobs."""
+    return not snapshot.knows("Pod", namespace) or any(
+        owner.get("kind") == "Job"
+        for ref, pod in snapshot.of("Pod").items()
+        if ref.namespace == namespace and is_alive(pod)
+        for owner in tables(table(pod, "metadata").get("ownerReferences"))
+    )
 
 
 def _report_overdue(snapshot: Snapshot, ref: Ref, timetable: Timetable, schedule: str, due: str) -> Finding:

@@ -74,6 +74,10 @@ _REMEDIATIONS = (
         re.compile(r"(?i)address (?:already )?in use"),
         "Configure the container to listen on a port that is not already in use.",
     ),
+    (
+        re.compile(r"unable to apply caps"),
+        "Remove the capabilities that the node does not grant, such as SYS_MODULE on Talos, from the securityContext.",
+    ),
 )
 _COMMAND_NOT_RUN = (126, 127)
 """The exit codes of a shell for a command that it cannot execute or find."""
@@ -284,6 +288,8 @@ class Container(ContainerStatus):
             return known_remediation
         if code in _COMMAND_NOT_RUN:
             return "Correct the container's command, or use an image that contains the executable."
+        if self.ended.get("reason") in restarts.NOT_EXECUTED:
+            return f"The program never started. Read the container runtime's error: `{self.ref.kubectl('describe')}`"
         if crash_rule and crash_rule.remediation:
             return crash_rule.remediation
         ran_long_enough_for_probe = any(probe.could_kill(self.ended) for probe in self._killing_probes())

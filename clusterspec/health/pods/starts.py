@@ -104,6 +104,16 @@ _VOLUME_ABSENT = re.compile(r"not found(?! in the list)|non-existent|hostPath ty
 
 "not found in the list of registered CSI drivers" is excluded, because the driver may still be starting.
 """
+_MOUNT_REMEDIATIONS = (
+    (
+        re.compile(r"already mounted or mount point busy|apparently in use by the system"),
+        "Check whether another program on the node, such as multipathd, holds the block device.",
+    ),
+    (
+        re.compile(r"/sbin/mount\.\S* helper program"),
+        "Check that the node has the mount helper for this file system, such as nfs-common or cifs-utils.",
+    ),
+)
 _ENDED_BY_NODE = re.compile(r"Evicted|OutOf|UnexpectedAdmission")
 _FORBIDDEN_BY_NODE = re.compile(r"SysctlForbidden|AppArmor")
 _EVICTIONS_SECONDS = 3600
@@ -177,6 +187,11 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
     node, started, remediation = node_of(pod), part(pod, "status").get("startTime"), rule.remediation
     if part(pod, "status").get("phase") == "Running":
         started = condition(pod, "Ready").get("lastTransitionTime") or started
+    if rule is FAILED_MOUNT:
+        full_message = str(event.get("message"))
+        remediation = next(
+            (text for pattern, text in _MOUNT_REMEDIATIONS if pattern.search(full_message)), remediation
+        )
     is_permanent = rule is FAILED_MOUNT and bool(_VOLUME_ABSENT.search(message))
     if KILLED_AT_START.search(message):
         limit = next(filter(None, (memory_limit(pod, spec) for spec in containers(pod))), "")
