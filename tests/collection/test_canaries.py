@@ -146,6 +146,13 @@ def test_malformed_scenarios_are_rejected_before_anything_runs(suite):
     assert suite.built == 0
 
 
+def test_a_suite_keeps_its_own_marker_of_the_same_name(suite):
+    step = 'from pytest_bdd import then\n@then("it runs")\ndef check(request):\n    assert request\n'
+    suite.add("notes/old", FEATURE.partition("Given")[0] + "Then it runs\n", STEPS + step)
+    assert "needs the step" in suite.run_alone().stdout.str()
+    assert run_canary(suite, "-o", "markers=canary: tests the canary deployment")["verdict"] == "pass"
+
+
 def test_a_reset_of_an_unknown_canary_is_rejected(suite):
     result = suite.run_alone("--reset-canary=old-not")
     assert "old-not is not among this run's @canary scenarios (old-note)" in result.stderr.str()
