@@ -2,7 +2,8 @@
 
 import json
 import subprocess
-import sys
+
+from clusterspec import suites
 
 SEPARATOR = " ; "
 
@@ -21,7 +22,7 @@ def run_cases(folder, cases, *options, conftest=""):
     (folder / "features/cases.feature").write_text(f"Feature: Cases\n{scenarios}")
     (folder / "conftest.py").write_text(f'{conftest}\npytest_plugins = ["clusterspec.plugin"]\n')
     command = [
-        sys.executable,
+        *suites.python(),
         "-m",
         "clusterspec",
         "--output=json",
@@ -30,6 +31,7 @@ def run_cases(folder, cases, *options, conftest=""):
         *options,
     ]
     process = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    assert process.stdout, process.stderr
     results = {scenario["id"]: scenario for scenario in json.loads(process.stdout).get("scenarios", ())}
     assert len(results) == len(cases), process.stdout + process.stderr
     mismatches = []
