@@ -155,6 +155,24 @@ CASES = {
         'Given afterwards, she sends DELETE to "/a?status=500"\n' + get("/a") + OK,
         "unknown: clean-up failed",
     ),
+    "clean-up-at-login": (
+        'Given afterwards, she sends DELETE to "/a?status=302&to=/login"\n' + get("/a") + OK,
+        "unknown: clean-up failed",
+    ),
+    "clean-up-signs-out": (
+        'Given afterwards, she sends POST to "/logout?status=302&to=/login"\n' + get("/a") + OK,
+        "pass",
+    ),
+    "denied-without-login": (
+        'When "bob" sends GET to "/a?status=403"\nThen the response status is 403',
+        "fail: sent no credential",
+    ),
+    "overridden-method": (
+        'Given the request header "X-HTTP-Method-Override" is "DELETE"\n'
+        + get("/a")
+        + "Then the response status is 204 within 5 seconds",
+        "unknown: would repeat a request",
+    ),
     "own-step": (get("/a") + "Then the response status is 999", "pass"),
     "optional": ('When "zed" sends GET to "/a"\n' + OK, "unsupported: [users.zed]"),
 }

@@ -133,7 +133,8 @@ def defer_step(
     Write it before the step that creates the data: a clean-up that the scenario never reaches does not run. It may
     use a value that is saved later, and is skipped if that value is missing. Consecutive `afterwards` steps run in
     the written order, and the last such group runs first. A request fails on an error status other than 404 or 410,
-    and on the redirects 301, 307 and 308. A failed clean-up turns a pass into *unknown*. If the run is killed,
+    on the redirects 301, 307 and 308, and on a redirect to a login page.
+    A failed clean-up turns a pass into *unknown*. If the run is killed,
     [the next run](your-scenarios.md#clean-up-after-a-killed-run) takes over.
     """
     stash = get_item(request).stash

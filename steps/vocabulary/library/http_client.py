@@ -31,10 +31,12 @@ from clusterspec.steps.vocabulary.library.journey import (
 )
 
 READING_METHODS = ("GET", "HEAD", "OPTIONS", "PROPFIND")
+METHOD_OVERRIDE_HEADERS = frozenset({"x-http-method-override", "x-http-method", "x-method-override"})
 _SECRET_NAME = re.compile(
     r"(?i)(?:pass(?:word|wd|phrase)|(?<!page)(?<!page_)(?<!next)(?<!next_)token|secret|jwt|cookie|authorization"
     r"|(?:private|api|access|secret)[-_]?key)(?:\W|\[-?\d+\])*$"
 )
+_CONTENT_HEADERS = frozenset({"accept", "accept-language", "content-type"})
 _MAX_REDIRECTS = 10
 _TIMEOUT_SECONDS = 30.0
 _MIN_SESSION_COOKIE_LENGTH = 16
@@ -79,6 +81,9 @@ class Exchange:
     response: Response = field(repr=False)
     final_url: str = field(repr=False)
     is_status_checked: bool = False
+    can_write: bool = False
+    lacks_login: bool = False
+    """Whether a named user sent the request with nothing that could identify them."""
 
 
 class HttpClient:
@@ -106,16 +111,32 @@ class HttpClient:
     def send(self, request: Request) -> Exchange | NetworkFailure:
         """Send a request once, and follow its redirects if it asks for that."""
         hop, seconds = request, 0.0
+        header_names = {name for name, _ in self._expand_headers(request, is_redirect=False)}
+        can_write = request.method not in READING_METHODS or bool(header_names & METHOD_OVERRIDE_HEADERS)
+        lacks_login = header_names <= _CONTENT_HEADERS and self._lacks_login(request)
         for _ in range(_MAX_REDIRECTS + 1):
             response = self._send_hop(hop, is_redirect=hop is not request)
             if not isinstance(response, Response):
                 return response
             seconds += response.seconds
             if (next_hop := _build_redirect(hop, response)) is None:
-                self._last = Exchange(request, replace(response, seconds=seconds), hop.url)
+                self._last = Exchange(
+                    request,
+                    replace(response, seconds=seconds),
+                    hop.url,
+                    can_write=can_write,
+                    lacks_login=lacks_login,
+                )
                 return self._last
             hop = next_hop
         return Malformed(f"more than {_MAX_REDIRECTS} redirects")
+
+    def _lacks_login(self, request: Request) -> bool:
+        if not (actor := request.actor) or not actor.name or (request.body and request.body.passwords):
+            return False
+        return not (
+            actor.get_cookie_header or actor.name in self.basic_accounts or self.has_cookies(actor.name)
+        )
 
     def _send_hop(self, request: Request, *, is_redirect: bool) -> Response | NetworkFailure:
         actor = request.actor

@@ -11,9 +11,11 @@ from urllib.parse import urlencode, urlsplit
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
+from clusterspec.probes.web.barriers import is_login_endpoint
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.declaration import ACTOR, Arguments, Effect, library_step, quoted
 from clusterspec.steps.vocabulary.library.http_client import (
+    METHOD_OVERRIDE_HEADERS,
     READING_METHODS,
     Body,
     Exchange,
@@ -26,7 +28,7 @@ from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
 from clusterspec.steps.vocabulary.sentences import PLACES
 
-_METHOD_OVERRIDE_HEADERS = frozenset({"x-http-method-override", "x-http-method", "x-method-override"})
+_SESSION_PATH = re.compile(r"(?i)(?:log|sign)[-_]?(?:in|on|out|off)|session|auth")
 _ALREADY_REMOVED = frozenset({HTTPStatus.NOT_FOUND, HTTPStatus.GONE})
 _NOT_CARRIED_OUT = frozenset(
     {HTTPStatus.MOVED_PERMANENTLY, HTTPStatus.TEMPORARY_REDIRECT, HTTPStatus.PERMANENT_REDIRECT}
@@ -59,7 +61,7 @@ def _validate_header(arguments: Arguments) -> None:
     rf"the request header {quoted('header')} is {quoted('value')}(?: for {quoted('user')})?",
     area="HTTP",
     effect=lambda arguments: (
-        Effect.WRITES if arguments["header"].lower() in _METHOD_OVERRIDE_HEADERS else Effect.READS
+        Effect.WRITES if arguments["header"].lower() in METHOD_OVERRIDE_HEADERS else Effect.READS
     ),
     validate=_validate_header,
     examples=[
@@ -154,9 +156,8 @@ def send_request(
     credential. Redirects are only followed on request, and never if that would repeat a write.
     """
     if user:
-        _ = journey.sentence.inventory.users[
-            user
-        ]  # An unknown user must not pass as one who is denied access.
+        # An unknown user must not pass as one who is denied access.
+        _ = journey.sentence.inventory.users[user]
     actor = None if anonymous else journey.act_as(user)
     url, vantage = journey.expand_url(url), journey.sentence.vantage(place)
     body = _build_body(journey, url, body_format, docstring, datatable) if body_format else None
@@ -171,3 +172,11 @@ def send_request(
         is_error = status >= HTTPStatus.BAD_REQUEST and status not in _ALREADY_REMOVED
         if journey.is_cleaning_up and (is_error or status in _NOT_CARRIED_OUT):
             raise Mismatch(f"{request} succeeds", f"HTTP {status}")
+        if journey.is_cleaning_up and _was_sent_to_login(exchange):
+            raise Mismatch(f"{request} succeeds", "a redirect to a login page")
+
+
+def _was_sent_to_login(exchange: Exchange) -> bool:
+    """Return whether a request was redirected to a login page, unless it was meant to sign in or out."""
+    target = exchange.response.headers.get("location", exchange.final_url)
+    return is_login_endpoint(target) and not _SESSION_PATH.search(urlsplit(exchange.request.url).path)

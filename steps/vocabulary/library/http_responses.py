@@ -17,7 +17,6 @@ from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison, search_field
 from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
 from clusterspec.steps.vocabulary.library.http_client import (
-    READING_METHODS,
     Exchange,
     HttpClient,
     is_secret_name,
@@ -148,6 +147,9 @@ def _evaluate(journey: Journey, exchange: Exchange, part: _Part, comparison: Com
         detail = _describe_status(journey, response)
         if is_outage and comparison.holds(actual):
             detail += "; a server error only passes a step that expects it"
+        elif exchange.lacks_login and response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
+            passed = False
+            detail += "; the user sent no credential, so sign in first or write `an anonymous user`"
     elif comparison.is_negative and not _is_intended(exchange):
         detail = ", which does not prove an absence; if this status is intended, check it first"
     elif actual is None:
@@ -164,7 +166,7 @@ def _resend(
     client: HttpClient, evaluate: Callable[[Exchange], ResponseCheck]
 ) -> ResponseCheck | NetworkFailure:
     previous = client.last
-    if previous.request.method not in READING_METHODS:
+    if previous.can_write:
         raise ValueError(NOT_REPEATED)
     exchange = client.send(previous.request)
     if not isinstance(exchange, Exchange):
