@@ -51,7 +51,8 @@ def test_the_commands_and_the_scenario_of_the_readme_exist():
     assert len(commands) > 10
     assert {command.split()[0] for command in commands} <= parser().subcommands.keys()
     scenarios = re.findall(r"```gherkin\n(.*?)```", README, re.DOTALL)
-    features = " ".join(file.read_text(encoding="utf-8") for file in paths.FEATURES.glob("*/*.feature"))
+    sources = (*paths.FEATURES.glob("*/*.feature"), paths.ROOT / "bench/journey.py")
+    features = " ".join(file.read_text(encoding="utf-8") for file in sources)
     assert scenarios
     for scenario in scenarios:
         assert " ".join(scenario.split()) in " ".join(features.split())
