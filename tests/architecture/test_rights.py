@@ -46,9 +46,12 @@ def recorded(profile: str) -> set[str]:
 @pytest.mark.parametrize("profile", rights.PROFILES)
 def test_a_manifest_grants_what_was_recorded_and_nothing_else(profile: str) -> None:
     text = (rights.FOLDER / f"{profile}.yaml").read_text(encoding="utf-8")
-    assert {right for document in yaml.safe_load_all(text) for right in granted(document)} == recorded(
-        profile
-    )
+    needed = recorded(profile)
+    # Users' steps get single objects, which reveals no more than a list. `get *.*` would add subresources.
+    implied = {
+        right.replace("list", "get", 1) for right in needed - {"list *.*"} if right.startswith("list ")
+    }
+    assert {right for document in yaml.safe_load_all(text) for right in granted(document)} == needed | implied
     assert text == rights.manifest(
         rights.get_profile_permissions(rights.load_recorded_permissions(), profile), SECRETS
     )
