@@ -5,6 +5,7 @@ Each page gets the cluster that its own test sets up. That test compares the out
 
 import re
 import shlex
+import shutil
 import tomllib
 from dataclasses import dataclass, field, fields
 from functools import partial
@@ -103,3 +104,5 @@ def test_pages_work_one_after_another(user, server_place, tmp_path, pages):  # n
         follow = special_cases.get(page) or getattr(how_tos, f"test_{page.replace('-', '_')}")
         with tutorial.loopback_node(server_place.empty_server()) as server:
             follow(ContinuingReader(server, user.folder, dict(user.environment), user.program))
+        # The drafts require the applications of this page's cluster, which the next page does not have.
+        shutil.rmtree(user.folder / "features/apps", ignore_errors=True)
