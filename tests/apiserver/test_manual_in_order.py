@@ -56,7 +56,8 @@ class ContinuingReader(tutorial.Reader):
         for block in BLOCK.finditer(text):
             if block["toml"] or block["name"] == "inventory.toml":
                 tables = tomllib.loads(block["toml"] or block["content"])
-                if tables.keys() <= SECTIONS:
+                is_for_pod = tables.get("cluster", {}).get("context") == "cluster"  # a separate file, in Git
+                if tables.keys() <= SECTIONS and not is_for_pod:
                     self.add_to_inventory(tables)
             elif block["name"]:
                 self.save_file(block)
