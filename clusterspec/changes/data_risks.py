@@ -54,8 +54,8 @@ SECOND_WRITER_ADDED = Rule(
 )
 BACKUP_USER_DIFFERS = Rule(
     "BackupUserDiffers",
-    summary="After a change, a backup CronJob shares neither a user nor a group with the writer of its PVC.",
-    remediation="Run the backup once to check that it can read the files, or give it the application's user.",
+    summary="After a change, a backup CronJob runs with a different user and groups than the workload that writes the PVC.",
+    remediation="Run the backup once to check that it can read the files, or run it as the application's user.",
     failing="An application writes as user 1000, and its backup now runs as user 65534.",
     harmless="The backup runs as root.",
     level="warning",
@@ -189,7 +189,7 @@ def _check_replacement(ref: Ref, old: State, before: Fingerprint, now: Fingerpri
         }
         if abandoned := sorted({*old.mounts.values()} - kept):
             message = (
-                f"it replaces {ref}, but does not mount the data of {join_with_and(abandoned, _NAMES_SHOWN)}"
+                f"this workload replaces {ref}, but does not mount the data of {join_with_and(abandoned, _NAMES_SHOWN)}"
             )
             yield Finding.of(DATA_LOCATION_CHANGED, successor, message, related=(successor,))
 
@@ -224,7 +224,7 @@ def _describe_moved_mounts(old: State, new: State, *, ignore_paths: bool) -> lis
             )
     for path, location in sorted(old_mounts & new_mounts):
         moves += (
-            f"{source} at {inner} hides a directory of {location}"
+            f"{source} mounted at {inner} hides a directory of {location}"
             for inner, source in added
             if inner.startswith(f"{path}/")
         )
@@ -283,7 +283,7 @@ def _find_backup_user_mismatches(
             for user, groups in () if None in owner_ids else _list_identities(snapshot.get(backup.plan), pvc):
                 if user and user not in owner_ids and all(groups.isdisjoint(shared) for _, shared in owners):
                     message = (
-                        f"it reads {pvc} as user {user}, but {writer} writes as user {owners[0][0]}, "
+                        f"the backup reads {pvc} as user {user}, but {writer} writes as user {owners[0][0]}, "
                         "and they share no group"
                     )
                     yield Finding.of(BACKUP_USER_DIFFERS, backup.plan, message, related=(backup.plan, writer))

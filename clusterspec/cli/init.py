@@ -130,7 +130,7 @@ def list_draft_notes(draft: Draft) -> list[str]:
             for section in draft.incomplete
         ),
         *(f"detected in the cluster, but not supported: {product}" for product in draft.unsupported),
-        *(f"did not answer: {note}" for note in draft.notes),
+        *(f"did not respond: {note}" for note in draft.notes),
         *(f"missing: {key}" for key in draft.missing),
     ]
 
@@ -264,7 +264,7 @@ def _complete_if_reachable(
         raise
     except (UserError, CannotObserve) as error:
         return None, [f"could not add the missing keys to {file}: {error}"]
-    return draft, [f"not added, because it conflicts with your settings: {key}" for key in conflicts]
+    return draft, [f"key not added, because it conflicts with your settings: {key}" for key in conflicts]
 
 
 def _complete_inventory(

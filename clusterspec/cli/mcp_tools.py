@@ -213,7 +213,7 @@ class Verify(Tool):
             },
             "coverage": {
                 "type": "object",
-                "description": "The `evidence` for each changed object, and in `next` what would test it.",
+                "description": "How each changed object was tested (`evidence`), and how to test it further (`next`).",
             },
             "pending": {**_STRING_ARRAY, "description": "Syncs and rollouts that have not finished."},
         }

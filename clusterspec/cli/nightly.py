@@ -78,7 +78,7 @@ def _add_run_options(parser: parsing.Parser) -> None:
     mode_group.add_argument(
         "--gate",
         choices=("before", "after"),
-        help="gate an upgrade: run with `before`, upgrade, then run with `after`",
+        help="check an upgrade for regressions: run with `before`, upgrade, then run with `after`",
     )
     mode_group.add_argument(
         "--test-channels", action="store_true", help="only send a test message to each notification channel"

@@ -46,7 +46,7 @@ def check_snapshot(
             raise Failure(f"{file} has no object in the namespace {namespace}")
         snapshot.namespace = namespace or snapshot.namespace
         name = "standard input" if str(file) == "-" else file.name
-        title = f"{name} ({text.pluralize(len(snapshot.objects), 'object')} of {snapshot.taken:%Y-%m-%d %H:%M %Z})"
+        title = f"{name} ({text.pluralize(len(snapshot.objects), 'object')} as of {snapshot.taken:%Y-%m-%d %H:%M %Z})"
         run = check_result.evaluate_snapshot(
             snapshot, accepted, Run(store.new_run_id(), title, "", text.timestamp(snapshot.taken))
         )

@@ -44,7 +44,7 @@ def parse_seconds(text: str) -> float:
     """Parse a duration argument into seconds."""
     duration = durations.parse(text)
     if duration is None or duration > _MAX_SECONDS:
-        raise argparse.ArgumentTypeError(f"{text!r} is not a time like 90s, 20m or 1h30m")
+        raise argparse.ArgumentTypeError(f"{text!r} is not a time span like 90s, 20m or 1h30m")
     return duration
 
 

@@ -48,7 +48,7 @@ def add(commands: parsing.Commands) -> None:
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options. For safety, the inventory in the working directory is never used implicitly."""
     parser.set_defaults(interrupted=INTERRUPTED)
-    parsing.add(parser, "--inventory", help="the description of the cluster; required without --plan")
+    parsing.add(parser, "--inventory", help="the cluster's inventory file; required without --plan")
     parsing.add(parser, "--confirm-target", help="the cluster name, to confirm that it may be destroyed")
     parser.add_argument(
         "--confirm-plan", metavar="SHA256", help="the plan hash, as printed by a run without this option"
@@ -63,10 +63,10 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         help="with --resume: repeat the build procedure even if it completed, or skip it even if it did not",
     )
     parser.add_argument(
-        "--draft", type=parsing.path, metavar="FOLDER", help="print a draft of [rebuild] for this checkout"
+        "--draft", type=parsing.path, metavar="FOLDER", help="print a draft of the inventory's [rebuild] section for this Git checkout"
     )
     parser.add_argument(
-        "--ephemeral", action="append", metavar="LAYER", help="with --draft: a layer that a rebuild destroys"
+        "--ephemeral", action="append", metavar="LAYER", help="with --draft: a Terraform layer to destroy during a rebuild"
     )
     parser.add_argument(
         "--plan",

@@ -36,7 +36,7 @@ def add(commands: parsing.Commands) -> None:
     add_selection(parser, "conformance")
     add_suite(parser)
     parser.add_argument(
-        "--repository", type=parsing.path, metavar="FOLDER", help="the checkout for the repository checks"
+        "--repository", type=parsing.path, metavar="FOLDER", help="the Git checkout to run the repository checks on"
     )
     parser.add_argument(
         "--preflight",
@@ -44,14 +44,14 @@ def add(commands: parsing.Commands) -> None:
         help="only test the prerequisites of a run and report the missing ones",
     )
     parser.add_argument(
-        "--create-canaries", action="store_true", help="create the selected canaries that have no record yet"
+        "--create-canaries", action="store_true", help="create the data canary (persistent test data) of each selected scenario that has none recorded"
     )
     parser.add_argument(
         "--reset-canary",
         action="append",
         default=[],
         metavar="SCENARIO",
-        help="replace this scenario's canary with a new one (repeatable)",
+        help="replace this scenario's data canary with a new one (repeatable)",
     )
 
 

@@ -69,7 +69,7 @@ def add(commands: parsing.Commands) -> None:
         nargs="?",
         const="exercised",
         choices=("exercised", "answered", "ready"),
-        help="make the result unknown if a changed object has weaker evidence than this (default: exercised)",
+        help="report unknown unless every changed object was tested to at least this level (default: exercised)",
     )
     parser.add_argument(
         "--allow-data-loss",

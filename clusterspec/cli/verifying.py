@@ -139,7 +139,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
             reason = (
                 "interrupted"
                 if isinstance(error, KeyboardInterrupt)
-                else "no verdict: see the log of the job"
+                else "no verdict: see the CI job log"
             )
             for note in request.set_status(name, "error", reason):
                 print(note, file=sys.stderr)
@@ -297,7 +297,7 @@ def _evaluate_change(
 
 def _advise_on_scenarios(request: _VerifyRequest) -> str:
     if request.inventory is None:
-        return "Such scenarios need `clusterspec verify --inventory FILE`."
+        return "To run these scenarios, use `clusterspec verify --inventory FILE`."
     is_limited = request.given.profile not in {None, "conformance"}
     return "Omit --profile to run all affected scenarios." if is_limited else ""
 

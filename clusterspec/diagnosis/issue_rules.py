@@ -94,7 +94,7 @@ GIT_BRANCH_WRONG = Rule(
     summary="A GitRepository follows a missing branch, or a different branch than the inventory specifies.",
     remediation="Correct spec.ref.branch.",
     failing="The platform's source still follows a feature branch.",
-    harmless="Another source follows its own existing branch.",
+    harmless="An unrelated GitRepository follows a different branch, and that branch exists.",
 )
 DELETED_WHILE_IN_USE = Rule(
     "DeletedWhileInUse",
@@ -134,7 +134,7 @@ REDIRECT_URI_REJECTED = Rule(
         "If the application sends the correct redirect URI, register it with the identity provider. Otherwise, fix the "
         "application's public URL."
     ),
-    failing="The application has a new hostname, and its client still has the old one.",
+    failing="The application has a new hostname, but its OIDC client still has the old redirect URI.",
     harmless="The provider rejects a URI that a scenario altered on purpose.",
 )
 CLIENT_SECRET_REJECTED = Rule(

@@ -21,7 +21,7 @@ NAME_NOT_PUBLISHED = Rule(
     summary="Neither the primary name server nor the VPS has a record for a host.",
     remediation="Read the log of the controller that publishes DNS records, such as external-dns.",
     failing="external-dns has not written the record of a new Ingress.",
-    harmless="The primary has the record, and so does the VPS.",
+    harmless="Both the primary name server and the VPS have the DNS record.",
     shallow=True,
 )
 NAME_SERVER_SILENT = Rule(
@@ -37,7 +37,7 @@ ZONE_OUTDATED = Rule(
     summary="A DNS record exists on the primary name server, but is missing on the VPS.",
     remediation="Find out why the zone is not transferred from the primary.",
     failing="The VPS serves a zone that is a day old.",
-    harmless="Both servers have the record.",
+    harmless="Both name servers have the DNS record.",
     shallow=True,
 )
 WRONG_ADDRESS = Rule(

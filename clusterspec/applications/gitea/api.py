@@ -94,7 +94,7 @@ def account(
     """Return an account, or None if it does not exist. Its `source` is the ID of the login source."""
     subject = f"the account {username} of Gitea"
     if access is None:
-        raise build_response_error(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "administrator credentials are required")
     page = Walker(vantage, roots).get(
         f"https://{host}/api/v1/users/{quote(username, safe='')}", basic(access)
     )

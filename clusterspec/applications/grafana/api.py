@@ -86,7 +86,7 @@ def account(
     """Return an account, or None. Both server and organization administrators count as administrators."""
     subject = f"the account {username} of Grafana"
     if access is None:
-        raise build_response_error(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "administrator credentials are required")
     walker, headers = Walker(vantage, roots), basic(access)
     query = urlencode({"loginOrEmail": username})
     page = walker.get(f"https://{host}/api/users/lookup?{query}", headers)

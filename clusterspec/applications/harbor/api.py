@@ -88,7 +88,7 @@ def account(
     """Return an account, or None. The record omits permissions granted through an identity provider group."""
     subject = f"the account {username} of Harbor"
     if access is None:
-        raise build_response_error(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "administrator credentials are required")
     page = Walker(vantage, roots).get(f"https://{host}{_build_user_query(username)}", basic(access))
     for user in objects_of(page, subject, vantage):
         if user.get("username") == username:

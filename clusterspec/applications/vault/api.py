@@ -108,7 +108,7 @@ def account(
     """
     subject = f"the entity {username} of Vault"
     if access is None:
-        raise build_response_error(subject, vantage, "only an administrator may read it")
+        raise build_response_error(subject, vantage, "administrator credentials are required")
     client = _AdminClient(Walker(vantage, roots), host, access, subject)
     accessor = part(client.get("sys/auth"), MOUNT).get("accessor")
     if not accessor:

@@ -308,7 +308,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="leaderless-controller-manager",
         symptom="New namespaces get no ServiceAccount, workloads get no pods, and failed nodes stay Ready.",
-        cause="kube-controller-manager is not running on any node whose services could be listed.",
+        cause="kube-controller-manager is not running on any of the nodes that could be inspected.",
         remediation="Start the controller managers, and check their connection to the API.",
         matches=match_snapshot(nodes.Observations, _match_stopped_everywhere("kube-controller-manager")),
         object="Lease kube-system/kube-controller-manager",

@@ -200,7 +200,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="soa-mname-unknown",
         symptom="The SOA has the name server a.misconfigured.dns.server.invalid.",
-        observation="The SOA record names a primary that is not a name server in the inventory.",
+        observation="The primary name server in the SOA record (MNAME) is not listed in the inventory.",
         cause="The zone was created with the default value of default-soa-content in PowerDNS.",
         describes=messages.describe_soa_primary,
         remediation="Set default-soa-content, and correct the zone's SOA.",
@@ -287,7 +287,7 @@ KNOWN_ISSUES = define_issues(
         object="ClusterIssuer {acme.issuer}",
         reproduce="clusterspec lab run --profile conformance --fault tsig_key_renamed",
     ),
-    inspection="Compare `dig SOA {cluster.domain}` against {vips.dns} and against {vantages.vps.address}.",
+    inspection="Run `dig SOA {cluster.domain}` against {vips.dns} and {vantages.vps.address}, and compare the serials.",
 )
 
 

@@ -132,7 +132,7 @@ KNOWN_ISSUES = define_issues(
         observation="A commit that Flux applied is no longer on the branch.",
         cause="The branch was force-pushed.",
         remediation=(
-            "Find the lost commits (`git reflog`); push again those that were not dropped on purpose, and protect "
+            "Find the lost commits (`git reflog`); push any that were dropped by mistake, and protect "
             "the branch."
         ),
         finds=lambda evidence: [commit.branch for commit in evidence.facts(AppliedCommit) if not commit.kept],

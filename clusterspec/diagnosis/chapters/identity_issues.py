@@ -192,7 +192,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="hs256-no-signing-key",
-        symptom="Some applications reject every login; others accept tokens that they could have signed themselves.",
+        symptom="Some applications reject every login; others accept ID tokens signed with a shared secret.",
         observation="The client's ID tokens are signed with a symmetric (HMAC) algorithm.",
         cause="No signing key is configured for the client.",
         remediation="In the identity provider, configure a signing key and select RS256 for the OIDC client.",
@@ -225,7 +225,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="one-variable-two-meanings",
-        symptom="The login of one application redirects to an internal hostname; the others work.",
+        symptom="One application redirects its login to an internal hostname; other applications work.",
         observation="An application redirects its login to a host other than the identity provider.",
         cause="The application uses the same identity provider URL for internal API calls and for browser redirects.",
         remediation="Configure two identity provider URLs: the public URL for browsers and the internal URL for "

@@ -153,7 +153,7 @@ KNOWN_ISSUES = define_issues(
     "IPAddressPool {services.metallb.namespace}/*",
     KnownIssue(
         slug="pod-route-missing",
-        symptom="Applications time out between some nodes only.",
+        symptom="Pod-to-pod connections time out, but only between certain nodes.",
         observation="The node has no route to the pods of another node.",
         cause="The CNI agent is down, or another program deleted the route.",
         remediation=issue_rules.POD_ROUTE_MISSING.remediation,
@@ -165,7 +165,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="apiserver-to-pod-blocked",
         symptom="Webhooks time out and aggregated APIs are unavailable, although pods reach each other.",
-        cause="No control-plane node has a route to the pods of one of the workers.",
+        cause="One worker's pod CIDR has no route from any control-plane node.",
         remediation="Allow traffic from nodes to pods. In Cilium, check hostLegacyRouting, endpointRoutes and "
         "socketLB.",
         matches=match_snapshot(Observations, _are_pods_unreachable_from_api),

@@ -336,7 +336,7 @@ KNOWN_ISSUES = define_issues(
         observation="The node's clock is off by more than 60 s.",
         cause="The node's time synchronization (NTP) service is down or cannot reach its servers.",
         remediation="Start the time synchronization (NTP) service on the node; `talosctl time` shows the clock offset.",
-        inspection="On {name}, compare the time with that of another machine.",
+        inspection="Compare the clock on {name} with another machine's clock.",
         finds=find_in_snapshot(Observations, _find_skewed_clocks),
         about=("identity/*", "nodes/*", "certificates/*"),
         unproven="All lab machines share the host's clock.",
@@ -395,7 +395,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="kubelet-read-only-port",
-        symptom="Any client in the network can list the pods of a node, with their environment.",
+        symptom="Any client in the network can list the pods of a node, including their environment variables.",
         observation="A node accepted a connection on a port that should be closed.",
         cause="The kubelet's readOnlyPort is enabled.",
         remediation="Set readOnlyPort: 0.",

@@ -103,7 +103,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="mirror-without-fallback",
         symptom="After a power outage, no image can be pulled, including the image of the registry cache itself.",
-        cause="All endpoints of one of the node's registry mirrors are on the same host.",
+        cause="A registry mirror on the node has no fallback: all its endpoints are on the same host.",
         remediation="Add the upstream registry as the mirror's last endpoint, so that nodes can fall back to it.",
         matches=has_violation,
         finds=find_in_snapshot(Observations, _find_nodes_without_fallback),
@@ -130,7 +130,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="backup-schedule-rare",
-        symptom="The last snapshot is recent, but the next one is weeks away.",
+        symptom="The last backup snapshot is recent, but the next one is weeks away.",
         cause="The backup CronJob is not scheduled to run in the next 25 hours.",
         remediation="Restore a daily schedule.",
         matches=_is_schedule_too_infrequent,

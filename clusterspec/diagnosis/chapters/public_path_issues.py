@@ -163,7 +163,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="unknown-sni-leaks",
-        symptom="A website of the VPS is down; scanners reach the ingress controller with any SNI.",
+        symptom="A website hosted on the VPS is down; scanners reach the ingress controller with any SNI.",
         cause="The VPS forwards TLS connections with an unknown SNI to the ingress controller.",
         remediation="Make the local web server the default entry of the SNI map on the VPS.",
         matches=match_snapshot(
@@ -239,7 +239,7 @@ KNOWN_ISSUES = define_issues(
     ),
     KnownIssue(
         slug="public-path-too-wide",
-        symptom="Pages next to an intentionally public path, such as a webhook, are also served without a login.",
+        symptom="Pages that share a prefix with a public path, such as a webhook, are also served without a login.",
         observation="A path did not require a login, although an Ingress configures authentication for it.",
         cause="The path prefix that is exempt from authentication is too broad and also matches protected paths.",
         remediation=(

@@ -174,14 +174,14 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="sealedsecret-wrong-keypair",
         symptom="SealedSecrets are not decrypted after a rebuild; pods wait for their Secrets.",
-        observation="The sealing key pair does not match layer 00, or a SealedSecret cannot be decrypted.",
+        observation="The sealing key pair differs from the persistent key pair (layer 00), or a SealedSecret cannot be decrypted.",
         cause="The cluster lacks the key pair that the SealedSecrets were sealed with.",
         remediation=(
             "If only some SealedSecrets fail, seal them again. If all fail, restore the layer 00 key pair, and never "
             "replace it while Git has secrets sealed with it."
         ),
         inspection=(
-            "Run `kubectl get sealedsecrets -A`; one that fails alone may be sealed for another name or "
+            "Run `kubectl get sealedsecrets -A`; if only one fails, it may be sealed for another name or "
             "namespace."
         ),
         matches=match_snapshot(Observations, _may_have_wrong_key_pair),
@@ -195,7 +195,7 @@ KNOWN_ISSUES = define_issues(
             "kubeseal uses a key that exists only in this cluster; the next rebuild cannot decrypt new "
             "SealedSecrets."
         ),
-        observation="The cluster has sealing key pairs in addition to the one from layer 00.",
+        observation="The cluster has sealing key pairs in addition to the persistent key pair (layer 00).",
         cause="Key renewal is enabled, so the controller creates a new key pair every 30 days.",
         remediation=(
             "Turn renewal off, and seal the affected secrets again with the key of layer 00. Only then delete the "
@@ -209,7 +209,7 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="sealing-certificate-ending",
         symptom="kubeseal will soon refuse the sealing certificate.",
-        cause="The sealing certificate from layer 00 has expired or expires within 30 days.",
+        cause="The persistent sealing certificate (layer 00) has expired or expires within 30 days.",
         remediation="Renew the certificate with the same key.",
         matches=match_snapshot(Observations, _is_certificate_expiring),
         object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
