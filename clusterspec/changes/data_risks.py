@@ -54,7 +54,8 @@ SECOND_WRITER_ADDED = Rule(
 )
 BACKUP_USER_DIFFERS = Rule(
     "BackupUserDiffers",
-    summary="After a change, a backup CronJob runs with a different user and groups than the workload that writes the PVC.",
+    summary="After a change, a backup CronJob runs with a different user and groups than the workload that "
+    "writes the PVC.",
     remediation="Run the backup once to check that it can read the files, or run it as the application's user.",
     failing="An application writes as user 1000, and its backup now runs as user 65534.",
     harmless="The backup runs as root.",
@@ -189,7 +190,8 @@ def _check_replacement(ref: Ref, old: State, before: Fingerprint, now: Fingerpri
         }
         if abandoned := sorted({*old.mounts.values()} - kept):
             message = (
-                f"this workload replaces {ref}, but does not mount the data of {join_with_and(abandoned, _NAMES_SHOWN)}"
+                f"this workload replaces {ref}, but does not mount the data of "
+                f"{join_with_and(abandoned, _NAMES_SHOWN)}"
             )
             yield Finding.of(DATA_LOCATION_CHANGED, successor, message, related=(successor,))
 

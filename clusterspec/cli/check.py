@@ -132,7 +132,9 @@ def add_scope(parser: argparse.ArgumentParser, secrets: str) -> None:
 
 def _parse_namespace(text: str) -> str:
     if not re.fullmatch(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?", text):
-        raise argparse.ArgumentTypeError(f"the namespace {text!r} is not a name of lower-case letters, digits and hyphens")
+        raise argparse.ArgumentTypeError(
+            f"the namespace {text!r} is not a name of lower-case letters, digits and hyphens"
+        )
     return text
 
 

@@ -47,7 +47,9 @@ def add(commands: parsing.Commands) -> None:
     add_shell(add_lab_command("shell", "open a shell on a host, or run a command there", shell))
     add_lab_command("kubeconfig", "print the path of the administrator's kubeconfig", kubeconfig)
     add_lab_command(
-        "inventory", "print the path of the lab's inventory (with variants applied) to pass to `--inventory`", inventory
+        "inventory",
+        "print the path of the lab's inventory (with variants applied) to pass to `--inventory`",
+        inventory,
     )
     add_lab_command(
         "plan", "print the bootstrap units by layer, with dependencies and readiness checks", plan

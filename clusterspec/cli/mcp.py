@@ -45,7 +45,9 @@ def add(commands: parsing.Commands) -> None:
         help="how much check and verify read from Secrets; with `keys` the API server also sends the values, which "
         "are discarded (default: names)",
     )
-    parser.add_argument("--skill", action="store_true", help="print the agent skill file instead of starting the server")
+    parser.add_argument(
+        "--skill", action="store_true", help="print the agent skill file instead of starting the server"
+    )
     parser.set_defaults(optional_node=[], operators=[], disable=[], strict=False)
 
 

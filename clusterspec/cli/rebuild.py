@@ -63,10 +63,16 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         help="with --resume: repeat the build procedure even if it completed, or skip it even if it did not",
     )
     parser.add_argument(
-        "--draft", type=parsing.path, metavar="FOLDER", help="print a draft of the inventory's [rebuild] section for this Git checkout"
+        "--draft",
+        type=parsing.path,
+        metavar="FOLDER",
+        help="print a draft of the inventory's [rebuild] section for this Git checkout",
     )
     parser.add_argument(
-        "--ephemeral", action="append", metavar="LAYER", help="with --draft: a Terraform layer to destroy during a rebuild"
+        "--ephemeral",
+        action="append",
+        metavar="LAYER",
+        help="with --draft: a Terraform layer to destroy during a rebuild",
     )
     parser.add_argument(
         "--plan",

@@ -138,7 +138,11 @@ def _add_rbac_command(subcommands: parsing.Commands) -> None:
         "--profile", choices=ROLES, default=ROLES[0], help=f"the scenarios to allow (default: {ROLES[0]})"
     )
     parser.add_argument(
-        "run", nargs="?", type=parsing.path, metavar="RUN", help="grant the permissions that this saved run needed"
+        "run",
+        nargs="?",
+        type=parsing.path,
+        metavar="RUN",
+        help="grant the permissions that this saved run needed",
     )
     parser.add_argument(
         "--from-run",

@@ -36,7 +36,10 @@ def add(commands: parsing.Commands) -> None:
     add_selection(parser, "conformance")
     add_suite(parser)
     parser.add_argument(
-        "--repository", type=parsing.path, metavar="FOLDER", help="the Git checkout to run the repository checks on"
+        "--repository",
+        type=parsing.path,
+        metavar="FOLDER",
+        help="the Git checkout to run the repository checks on",
     )
     parser.add_argument(
         "--preflight",
@@ -44,7 +47,9 @@ def add(commands: parsing.Commands) -> None:
         help="only test the prerequisites of a run and report the missing ones",
     )
     parser.add_argument(
-        "--create-canaries", action="store_true", help="create the data canary (persistent test data) of each selected scenario that has none recorded"
+        "--create-canaries",
+        action="store_true",
+        help="create the data canary (persistent test data) of each selected scenario that has none recorded",
     )
     parser.add_argument(
         "--reset-canary",

@@ -137,9 +137,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
         except BaseException as error:
             # The text of an error may name addresses of the cluster, and a repository may be public.
             reason = (
-                "interrupted"
-                if isinstance(error, KeyboardInterrupt)
-                else "no verdict: see the CI job log"
+                "interrupted" if isinstance(error, KeyboardInterrupt) else "no verdict: see the CI job log"
             )
             for note in request.set_status(name, "error", reason):
                 print(note, file=sys.stderr)

@@ -74,7 +74,8 @@ KNOWN_ISSUES = define_issues(
         observation="The VPS serves the zone, but is not configured as its secondary name server.",
         cause="Zone transfers fail or are too infrequent, so DNS-01 records arrive late.",
         remediation="Find out why zone transfers to the VPS fail.",
-        inspection="Run `dig SOA {cluster.domain}` against {vips.dns} and {vantages.vps.address}, and compare the serials.",
+        inspection="Run `dig SOA {cluster.domain}` against {vips.dns} and {vantages.vps.address}, and compare the "
+        "serials.",
         matches=match_snapshot(dns.Observations, lambda snapshot: snapshot.frozen),
         object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault dns01_record_late",
@@ -112,7 +113,8 @@ KNOWN_ISSUES = define_issues(
             "selects."
         ),
         cause="Certificates were not reissued after a switch between staging and production.",
-        remediation="Set the ACME environment (staging or production) in one place, then reissue the certificates with `cmctl renew`.",
+        remediation="Set the ACME environment (staging or production) in one place, then reissue the certificates "
+        "with `cmctl renew`.",
         matches=has_violation,
         finds=find_in_snapshot(Observations, _find_wrong_environment_issuers),
         object="*",

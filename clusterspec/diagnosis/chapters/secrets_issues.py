@@ -174,7 +174,8 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="sealedsecret-wrong-keypair",
         symptom="SealedSecrets are not decrypted after a rebuild; pods wait for their Secrets.",
-        observation="The sealing key pair differs from the persistent key pair (layer 00), or a SealedSecret cannot be decrypted.",
+        observation="The sealing key pair differs from the persistent key pair (layer 00), or a SealedSecret "
+        "cannot be decrypted.",
         cause="The cluster lacks the key pair that the SealedSecrets were sealed with.",
         remediation=(
             "If only some SealedSecrets fail, seal them again. If all fail, restore the layer 00 key pair, and never "
