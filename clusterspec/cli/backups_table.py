@@ -53,7 +53,7 @@ def _describe_limits(backup: Copy) -> Iterator[str]:
         yield f"{backup.object} covers only {backup.part}"
     limits = [
         *([] if backup.where else ["the backup's Kubernetes objects do not specify a storage location"]),
-        *([] if backup.tried else ["clusterspec's support is untested against the real product"]),
+        *([] if backup.tried else ["support is untested against the real product"]),
     ]
     if limits:
         yield f"{backup.tool}: {'; '.join(limits)}"
