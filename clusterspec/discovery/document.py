@@ -39,7 +39,7 @@ PLACES: Mapping[str, str] = {
     "vps": "--ssh=USER@HOST finds it",
     "acme.production.roots": "needed if the CA is private",
     "acme.staging.roots": "needed to verify certificates of the staging environment",
-    "dns.parent_server": "one of the name servers of the parent zone",
+    "dns.parent_server": "one of the parent zone's name servers",
     "registry.mirrored": "the registry mirrors of the nodes; --talosconfig or --repository finds them",
     "registry.unseen": "small images with BusyBox that the registry has not cached yet",
     "identity.foreign_audience": "an optional scope of the identity provider",

@@ -321,7 +321,7 @@ def _suggest_test_images(facts_by_key: Mapping[str, Fact]) -> Iterator[Fact]:
             yield Fact(
                 "registry.unseen",
                 mirrored_images,
-                "example images; they must not be in the registry yet",
+                "example images; use images that the registry has not cached yet",
                 guess=True,
             )
 

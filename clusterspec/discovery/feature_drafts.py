@@ -53,7 +53,7 @@ def draft_features(
         problems = [*filter(None, map(_describe_problem, visits[host]))]
         drafts.notes.extend(problems)
         if not app.workloads and all(visit.outcome == "unclear" for visit in visits[host]):
-            drafts.notes.append(f"no feature for {host}: neither a workload nor a page was found")
+            drafts.notes.append(f"no feature for {host}: no workload or web page was found for this host")
             continue
         label = host.partition(".")[0]
         for name in _list_names(label if label_counts[label] == 1 else host):
@@ -86,7 +86,7 @@ def _list_names(preferred: str) -> Iterator[str]:
 
 
 def _describe_problem(visit: Visit) -> str:
-    consequence = {"broken": "fails until it is fixed", "unclear": "no scenario for this URL"}.get(
+    consequence = {"broken": "the scenario fails until this URL works", "unclear": "no scenario for this URL"}.get(
         visit.outcome
     )
     # A network error can quote the server, which must not add a line or a tag to the feature.

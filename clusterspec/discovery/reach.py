@@ -99,7 +99,7 @@ def discover_unreachable_endpoints(known: DiscoveredCluster, workstation: Workst
         yield Fact(
             PLACES_KEY,
             sorted(unreachable),
-            "unreachable from this machine; remove any that should be reachable",
+            "unreachable from this machine; remove an endpoint from this list if it should be reachable",
         )
 
 

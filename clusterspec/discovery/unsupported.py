@@ -15,14 +15,14 @@ from clusterspec.discovery.workloads import hosts_of
 
 _UNSUPPORTED_PRODUCTS: Mapping[str, str] = {
     "[metrics] describes only Prometheus": "cortex mimir thanos victoria-metrics vmselect vmsingle",
-    "[logs] describes only Loki and VictoriaLogs": "elasticsearch graylog openobserve opensearch",
-    "[traces] describes only Jaeger and Tempo": "victoria-traces zipkin",
-    "[gitops] describes only Flux; its objects are still checked": "argocd fleet-agent",
-    "[identity] describes only Keycloak and authentik; [sign_in] takes any provider": (
+    "[logs] supports only Loki and VictoriaLogs": "elasticsearch graylog openobserve opensearch",
+    "[traces] supports only Jaeger and Tempo": "victoria-traces zipkin",
+    "[gitops] supports only Flux; this tool's objects are still checked": "argocd fleet-agent",
+    "[identity] supports only Keycloak and authentik; [sign_in] works with any OIDC provider": (
         "authelia dex kanidm pocket-id zitadel"
     ),
     "Gitea is the only Git server with scenarios": "forgejo gitlab-ce gitlab-webservice-ce gogs",
-    "[registry] describes only Harbor and Distribution": "spegel zot zot-linux-amd64 zot-linux-arm64",
+    "[registry] supports only Harbor and Distribution": "spegel zot zot-linux-amd64 zot-linux-arm64",
     "[dns] describes only PowerDNS": "bind9 k8s_gateway knot technitium",
     "[[pools]] describes only MetalLB": "kube-vip-cloud-provider purelb",
 }

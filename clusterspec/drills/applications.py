@@ -56,9 +56,9 @@ class Application:
 
     def __str__(self) -> str:
         isolation_note = (
-            "a NetworkPolicy stopped its connections"
+            "isolated by a NetworkPolicy"
             if self.is_isolated
-            else "not isolated, as the inventory allows"
+            else "not isolated, as drills.without_isolation allows"
         )
         return f"a copy of {self.workload} is ready; {isolation_note}"
 

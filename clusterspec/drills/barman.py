@@ -50,7 +50,7 @@ def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref)
         )
     store = Ref("ObjectStore", ref.namespace, name)
     if not (manifest := site.get(store, _API_VERSION)):
-        raise rules.failed(store, NOT_FOUND, "it does not exist, and the restore needs it")
+        raise rules.failed(store, NOT_FOUND, "the restore needs this object, but it does not exist")
     return manifest["spec"]
 
 

@@ -61,16 +61,16 @@ _KNOWN_ERRORS = (
     (
         "no backup found with ID",
         rules.BACKUP_MISSING,
-        "its object store lacks the newest completed backup",
+        "the newest completed backup is missing from the object store",
     ),
     (
         "first needed WAL",
         rules.BACKUP_DAMAGED,
         "its object store lacks the WAL segment at the start of the newest backup",
     ),
-    ("An error occurred (403)", rules.REPOSITORY_UNREADABLE, "its object store refuses the credential"),
-    ("Can't connect to cloud provider", rules.REPOSITORY_UNREADABLE, "its object store does not answer"),
-    ("barman-cloud-backup-list", rules.REPOSITORY_UNREADABLE, "its object store cannot be read"),
+    ("An error occurred (403)", rules.REPOSITORY_UNREADABLE, "the backup object store refuses the credential"),
+    ("Can't connect to cloud provider", rules.REPOSITORY_UNREADABLE, "the backup object store does not answer"),
+    ("barman-cloud-backup-list", rules.REPOSITORY_UNREADABLE, "the backup object store cannot be read"),
 )
 """Maps text in operator and barman-cloud errors to a rule and a message."""
 _MISSING_WAL_ADVICE = "Find out why the WAL was deleted or not archived. Then take a new backup."
@@ -289,7 +289,7 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
     if reference.get("kind") == "ImageCatalog":
         catalog = Ref("ImageCatalog", namespace, reference["name"])
         if not (manifest := site.get(catalog, _API_VERSION)):
-            raise rules.failed(catalog, NOT_FOUND, "it does not exist, and the restore needs it")
+            raise rules.failed(catalog, NOT_FOUND, "the restore needs this object, but it does not exist")
         reference["name"] = site.new_name("catalog")
         site.create(
             {
@@ -331,7 +331,7 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
     phase = (
         f"{status.get('phase', 'no status from the operator yet')} {status.get('phaseReason', '')}".strip()
     )
-    reason = f'the timeout "restored" expired; the restored Cluster reports: {phase}\n{site.warnings()}'
+    reason = f'the restore timed out (`timeouts.restored`); the restored Cluster reports: {phase}\n{site.warnings()}'
     raise CannotObserve("the recovery", "the restore test's namespace", reason.strip())
 
 

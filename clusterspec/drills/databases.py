@@ -134,7 +134,7 @@ def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
     arguments = (dump.unpack, f"{folder}/{dump.file}", "yes" if dump.is_archive else "")
     process = _run(shell, dump.engine, dump.database, script, *arguments)
     if "ARCHIVE ENDS" in process.stderr:
-        message = f"pg_restore cannot read its dump {dump.file} to the end"
+        message = f"pg_restore cannot read the dump {dump.file} to the end"
         raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
     if process.returncode == NO_PROGRAM:
         message = f"the database server's image lacks either the database client or {dump.unpack.split()[0]}"

@@ -192,7 +192,7 @@ class Drill:
         if workload is None and self.copy.server:
             return self.copy.server
         if workload is not None and workload not in self.copy.origin.snapshot.objects:
-            raise rules.failed(workload, NOT_FOUND, "it does not exist, but the restore test refers to it")
+            raise rules.failed(workload, NOT_FOUND, "the restore test refers to this workload, but it does not exist")
         restored = {
             copy.origin.data.ref: copy.files.claim for copy in self.copies if copy.files and not copy.dump
         }
@@ -246,7 +246,7 @@ def _find_data(snapshot: Snapshot, name: str) -> Data:
     if not slash:
         raise ValueError(f'write "NAMESPACE/{name}", as `clusterspec backups` lists it')
     if not snapshot.knows("PersistentVolumeClaim", namespace):
-        raise CannotObserve(f"the PVCs in {namespace}", "the workstation", "they could not be listed")
+        raise CannotObserve(f"the PVCs in {namespace}", "the workstation", "the PVCs could not be listed")
     suggestions = difflib.get_close_matches(name, data_by_name, n=1)
     message = f"there is no such PVC or database{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
     raise rules.failed(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
@@ -258,7 +258,7 @@ def _origins(snapshot: Snapshot, data_set: Data, plan: str, path: str) -> list[O
     if not backups and data_set.doubt:
         raise CannotObserve(f"the backups of {data_set.ref}", "the workstation", data_set.doubt)
     if not backups:
-        message = f"nothing called {plan} backs it up" if plan else "nothing backs it up"
+        message = f"no backup named {plan} covers this data" if plan else "nothing backs it up"
         raise rules.failed(data_set.ref, rules.NOT_BACKED_UP, message)
     backups.sort(key=lambda backup: backup.last_success or "", reverse=True)
     return [Origin(snapshot, data_set, backup, path) for backup in backups]

@@ -63,7 +63,7 @@ def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") ->
         if (fnmatchcase(file[1], f"*{pattern}") if pattern else _DUMP_FILE_NAME.search(file[1]))
     ]
     if pattern and not dump_files:
-        raise rules.failed(plan, rules.BACKUP_MISSING, f"none of its {len(files)} files matches {pattern}")
+        raise rules.failed(plan, rules.BACKUP_MISSING, f"none of the backup's {len(files)} files matches {pattern}")
     if not dump_files and files[1:]:
         raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the step')
     seconds, path, size = (dump_files or files)[-1]
@@ -85,9 +85,9 @@ def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     if tail.returncode == NO_PROGRAM:
         raise CannotDrill(f"the image of {plan} has no {unpack.split()[0]} to unpack {file}")
     if tail.stderr.strip():
-        raise rules.failed(plan, rules.DUMP_TRUNCATED, f"its dump {file} cannot be fully decompressed")
+        raise rules.failed(plan, rules.DUMP_TRUNCATED, f"the dump {file} cannot be fully decompressed")
     if not tail.stdout.strip():
-        raise rules.failed(plan, rules.BACKUP_EMPTY, f"its dump {file} is empty")
+        raise rules.failed(plan, rules.BACKUP_EMPTY, f"the dump {file} is empty")
     head = shell(_HEAD_SCRIPT, unpack, path).stdout
     if head.startswith("PGDMP"):
         # The custom archive format needs no check here, because pg_restore detects truncation.
@@ -95,7 +95,7 @@ def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     for engine, beginning, end in _DUMP_MARKERS:
         if beginning in head:
             if end not in tail.stdout:
-                message = f"its dump {file} is truncated: it does not end with “{end}”"
+                message = f"the dump {file} is truncated: it does not end with “{end}”"
                 raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
             database = _DATABASE_HEADER.search(head)
             return Dump(file, unpack, engine, database[1] if database else "", written=modified_at)

@@ -51,7 +51,7 @@ def create(site: Site, preflight_pvc: Files, pvc_names: Sequence[str], user: int
     site.create({"apiVersion": _API_VERSION, "kind": "Job", "metadata": {"name": name}, "spec": spec})
     if job := site.get(Ref("Job", site.namespace, name), _API_VERSION):
         return job
-    raise CannotObserve(f"the Job {name}", "the restore test's namespace", "it has just been deleted")
+    raise CannotObserve(f"the Job {name}", "the restore test's namespace", "the Job was deleted right after it was created")
 
 
 def wait_for(site: Site, job: JsonObject, preflight_pvc: Files) -> None:
@@ -66,7 +66,7 @@ def wait_for(site: Site, job: JsonObject, preflight_pvc: Files) -> None:
         return [pod["metadata"]["name"] for pod in job_pods if is_running(_CONTAINER)(pod)]
 
     if not (names := site.wait(list_running_pods, bool, "the disk watchdog runs", "volume_mounted")):
-        reason = f"its pod does not start\n{site.warnings()}"
+        reason = f"the watchdog pod did not start\n{site.warnings()}"
         raise CannotObserve("the disk watchdog", "the restore test's namespace", reason.strip())
     site.scratch.discard_volumes()
     site.watches.append(

@@ -163,7 +163,7 @@ def _find_server(drill: Drill) -> Server:
         if server := started_server(drill, application):
             return server
     raise ValueError(
-        "no MariaDB, MySQL or PostgreSQL server runs on the copy: start its application first, "
+        "no MariaDB, MySQL or PostgreSQL server runs on the restored data: start its application first, "
         'or write `in the SQLite file "PATH"`'
     )
 
@@ -212,7 +212,7 @@ def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Findin
     if intercepting_page := visit.interception.description:
         # A login shows nothing about the restored data, so the backup is not blamed.
         raise CannotObserve(
-            f"the page {path}", "the restore test", f"the request ends at {intercepting_page}"
+            f"the page {path}", "the restore test", f"the request was intercepted by {intercepting_page}"
         )
     return [] if visit.has(text) else _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
 

@@ -140,12 +140,12 @@ class Repository:
         elif arguments[0] == "snapshots":
             rule, message = (
                 rules.REPOSITORY_UNREADABLE,
-                "its repository cannot be read from the restore test's namespace",
+                "the backup repository cannot be read from the restore test's namespace",
             )
         else:
             rule, message = (
                 rules.BACKUP_DAMAGED,
-                "the files in its newest snapshot cannot be listed",
+                "the files in the newest restic snapshot cannot be listed",
             )
         raise rules.failed(self.plan, rule, message, _extract_messages(process.stderr))
 
@@ -161,7 +161,7 @@ class Repository:
             snapshots = require_object_list(json.loads(self._read("snapshots")) or [])
         except ValueError as error:
             raise CannotObserve(
-                "the snapshots", "the restore test's pod", f"restic printed no list: {error}"
+                "the snapshots", "the restore test's pod", f"`restic snapshots` did not print a JSON list: {error}"
             ) from None
         matching_snapshots = self._select_snapshots(snapshots, path)
         if not matching_snapshots:
@@ -179,7 +179,7 @@ class Repository:
             size = json.loads(self._read("stats", name).splitlines()[-1])["total_size"]
         if not size:
             raise rules.failed(
-                self.plan, rules.BACKUP_EMPTY, f"its newest snapshot, {name} of {taken}, has no data"
+                self.plan, rules.BACKUP_EMPTY, f"its newest snapshot, {name} taken at {taken}, has no data"
             )
         if not self.access.folder:
             return ResticSnapshot(name, taken, size)
@@ -246,7 +246,7 @@ class Repository:
                 self.shell('chown "$1" "$2"', stored.owner, target)
             return
         self.require_readable(stored)
-        message = f"its snapshot {stored.id} can be read, but was not written to the new volume"
+        message = f"restic snapshot {stored.id} can be read, but was not written to the new volume"
         raise rules.failed(self.plan, rules.RESTORE_FAILED, message, process.stderr)
 
     def require_readable(self, snapshot: ResticSnapshot) -> None:
@@ -257,7 +257,7 @@ class Repository:
             read = self._run("dump", snapshot.id, str(snapshot.inside), output=">/dev/null")
         if read.returncode:
             self._read("snapshots")
-            message = f"its newest snapshot, {snapshot.id} of {snapshot.taken}, cannot be read completely"
+            message = f"its newest snapshot, {snapshot.id} taken at {snapshot.taken}, cannot be read completely"
             raise rules.failed(self.plan, rules.BACKUP_DAMAGED, message, read.stderr)
 
 

@@ -99,7 +99,7 @@ def _restore_restic_snapshot(site: Site, origin: Origin, access: Access) -> Copy
     restic.Repository(backup_ref, access, shell).restore(
         snapshot, str(PurePosixPath(RESTORED, snapshot.below))
     )
-    restore_pods.require_data(files, f"its newest snapshot, {snapshot.id} of {snapshot.taken},")
+    restore_pods.require_data(files, f"its newest snapshot, {snapshot.id} taken at {snapshot.taken},")
     copy = Copy(origin, snapshot.taken, f"the snapshot {snapshot.id}", files)
     if access.folder:
         return copy
@@ -116,7 +116,7 @@ def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
     process = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
     if process.returncode:
         raise rules.failed(
-            backup_ref, rules.RESTORE_FAILED, f"its dump {file} was not copied", process.stderr
+            backup_ref, rules.RESTORE_FAILED, f"the dump {file} could not be copied from the backup storage", process.stderr
         )
     taken = datetime.fromtimestamp(mtime, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))

@@ -132,7 +132,7 @@ class Site:
         """Fetch the current manifest of an object in a snapshot. Raises CannotObserve if it was deleted."""
         if manifest := self.get(ref, snapshot.get(ref).get("apiVersion", "v1")):
             return manifest
-        raise CannotObserve(str(ref), self.api.vantage.name, "it has just been deleted")
+        raise CannotObserve(str(ref), self.api.vantage.name, "the object was deleted during the restore test")
 
     def copy_object(
         self, kind: str, namespace: str, name: str, keys: Collection[str] = (), *, optional: bool = False
@@ -149,7 +149,7 @@ class Site:
         if manifest is None:
             if optional:
                 return object_name
-            raise rules.failed(source, NOT_FOUND, "it does not exist, and the restore needs it")
+            raise rules.failed(source, NOT_FOUND, "the restore needs this object, but it does not exist")
         if manifest.get("type") == _SERVICE_ACCOUNT_TOKEN_TYPE:
             raise CannotDrill(
                 f"{source} is a ServiceAccount token, which a restored application must not have"

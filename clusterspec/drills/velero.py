@@ -55,7 +55,7 @@ _KNOWN_ERRORS = (
     ("content not found", rules.BACKUP_DAMAGED, "part of the newest backup is missing from the repository"),
     ("object not found", rules.BACKUP_DAMAGED, "part of the newest backup is missing from the repository"),
     ("invalid checksum", rules.BACKUP_DAMAGED, "the newest backup cannot be read completely"),
-    ("error to initialize data path", rules.REPOSITORY_UNREADABLE, "its repository cannot be opened"),
+    ("error to initialize data path", rules.REPOSITORY_UNREADABLE, "the backup repository cannot be opened"),
 )
 """Maps text in Velero and Kopia errors to a rule and a message."""
 _DAMAGED_BACKUP_ADVICE = (
@@ -114,7 +114,7 @@ def _find_newest_run(origin: Origin) -> tuple[Ref, str]:
         if backup_record.data == pvc
     }
     if not starts:
-        raise rules.failed(backup.plan, rules.BACKUP_MISSING, "it has no completed run")
+        raise rules.failed(backup.plan, rules.BACKUP_MISSING, "the backup has no completed run")
     return max(starts.items(), key=lambda pair: pair[1])
 
 
@@ -151,7 +151,7 @@ def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
     if upload is None and any(uncertainties):
         raise CannotDrill(max(uncertainties))
     if upload is None:
-        message = f"its newest completed run, {run.name}, has no upload of {pvc}"
+        message = f"its newest completed run, {run.name}, did not upload {pvc}"
         raise rules.failed(plan, rules.BACKUP_MISSING, message)
     if not part(upload, "status").get("snapshotID"):
         raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} stored nothing because {pvc} was empty")

@@ -225,7 +225,7 @@ def detect_certificate_chain(service: str, by: str) -> Gate[Target]:
         }
         return bool(handshakes) and trusted_environments == ({by} if by else set())
 
-    return _make_gate(f"the website of {service} presents a chain from {by or 'an unknown CA'}", observe)
+    return _make_gate(f"the website of {service} presents a certificate chain from {by or 'an unknown CA'}", observe)
 
 
 def detect_powerdns_setting(key: str, value: str) -> Gate[Target]:
@@ -457,4 +457,4 @@ def detect_undelivered_alert(name: str) -> Gate[Target]:
     def observe(target: Target) -> bool:
         return any(alert.failed and alert.name == name for alert in flux.alerts(target_access.api(target)))
 
-    return _make_gate("an Alert did not reach its provider", observe)
+    return _make_gate("a Flux Alert was not delivered to its Provider", observe)

@@ -107,7 +107,7 @@ def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
         shell, now = site.for_namespace(namespace).shell(place), int(time.time())
         if ready and (container_time := _read_clock(shell)):
             return Original(namespace, place.pod, mounts, start.earlier(now - container_time), shell)
-    reason = "no container that mounts it has a shell and `date`" if candidates else "no pod mounts it"
+    reason = "no container that mounts the PVC has a shell and `date`" if candidates else "no pod mounts it"
     raise CannotDrill(f"{data.ref} cannot be compared with its copy: {reason}")
 
 

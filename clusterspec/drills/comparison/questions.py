@@ -34,7 +34,7 @@ _REQUEST_SECONDS = 60.0
 def _get_restored_files(drill: Drill, *, require_unmodified: bool = False) -> tuple[Files, Shell]:
     copy = drill.copy
     if copy.files is None or copy.dump:
-        raise ValueError(f"the backup of {copy.origin.data.ref} is a database: compare its rows")
+        raise ValueError(f"the backup of {copy.origin.data.ref} is a database: use a step that compares rows instead of files")
     if require_unmodified and _is_application_started(drill):
         raise ValueError(
             "a running application changes the restored files: move this step before the application is started"
@@ -73,7 +73,7 @@ def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "
     if server is None:
         if database:
             raise ValueError(
-                f"no server has the database {database}: start its application on the copy first"
+                f"no server has the database {database}: start its application on the restored data first"
             )
         files_and_shell = _get_restored_files(drill, require_unmodified=True)
         return originals.read(

@@ -98,7 +98,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         if original is None:
             raise _NotComparable("the production database itself does not pass `pragma quick_check`")  # noqa: TRY301
         if restored_file.is_amid_write:
-            raise _NotComparable("it was copied during a transaction, which only its application can undo")  # noqa: TRY301
+            raise _NotComparable("the file was copied mid-transaction, and only its application can roll that back")  # noqa: TRY301
         copy = _read_tables(apply_wal(restored_file.file, restored_file.log or b""))
     except _NotComparable as error:
         result.doubts.append(f"{name} is not compared: {error}")
@@ -118,7 +118,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         and restored_file.log is None
         and last_write_time < tree_pair.start
     )
-    hint = f"the file is older than the backup, and has no {name}-wal beside it" if is_stale else ""
+    hint = f"the file was last written before the backup, and its write-ahead log {name}-wal is missing" if is_stale else ""
     databases = Databases(
         name, original, copy, tree_pair.start, last_write_time * is_stale, has_one_writer=True, hint=hint
     )
@@ -138,11 +138,11 @@ def _fetch(tree: Tree, path: str) -> _Fetched:
         sum(tree.entries[file_path].size for file_path in (path, f"{path}-wal") if file_path in tree.entries)
         > _MAX_BYTES
     ):
-        raise _NotComparable(f"it is larger than {size(_MAX_BYTES)}")
+        raise _NotComparable(f"the file is larger than {size(_MAX_BYTES)}")
     for _ in range(_ATTEMPTS):
         process = tree.shell(_FETCH_SCRIPT, tree.to_container_path(path))
         if process.returncode == NO_PROGRAM:
-            raise _NotComparable("an image lacks `gzip`, `base64` or `md5sum`")
+            raise _NotComparable("the container image lacks `gzip`, `base64` or `md5sum`")
         if process.returncode:
             continue
         try:
@@ -153,7 +153,7 @@ def _fetch(tree: Tree, path: str) -> _Fetched:
         # Readers also create empty WALs. A WAL that disappeared meanwhile was checkpointed into the file.
         if len(mtimes := times.split()[: 1 + bool(log)]) > bool(log):
             return _Fetched(file, log, tuple(map(int, mtimes)), journal.strip() != "0")
-    raise _NotComparable("it cannot be read, or is written continuously")
+    raise _NotComparable("the file cannot be read, or is written continuously")
 
 
 def apply_wal(content: bytes, log: bytes) -> bytes:
@@ -217,7 +217,7 @@ def _read_tables(content: bytes) -> dict[str, Table] | None:
             ).fetchall()
         except sqlite3.OperationalError as error:
             raise _NotComparable(
-                f"SQLite {sqlite3.sqlite_version} cannot open it ({error.sqlite_errorname})"
+                f"SQLite {sqlite3.sqlite_version} cannot open the file ({error.sqlite_errorname})"
             ) from None
         except sqlite3.DatabaseError:
             return None

@@ -123,7 +123,7 @@ SECRET_REFRESHED_YEARLY = Fault(
 ONE_CACHE_SKIPPED = Fault(
     slug="one_cache_skipped",
     kind=files.FileChanged(on="first worker", paths=(_QUAY_MIRROR_CONFIG,), changes=_WRONG_CA_REPLACEMENT),
-    says="the first worker does not trust the cache's certificate for one registry, and bypasses the cache",
+    says="the first worker does not trust the registry cache's certificate for one registry, and bypasses the cache",
     cause="ImageNotCached",
     object="Registry quay.example",
     must_fail=(_PROXY_PROJECT_SCENARIO,),

@@ -145,7 +145,7 @@ STAGING_UNREACHABLE = Fault(
     slug="staging_unreachable",
     # Pause Pebble, because stopping it would discard its root certificate.
     kind=process.ProgramInterrupted("pebble-staging", "internet", by="pause"),
-    says="the inactive ACME environment does not respond",
+    says="the unused ACME environment (staging or production) does not respond",
     cause="AccountNotRegistered",
     object="ClusterIssuer {acme.issuer}",
     must_fail=("certificates/switch",),

@@ -406,7 +406,7 @@ ALERT_UNDELIVERED = Fault(
             _add_kustomization("unheard"),
         )
     ),
-    says="an Alert names a server that does not exist",
+    says="a Flux Alert sends notifications to a server that does not exist",
     cause="alert-undelivered",
     object="Alert {gitops.namespace}/unheard",
     must_fail=("alerts-delivered",),

@@ -338,7 +338,7 @@ ADMIN_GROUP_FORGOTTEN = Fault(
         },
         rolls=_GITEA,
     ),
-    says="Gitea has an empty group as its admin group",
+    says="Gitea's admin group is set to a group without members",
     cause="admin-group-forgotten",
     object="Application gitea",
     must_fail=tuple(f"{scenario}[Gitea]" for scenario in _ADMIN_GROUP_SCENARIOS),

@@ -63,7 +63,7 @@ RESERVED_POOLS_GIVEN_AWAY = Fault(
             _set_auto_assign("services", enabled=False),
         )
     ),
-    says="the reserved pools assign their addresses automatically, and the shared one only on request",
+    says="autoAssign is enabled on the reserved MetalLB pools and disabled on the shared pool",
     cause="reserved-pool-open",
     object="IPAddressPool {services.metallb.namespace}/{pool of dns}",
     must_fail=(

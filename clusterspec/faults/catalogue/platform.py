@@ -92,7 +92,7 @@ SNAPSHOTS_EMPTY = Fault(
             for job in _SNAPSHOT_CRON_JOBS
         )
     ),
-    says="the snapshots are empty files",
+    says="the backup snapshots are empty files",
     cause="backup-useless",
     object="CronJob of the backups",
     must_fail=("platform/restore_drill",),

@@ -112,7 +112,7 @@ ETCD_QUOTA_NEAR = Fault(
     may_fail=_BOOTSTRAP_RERUN_FEATURE,
     shows=Gate(
         lambda target: etcd.has_low_quota(target, "third control-plane node"),
-        "the member runs with the lower quota",
+        "the etcd member runs with the reduced storage quota",
         bool,
     ),
     alone=True,

@@ -52,7 +52,7 @@ class FaultKind(ABC):
         """Return the memo: the original state of each place, and the objects whose reconciliation to suspend."""
         saved = {place: self._save(target, place) for place in self._where(target)}
         if not saved:
-            raise LookupError(f"{target.name} has nothing that {self} could change")
+            raise LookupError(f"{target.name} has no object or host to which the fault {self} applies")
         reconcilers = [reconciler for place in saved for reconciler in self._reconcilers(target, place)]
         return {"was": saved, "held": reconcilers}
 

@@ -62,7 +62,7 @@ class AgentConfigured(Change):
     @property
     def places(self) -> frozenset[str]:
         """The resource that no other active fault may change: the Cilium agent on the selected node."""
-        return frozenset({f"the agent of Cilium on {self.on}"})
+        return frozenset({f"the Cilium agent on {self.on}"})
 
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""

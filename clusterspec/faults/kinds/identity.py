@@ -112,7 +112,7 @@ class ProviderChanged(Change):
                 (step for step in list_login_steps(admin) if get_step_name(step) == name[0]), None
             )
         if resource is None:
-            raise OSError(f"the provider has no {self.of}")
+            raise OSError(f"the identity provider has no {self.of}")
         return resource
 
 

@@ -375,7 +375,7 @@ def send(target: Target, method: str, path: str, body: Json | None, *, fine: tup
         raise CannotObserve(path, "the operator's workstation", str(reply))
     if reply.status not in _OK and reply.status not in fine:
         # The error must not contain the values of a Secret.
-        body_description = "a body that is not shown" if "/secrets" in path else json.dumps(body)
+        body_description = "a redacted request body" if "/secrets" in path else json.dumps(body)
         raise OSError(f"{method} {path} with {body_description}: {refusal(reply)}")
 
 

@@ -46,7 +46,7 @@ class ProgramInterrupted(FaultKind):
         return (
             None
             if target_access.processes(target)
-            else "the programs of this target cannot be stopped or paused"
+            else "this target does not support stopping or pausing services"
         )
 
     def _where(self, target: Target) -> Iterable[str]:
@@ -142,7 +142,7 @@ class PoweredOff(Change):
         return (
             None
             if target_access.power(target)
-            else "the machines of this target cannot be switched on or off"
+            else "this target does not support powering machines on or off"
         )
 
     def _where(self, target: Target) -> Iterable[str]:

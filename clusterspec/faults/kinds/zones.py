@@ -253,7 +253,7 @@ def query_serial(target: Target, which: str) -> int:
     answer = query(target.vantages[vantage_name], str(server), inventory.cluster.domain, "SOA")
     soa = serials.soa(answer) if isinstance(answer, Answer) else None
     if soa is None:
-        raise CannotObserve(f"the serial of the {which}", target.vantages[vantage_name].name, str(answer))
+        raise CannotObserve(f"the SOA serial on the {which}", target.vantages[vantage_name].name, str(answer))
     return soa.serial
 
 

@@ -24,7 +24,7 @@ WEBHOOK_STOPS_PODS = Rule(
     summary="A fail-closed admission webhook has no ready pod, so evicted pods could not be recreated.",
     remediation="Fix the webhook's unready pods, or delete the webhook if its application was uninstalled.",
     failing="The program behind a webhook for all new pods was uninstalled.",
-    harmless="That webhook has `failurePolicy: Ignore`.",
+    harmless="A webhook without a ready pod has `failurePolicy: Ignore`.",
     check="admission",
     needs=("Namespace", "Pod", "Service"),
 )

@@ -155,7 +155,7 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, pvcs: tuple[Ref, ..
             copied.doubt for plan, copied in copies.items() if copied.doubt and not backups[plan].guess
         )
         doubts += (
-            f"the runs of {plan} were not read"
+            f"the backup runs of {plan} were not read"
             for plan, backup in backups.items()
             if backup.last_success is None
         )

@@ -82,7 +82,7 @@ def describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) ->
         return part, (
             f"the data is on {join_with_and(sorted(data_nodes))}, but {job} may have read that path on another node"
         )
-    return part or (f"the files of 1 of {len(data_nodes)} nodes" if len(data_nodes) > 1 else ""), ""
+    return part or (f"the files from 1 of {len(data_nodes)} nodes" if len(data_nodes) > 1 else ""), ""
 
 
 def find_uploaded(snapshot: Snapshot, upload: JsonObject) -> list[Ref]:

@@ -79,7 +79,7 @@ def explain_unlisted_schedules(snapshot: Snapshot, cluster: Ref) -> str:
     if item is None or snapshot.knows("ScheduledBackup", cluster.namespace):
         return ""
     if last := max(time_at(item, entry_of(item).last_success), _newest_in_store(snapshot, cluster) or ""):
-        return f"its status reports a backup at {last}, but ScheduledBackups were not listed"
+        return f"the database's status reports a backup at {last}, but ScheduledBackups were not listed"
     is_set_up = table(item, "spec", "backup") or table(item, "spec").get("plugins")
     return "ScheduledBackups were not listed" if is_set_up else ""
 

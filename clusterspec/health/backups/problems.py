@@ -39,7 +39,7 @@ BACKUP_HANGS = Rule(
     summary="A backup has been running ten times longer than earlier runs, or for a day if their duration is unknown.",
     remediation=f"Find out what the backup is waiting for: {DESCRIBE}",
     failing="A nightly Velero Backup that normally takes five minutes is still in progress after twenty hours.",
-    harmless="The same Backup is in progress after two hours.",
+    harmless="A nightly Velero Backup is still in progress after two hours.",
     check="backups",
     grace=6 * 3600,
 )
@@ -67,7 +67,7 @@ BACKUP_DESTINATION_MISSING = Rule(
     summary="The destination of a backup, or its credential, does not exist.",
     remediation="Set up the destination.",
     failing="The Secret in `restic.repository` of a ReplicationSource was deleted.",
-    harmless="The user may not list Secrets.",
+    harmless="The user has no permission to list Secrets.",
     check="backups",
     grace=600,
 )
@@ -210,7 +210,7 @@ def _check_retention(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         yield Finding.of(
             BACKUP_EXPIRES,
             backup.plan,
-            f"it last ran at {backup.last_start}, and none of its Backups is left",
+            f"the schedule last ran at {backup.last_start}, but none of its Backups exists any more",
             remediation="Start a backup now, and find out whether the earlier Backups expired or were deleted.",
             latent=True,
             young=snapshot.age(backup.last_start) < BACKUP_EXPIRES.grace,
@@ -324,7 +324,7 @@ def _check_replaced_source(snapshot: Snapshot, dataset: Data) -> Iterator[Findin
                 yield Finding.of(
                     BACKUP_SOURCE_REPLACED,
                     own_plans[0],
-                    f"it backs up {dataset.ref}, which nothing mounts; "
+                    f"it backs up {dataset.ref}, which no pod mounts; "
                     f"{workload} now uses {successor.ref}, which has no backup",
                     remediation=f"Back up {successor.ref} instead.",
                     related=(dataset.ref, successor.ref, workload),

@@ -290,7 +290,7 @@ def _derive_state(
 
 def _list_notes(dataset: Data) -> Iterator[str]:
     if dataset.destination_of:
-        yield f"it stores the backups of {join_with_and([*map(str, dataset.destination_of)])}"
+        yield f"this volume stores the backups of {join_with_and([*map(str, dataset.destination_of)])}"
     if any(backup.schedules for backup, _ in dataset.whole_copies):
         return
     yield from filter(None, (dataset.guess, dataset.doubt))

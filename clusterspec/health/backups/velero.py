@@ -314,7 +314,7 @@ def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, pvc: Ref) -> Iterato
         and not snapshot.knows(kind, namespace)
         and (not by_node_agent or _running_pods(snapshot, pvc))
     ):
-        doubt = f"{kind} objects were not read, so it is unknown whether {run.object} includes it"
+        doubt = f"{kind} objects were not read, so it is unknown whether {run.object} includes this PVC"
     if doubt:
         yield replace(_build_evidence(snapshot, run, pvc), doubt=doubt)
 
