@@ -86,9 +86,10 @@ def _list_names(preferred: str) -> Iterator[str]:
 
 
 def _describe_problem(visit: Visit) -> str:
-    consequence = {"broken": "the scenario fails until this URL works", "unclear": "no scenario for this URL"}.get(
-        visit.outcome
-    )
+    consequence = {
+        "broken": "the scenario fails until this URL works",
+        "unclear": "no scenario for this URL",
+    }.get(visit.outcome)
     # A network error can quote the server, which must not add a line or a tag to the feature.
     detail = "".join(char if char.isprintable() and char != "@" else " " for char in visit.detail)
     return f"{consequence}: {visit.url} ({detail[:_MAX_PROBLEM_LENGTH]})" if consequence else ""

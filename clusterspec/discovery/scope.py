@@ -44,7 +44,9 @@ def read_permitted_scope(
         if not otherwise:
             notes.append(f"the user may not list the pods of all namespaces, so only {namespace} is checked")
     if _is_namespace_missing(api, namespace):
-        raise UserError(f"the cluster has no namespace {namespace}", "list the namespaces with `kubectl get namespaces`")
+        raise UserError(
+            f"the cluster has no namespace {namespace}", "list the namespaces with `kubectl get namespaces`"
+        )
     try:
         return take(namespace), notes
     except CannotObserve as error:

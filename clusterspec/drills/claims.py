@@ -52,7 +52,8 @@ def choose_storage_class(site: Site, source_class_name: str) -> str:
     configured_class = site.inventory.drills.storage_class
     if configured_class and configured_class not in classes:
         raise ValueError(
-            f"drills.storage_class is {configured_class}, but that StorageClass does not exist or cannot provision volumes"
+            f"drills.storage_class is {configured_class}, but that StorageClass does not exist or "
+            "cannot provision volumes"
         )
     defaults = [
         name

@@ -68,8 +68,16 @@ _KNOWN_ERRORS = (
         rules.BACKUP_DAMAGED,
         "its object store lacks the WAL segment at the start of the newest backup",
     ),
-    ("An error occurred (403)", rules.REPOSITORY_UNREADABLE, "the backup object store refuses the credential"),
-    ("Can't connect to cloud provider", rules.REPOSITORY_UNREADABLE, "the backup object store does not answer"),
+    (
+        "An error occurred (403)",
+        rules.REPOSITORY_UNREADABLE,
+        "the backup object store refuses the credential",
+    ),
+    (
+        "Can't connect to cloud provider",
+        rules.REPOSITORY_UNREADABLE,
+        "the backup object store does not answer",
+    ),
     ("barman-cloud-backup-list", rules.REPOSITORY_UNREADABLE, "the backup object store cannot be read"),
 )
 """Maps text in operator and barman-cloud errors to a rule and a message."""
@@ -331,7 +339,7 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
     phase = (
         f"{status.get('phase', 'no status from the operator yet')} {status.get('phaseReason', '')}".strip()
     )
-    reason = f'the restore timed out (`timeouts.restored`); the restored Cluster reports: {phase}\n{site.warnings()}'
+    reason = f"the restore timed out (`timeouts.restored`); the restored Cluster reports: {phase}\n{site.warnings()}"
     raise CannotObserve("the recovery", "the restore test's namespace", reason.strip())
 
 

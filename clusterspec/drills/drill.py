@@ -117,13 +117,15 @@ class Drill:
         """
         snapshot = self._snapshot()
         data_set = _find_data(snapshot, name)
-        return restorers.restore_in_place(self.site, _origins(snapshot, data_set, "", "")[0], variables or {})
+        return restorers.restore_in_place(
+            self.site, _list_restore_sources(snapshot, data_set, "", "")[0], variables or {}
+        )
 
     def _origins(self, name: str, plan: str, path: str) -> list[Origin]:
         snapshot = self._snapshot()
         data_set = _find_data(snapshot, name)
         self.tried.append(data_set.ref)
-        return _origins(snapshot, data_set, plan, path)
+        return _list_restore_sources(snapshot, data_set, plan, path)
 
     def _register_copy(self, copy: Copy) -> Copy:
         self.copies.append(copy)
@@ -192,7 +194,9 @@ class Drill:
         if workload is None and self.copy.server:
             return self.copy.server
         if workload is not None and workload not in self.copy.origin.snapshot.objects:
-            raise rules.failed(workload, NOT_FOUND, "the restore test refers to this workload, but it does not exist")
+            raise rules.failed(
+                workload, NOT_FOUND, "the restore test refers to this workload, but it does not exist"
+            )
         restored = {
             copy.origin.data.ref: copy.files.claim for copy in self.copies if copy.files and not copy.dump
         }
@@ -252,7 +256,7 @@ def _find_data(snapshot: Snapshot, name: str) -> Data:
     raise rules.failed(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
 
 
-def _origins(snapshot: Snapshot, data_set: Data, plan: str, path: str) -> list[Origin]:
+def _list_restore_sources(snapshot: Snapshot, data_set: Data, plan: str, path: str) -> list[Origin]:
     """Return the data's backups, the most recently successful first."""
     backups = [backup for backup in data_set.backups if plan in {"", backup.plan.name}]
     if not backups and data_set.doubt:

@@ -63,7 +63,9 @@ def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") ->
         if (fnmatchcase(file[1], f"*{pattern}") if pattern else _DUMP_FILE_NAME.search(file[1]))
     ]
     if pattern and not dump_files:
-        raise rules.failed(plan, rules.BACKUP_MISSING, f"none of the backup's {len(files)} files matches {pattern}")
+        raise rules.failed(
+            plan, rules.BACKUP_MISSING, f"none of the backup's {len(files)} files matches {pattern}"
+        )
     if not dump_files and files[1:]:
         raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the step')
     seconds, path, size = (dump_files or files)[-1]

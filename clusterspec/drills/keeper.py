@@ -51,7 +51,9 @@ def create(site: Site, preflight_pvc: Files, pvc_names: Sequence[str], user: int
     site.create({"apiVersion": _API_VERSION, "kind": "Job", "metadata": {"name": name}, "spec": spec})
     if job := site.get(Ref("Job", site.namespace, name), _API_VERSION):
         return job
-    raise CannotObserve(f"the Job {name}", "the restore test's namespace", "the Job was deleted right after it was created")
+    raise CannotObserve(
+        f"the Job {name}", "the restore test's namespace", "the Job was deleted right after it was created"
+    )
 
 
 def wait_for(site: Site, job: JsonObject, preflight_pvc: Files) -> None:

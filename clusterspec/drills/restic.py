@@ -161,7 +161,9 @@ class Repository:
             snapshots = require_object_list(json.loads(self._read("snapshots")) or [])
         except ValueError as error:
             raise CannotObserve(
-                "the snapshots", "the restore test's pod", f"`restic snapshots` did not print a JSON list: {error}"
+                "the snapshots",
+                "the restore test's pod",
+                f"`restic snapshots` did not print a JSON list: {error}",
             ) from None
         matching_snapshots = self._select_snapshots(snapshots, path)
         if not matching_snapshots:
@@ -257,7 +259,9 @@ class Repository:
             read = self._run("dump", snapshot.id, str(snapshot.inside), output=">/dev/null")
         if read.returncode:
             self._read("snapshots")
-            message = f"its newest snapshot, {snapshot.id} taken at {snapshot.taken}, cannot be read completely"
+            message = (
+                f"its newest snapshot, {snapshot.id} taken at {snapshot.taken}, cannot be read completely"
+            )
             raise rules.failed(self.plan, rules.BACKUP_DAMAGED, message, read.stderr)
 
 

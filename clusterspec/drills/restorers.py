@@ -116,7 +116,10 @@ def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
     process = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
     if process.returncode:
         raise rules.failed(
-            backup_ref, rules.RESTORE_FAILED, f"the dump {file} could not be copied from the backup storage", process.stderr
+            backup_ref,
+            rules.RESTORE_FAILED,
+            f"the dump {file} could not be copied from the backup storage",
+            process.stderr,
         )
     taken = datetime.fromtimestamp(mtime, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))

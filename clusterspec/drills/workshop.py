@@ -239,7 +239,9 @@ class RestorePods:
         place = self._start_pod(pvc_name, folder, sub_path, is_copy=True)
         shell = site.shell(place)
         if (files := shell(_FIND_FIRST_FILE_SCRIPT.format(""), _PVC_ROOT_PATH)).stdout:
-            raise CannotDrill(f"a new volume of the StorageClass {class_name} has files already, so restoring into it is unsafe")
+            raise CannotDrill(
+                f"a new volume of the StorageClass {class_name} has files already, so restoring into it is unsafe"
+            )
         if files.returncode or "not found" in files.stderr:
             raise CannotDrill(
                 f"the image {self._image['image']} cannot list a volume: {files.stderr.strip()}"

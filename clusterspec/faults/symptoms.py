@@ -225,7 +225,9 @@ def detect_certificate_chain(service: str, by: str) -> Gate[Target]:
         }
         return bool(handshakes) and trusted_environments == ({by} if by else set())
 
-    return _make_gate(f"the website of {service} presents a certificate chain from {by or 'an unknown CA'}", observe)
+    return _make_gate(
+        f"the website of {service} presents a certificate chain from {by or 'an unknown CA'}", observe
+    )
 
 
 def detect_powerdns_setting(key: str, value: str) -> Gate[Target]:

@@ -94,7 +94,11 @@ def _fetch_items(get: Get, path: str, name: str, date: str) -> dict[str, float |
             return dates
         next_url = urlsplit(link[1])
         path = f"{next_url.path or urlsplit(path).path}?{next_url.query}"
-    raise CannotObserve(f"the page {path}", "the restore test", f"the application's item list has more than {_MAX_PAGES} pages")
+    raise CannotObserve(
+        f"the page {path}",
+        "the restore test",
+        f"the application's item list has more than {_MAX_PAGES} pages",
+    )
 
 
 def _find_items(value: object, fields: set[str]) -> Iterator[dict[str, Any]]:

@@ -34,7 +34,9 @@ _REQUEST_SECONDS = 60.0
 def _get_restored_files(drill: Drill, *, require_unmodified: bool = False) -> tuple[Files, Shell]:
     copy = drill.copy
     if copy.files is None or copy.dump:
-        raise ValueError(f"the backup of {copy.origin.data.ref} is a database: use a step that compares rows instead of files")
+        raise ValueError(
+            f"the backup of {copy.origin.data.ref} is a database: use a step that compares rows instead of files"
+        )
     if require_unmodified and _is_application_started(drill):
         raise ValueError(
             "a running application changes the restored files: move this step before the application is started"

@@ -52,7 +52,7 @@ class Column(NamedTuple):
     key_position: int = 0
 
 
-class _Selected(NamedTuple):
+class _SelectedRows(NamedTuple):
     """The rows read from a table.
 
     Attributes:
@@ -223,14 +223,14 @@ def _list_index_columns(columns: Sequence[Column]) -> list[str]:
     return [names[position] for position in itertools.takewhile(names.__contains__, itertools.count(1))]
 
 
-def _parse_rows(lines: Sequence[Sequence[str]]) -> _Selected:
+def _parse_rows(lines: Sequence[Sequence[str]]) -> _SelectedRows:
     rows = {
         key: Row(content, _parse_int(number), tables.parse_date(date))
         for key, content, number, date, _ in lines
         if key
     }
     count = next((int(content) for key, content, *_ in lines if not key), None)
-    return _Selected(rows, count, {key: int(writer) for key, *_, writer in lines if writer})
+    return _SelectedRows(rows, count, {key: int(writer) for key, *_, writer in lines if writer})
 
 
 class MariaDB(Server):

@@ -50,7 +50,7 @@ class _NotComparable(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class _Fetched:
+class _FetchedDatabase:
     """A database file and its WAL, if any.
 
     Attributes:
@@ -98,7 +98,9 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         if original is None:
             raise _NotComparable("the production database itself does not pass `pragma quick_check`")  # noqa: TRY301
         if restored_file.is_amid_write:
-            raise _NotComparable("the file was copied mid-transaction, and only its application can roll that back")  # noqa: TRY301
+            raise _NotComparable(
+                "the file was copied mid-transaction, and only its application can roll that back"
+            )  # noqa: TRY301
         copy = _read_tables(apply_wal(restored_file.file, restored_file.log or b""))
     except _NotComparable as error:
         result.doubts.append(f"{name} is not compared: {error}")
@@ -118,7 +120,11 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         and restored_file.log is None
         and last_write_time < tree_pair.start
     )
-    hint = f"the file was last written before the backup, and its write-ahead log {name}-wal is missing" if is_stale else ""
+    hint = (
+        f"the file was last written before the backup, and its write-ahead log {name}-wal is missing"
+        if is_stale
+        else ""
+    )
     databases = Databases(
         name, original, copy, tree_pair.start, last_write_time * is_stale, has_one_writer=True, hint=hint
     )
@@ -133,7 +139,7 @@ def _decompress(text: str) -> bytes:
     return zlib.decompress(base64.b64decode(text), wbits=31)
 
 
-def _fetch(tree: Tree, path: str) -> _Fetched:
+def _fetch(tree: Tree, path: str) -> _FetchedDatabase:
     if (
         sum(tree.entries[file_path].size for file_path in (path, f"{path}-wal") if file_path in tree.entries)
         > _MAX_BYTES
@@ -152,7 +158,7 @@ def _fetch(tree: Tree, path: str) -> _Fetched:
             continue
         # Readers also create empty WALs. A WAL that disappeared meanwhile was checkpointed into the file.
         if len(mtimes := times.split()[: 1 + bool(log)]) > bool(log):
-            return _Fetched(file, log, tuple(map(int, mtimes)), journal.strip() != "0")
+            return _FetchedDatabase(file, log, tuple(map(int, mtimes)), journal.strip() != "0")
     raise _NotComparable("the file cannot be read, or is written continuously")
 
 

@@ -279,6 +279,8 @@ def list_trees(original: Original, files: Files, reader: Shell, scope: Scope) ->
         reader, [Mount(files.folder, str(PurePosixPath("/", files.sub_path)))], "the restore test's pod"
     )
     if restored_tree.unread:
-        raise CannotObserve("the restored files", "the restore test's pod", "some restored directories cannot be listed")
+        raise CannotObserve(
+            "the restored files", "the restore test's pod", "some restored directories cannot be listed"
+        )
     original_tree = list_files(original.shell, original.mounts, str(original))
     return Trees(original_tree, restored_tree, original.start.seconds, scope)

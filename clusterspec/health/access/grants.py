@@ -138,7 +138,11 @@ def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
                     ANONYMOUS_ACCESS if anonymous else GRANTED_TO_EVERY_ACCOUNT,
                     ref,
                     f"{role.kind} {role.name} allows {audience} to {_describe_permissions(excessive_rules[0])}"
-                    + ("; the binding is part of the Kubernetes distribution" if is_distribution_default else ""),
+                    + (
+                        "; the binding is part of the Kubernetes distribution"
+                        if is_distribution_default
+                        else ""
+                    ),
                     *(
                         Evidence(f"rule of {role}", rule_text(rule))
                         for rule in excessive_rules[1:_MAX_RULES_SHOWN]

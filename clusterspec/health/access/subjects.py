@@ -59,7 +59,10 @@ def find_misdirected_bindings(
             yield Finding.of(
                 SUBJECT_NOT_FOUND,
                 binding,
-                f"the binding names {subject}, which does not exist; {workload} runs as {service_account} and is denied access",
+                (
+                    f"the binding names {subject}, which does not exist; {workload} runs as "
+                    f"{service_account} and is denied access"
+                ),
                 log,
                 remediation=f"If the role is meant for {service_account}, correct the subject: "
                 f"`{binding.kubectl('edit')}`",

@@ -146,7 +146,9 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     message = text_at(snapshot.get(last_run.object), "status.conditions[Completed].message")
     left_out: list[LeftOut] = []
     if _has_ephemeral_repository(snapshot, last_run):
-        reason = "the K8up storage backend is a directory inside the backup pod, which is deleted with the pod"
+        reason = (
+            "the K8up storage backend is a directory inside the backup pod, which is deleted with the pod"
+        )
         left_out += (
             LeftOut(pvc, last_run.object, reason, "Mount a persistent volume at the backend's path.")
             for pvc in missing_pvcs
@@ -234,7 +236,9 @@ def _list_read_errors(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, 
         job = owner(snapshot, log.pod)
         for name, count in k8up_logs.errors(log.text).items():
             subject = f"PVC {name}" if name else "one of its PVCs"
-            reason = f"the backup log reports {pluralize(count, 'error')} while reading the files of {subject}"
+            reason = (
+                f"the backup log reports {pluralize(count, 'error')} while reading the files of {subject}"
+            )
             for source in _list_source_pvcs(snapshot, run, snapshot.get(job)) if job else ():
                 if name in {"", source}:
                     yield Ref(CLAIM, run.object.namespace, source), reason, log
