@@ -87,7 +87,7 @@ def _list_names(preferred: str) -> Iterator[str]:
 
 def _describe_problem(visit: Visit) -> str:
     consequence = {
-        "broken": "the scenario fails until this URL works",
+        "broken": "the scenario fails until it is fixed",
         "unclear": "no scenario for this URL",
     }.get(visit.outcome)
     # A network error can quote the server, which must not add a line or a tag to the feature.

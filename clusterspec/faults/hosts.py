@@ -44,7 +44,7 @@ def select_one(target: Target, selector: str) -> str:
     """Return the name of the single host that matches a selector. Raises LookupError otherwise."""
     names = select(target, selector)
     if len(names) != 1:
-        raise LookupError(f"the selector {selector!r} matches {len(names)} hosts; expected exactly one")
+        raise LookupError(f"the selector {selector!r} means {len(names)} hosts; expected exactly one")
     return names[0]
 
 

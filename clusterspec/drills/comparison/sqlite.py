@@ -98,9 +98,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         if original is None:
             raise _NotComparable("the production database itself does not pass `pragma quick_check`")  # noqa: TRY301
         if restored_file.is_amid_write:
-            raise _NotComparable(
-                "the file was copied mid-transaction, and only its application can roll that back"
-            )  # noqa: TRY301
+            raise _NotComparable("the file was copied mid-transaction; only its application can roll back")  # noqa: TRY301
         copy = _read_tables(apply_wal(restored_file.file, restored_file.log or b""))
     except _NotComparable as error:
         result.doubts.append(f"{name} is not compared: {error}")
@@ -121,7 +119,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         and last_write_time < tree_pair.start
     )
     hint = (
-        f"the file was last written before the backup, and its write-ahead log {name}-wal is missing"
+        f"the file was last written before the backup, and has no write-ahead log {name}-wal beside it"
         if is_stale
         else ""
     )
