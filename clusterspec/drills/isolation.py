@@ -107,7 +107,7 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
         )
         reached = polls[-1] or (polls[-2] if len(polls) > 1 else [*targets])
         if len(reached) == len(targets):
-            reason = "the CNI plugin does not enforce NetworkPolicies"
+            reason = "the CNI plugin does not enforce a NetworkPolicy"
         elif reached:
             reason = f"despite its NetworkPolicy, a pod reaches {join_with_and(reached)}"
         elif foreign := _foreign_policies(site, pod):
