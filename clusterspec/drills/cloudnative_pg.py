@@ -339,7 +339,7 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
     phase = (
         f"{status.get('phase', 'no status from the operator yet')} {status.get('phaseReason', '')}".strip()
     )
-    reason = f"the timeout \"restored\" expired; the restored Cluster reports: {phase}\n{site.warnings()}"
+    reason = f'the timeout "restored" expired; the restored Cluster reports: {phase}\n{site.warnings()}'
     raise CannotObserve("the recovery", "the restore test's namespace", reason.strip())
 
 
