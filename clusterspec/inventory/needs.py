@@ -261,7 +261,7 @@ def _require_backups(inventory: Inventory) -> None:
 
 def _require_conventions(inventory: Inventory) -> None:
     if not inventory.conventions:
-        raise _Lacks("it is a convention of the roadmap's platform (cluster.conventions)")
+        raise _Lacks("it is a convention (a platform-specific check) that is not enabled (cluster.conventions)")
 
 
 def _require_etcd(inventory: Inventory) -> None:
@@ -390,7 +390,7 @@ def _require_udp(vantage_name: str, inventory: Inventory) -> None:
 
 def _require_absent(section: str, inventory: Inventory) -> None:
     if not explain_first_unmet(inventory, [section]):
-        raise _Lacks(f"the inventory has [{section}], so it is not planned but built")
+        raise _Lacks(f"the inventory has [{section}], and this scenario applies only without that section")
 
 
 WITH_VALUE: Mapping[str, WithValue] = {

@@ -63,4 +63,4 @@ class Cause:
     change: Change | None = None
 
     def __str__(self) -> str:
-        return f"{self.certainty}: {self.finding or f'no object behind {self.start} shows a failure'}"
+        return f"{self.certainty}: {self.finding or f'no dependency of {self.start} shows a failure'}"

@@ -131,7 +131,7 @@ def _check_renewal_loop(
         f"its certificate is valid for {_format_duration(period.lifetime)} and due for renewal "
         f"{_format_duration(period.due)} "
         f"into that period{setting_note}, so it is reissued continuously{limit}",
-        remediation=f"Remove its {field}: it is then renewed after two thirds of its lifetime."
+        remediation=f"Remove its {field}, so that the certificate is renewed after two thirds of its lifetime."
         if field
         else "",
         level="problem" if exceeds_rate_limit or loops else "warning",

@@ -33,7 +33,7 @@ CERTIFICATE_EXPIRED = Rule(
 CERTIFICATE_FOR_OTHER_NAMES = Rule(
     "CertificateForOtherNames",
     summary="The certificate of an Ingress does not cover its host.",
-    remediation="Add the host to its Certificate, or name a Secret whose certificate covers it.",
+    remediation="Add the host to the Certificate's dnsNames, or use a Secret whose certificate covers the host.",
     failing="`shop.example.org` is served with a certificate for `wiki.example.org`.",
     harmless="`shop.example.org` is served with a certificate for `*.example.org`.",
     check="references",
@@ -59,7 +59,7 @@ AUTHORITY_REPLACED = Rule(
 )
 AUTHORITY_ENDS_FIRST = Rule(
     "AuthorityEndsFirst",
-    summary="A private CA expires within a month, before a certificate that it has signed is renewed.",
+    summary="A private CA expires within a month, before one of the certificates it issued is due for renewal.",
     remediation="Renew the CA, then reissue its certificates.",
     failing="The CA expires in 9 days, but a certificate that it signed is not due for renewal for 200 days.",
     harmless="The CA expires in 9 days, and the certificate that it signed is due for renewal in 5 days.",

@@ -110,7 +110,7 @@ def _check_readiness(subject: Ref, item: JsonObject) -> Finding | None:
     )
     failure = ready if ready.get("status") == "False" else next(failed, ready)
     reason, message = str(failure.get("reason") or ""), str(failure.get("message", ""))
-    advice = "Fix the error in the message. The controller's log has details."
+    advice = "Fix the error reported in the object's status. The controller's log has details."
     return Finding.of(
         CONDITION_FAILED if reason else NOT_READY, subject, message, reason=reason, remediation=advice
     )

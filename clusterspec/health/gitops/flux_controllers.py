@@ -24,6 +24,6 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
                 SCALED_TO_ZERO,
                 ref,
                 "this Flux controller is scaled to 0, so its objects are not reconciled",
-                remediation=f"If this is unintended: `{ref.kubectl('scale', '--replicas=1')}`",
+                remediation=f"If this is unintended, scale it up: `{ref.kubectl('scale', '--replicas=1')}`",
                 check="flux",
             )

@@ -66,7 +66,7 @@ HOST_CLAIMED_TWICE = Rule(
     "HostClaimedTwice",
     summary="Two Ingresses of one class send the same host and path to different Services.",
     remediation="Change the host or path in one of the two Ingresses.",
-    failing="A copied Ingress keeps the host of its original.",
+    failing="An Ingress was copied without changing its host.",
     harmless="The second Ingress is a canary.",
     former_reasons=("PathInTwoIngresses",),
     check="references",
@@ -134,7 +134,7 @@ def _check_duplicate_hosts(snapshot: Snapshot) -> Iterator[Finding]:
             if older != ingress and service != backend.target:
                 message = (
                     f"{backend.host}{backend.path} is also claimed by {older}, "
-                    f"which is older and leads to {service}"
+                    f"which is older and routes to {service}"
                 )
                 yield Finding.of(HOST_CLAIMED_TWICE, ingress, message, related=(older,))
 
@@ -256,7 +256,7 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     yield Finding.of(
         NO_INGRESS_CLASS,
         ingress,
-        f"it names no class, and {explanation}" + (", so no controller serves it" if confirmed else ""),
+        f"it specifies no IngressClass, and {explanation}" + (", so no controller serves it" if confirmed else ""),
         *(
             Evidence(
                 f"arguments of {ref}", "no argument makes the controller watch Ingresses without a class"
@@ -281,7 +281,7 @@ def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     is_unserved = _is_class_unserved(snapshot, manifest)
     if name in declared:
         if is_unserved:
-            message = f"no controller has given an address to any Ingress of its class {name}"
+            message = f"no controller has assigned an address to any Ingress of class {name}"
             yield Finding.of(CLASS_NOT_SERVED, ingress, message, suspect=True)
     elif not declared_class(manifest):
         confirmed = (
@@ -290,7 +290,7 @@ def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
         yield Finding.of(
             UNKNOWN_INGRESS_CLASS,
             ingress,
-            f"its annotation {CLASS_ANNOTATION} names the class {name}, and there is only {join_with_and(declared)}",
+            f"its annotation {CLASS_ANNOTATION} names the class {name}, but the cluster only has IngressClass {join_with_and(declared)}",
             check=None if confirmed else "other",
             suspect=not confirmed,
         )

@@ -18,7 +18,7 @@ from clusterspec.jsonobjects import JsonObject, table, tables
 
 PREFIX_STRIPPED = Rule(
     "PrefixStripped",
-    summary="An ingress-nginx rewrite strips the path prefix under which the backend serves its probe.",
+    summary="An ingress-nginx rewrite strips the path prefix that the backend expects, according to its probe path.",
     remediation="Remove the rewrite, or configure the application to serve at /.",
     failing="`/maps` is rewritten to `/`, and the pod is probed at `/maps/`.",
     harmless="`/maps` is rewritten to `/`, and the pod is probed at `/`.",
@@ -99,7 +99,7 @@ def _check_public_urls(
                 workload,
                 f"{variable['name']} sends links and callbacks to {hosts[0]}, "
                 f"but visitors reach it at {backend.host}",
-                remediation=f"Set {variable['name']} to an address at {backend.host}.",
+                remediation=f"Set {variable['name']} to a URL on {backend.host}.",
                 related=(ingress,),
                 aside=True,
             )

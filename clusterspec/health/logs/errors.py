@@ -133,7 +133,7 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) ->
                 snapshot,
                 log,
                 final_error_groups,
-                "is still running and blocks the next Job after this error",
+                "is still running after an error and blocks the next Job",
                 JOB_HANGS,
             )
     # Skip controllers: they do not log successful retries, so their last error may be resolved.

@@ -28,7 +28,7 @@ from clusterspec.text import join_with_and
 NO_ADDRESS = Rule(
     "NoAddress",
     summary="A LoadBalancer Service has no external address.",
-    remediation="Free or add an address in the pool, or fix the load balancer's controller.",
+    remediation="Free or add an IP address in the load balancer's address pool, or fix its controller.",
     failing="The Service has had no address for ten minutes.",
     harmless="The Service was created five seconds ago.",
     check="services",
@@ -40,7 +40,7 @@ NOT_A_LOAD_BALANCER = Rule(
     summary="A Service has an annotation that requests a load balancer address, but its type is ClusterIP.",
     remediation="Set its type to LoadBalancer, or remove the annotation.",
     failing="The only Service of a namespace has `metallb.io/loadBalancerIPs` and no type.",
-    harmless="A chart has given the annotation to all its Services, and one is a LoadBalancer.",
+    harmless="A chart sets the address annotation on all its Services, and one is a LoadBalancer.",
     check="services",
     level="warning",
     needs=("Service",),
@@ -49,7 +49,7 @@ NOT_ADVERTISED = Rule(
     "NotAdvertised",
     summary="MetalLB has given a Service an address that no node announces.",
     remediation="Add the IPAddressPool to an L2Advertisement or a BGPAdvertisement.",
-    failing="The only L2Advertisement names another pool.",
+    failing="The only L2Advertisement lists a different IPAddressPool.",
     harmless="The L2Advertisement lists no pools, so it applies to all of them.",
     check="services",
     needs=("Service", "IPAddressPool", "L2Advertisement"),
@@ -86,7 +86,7 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     if exhausted_pools:
         message += f", and no free address is left in {join_with_and([*map(str, exhausted_pools)])}"
     if balancers:
-        message += f"; it gets one when a pod of {balancers[0]} is ready"
+        message += f"; an address is assigned when a pod of {balancers[0]} is ready"
         remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
     elif failed_conditions:
         remediation = "Read its status and Events: `kubectl describe`"

@@ -90,5 +90,5 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
             if absent := [
                 f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= first_unused_ordinal
             ]:
-                message = f"{variable['name']} names {join_with_and(absent)}, but spec.replicas is {replicas}"
+                message = f"{variable['name']} lists {join_with_and(absent)}, but spec.replicas is {replicas}"
                 yield Finding.of(MEMBER_ABSENT, ref, message)

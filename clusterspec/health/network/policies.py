@@ -22,7 +22,7 @@ BLOCKS_TRAFFIC = Rule(
     summary="A connection failed, and a NetworkPolicy denies it (if the CNI plugin enforces NetworkPolicies).",
     remediation="If this traffic is intended, allow it in a NetworkPolicy.",
     failing="A website fails, and a NetworkPolicy denies all ingress to its pods.",
-    harmless="The policy admits every namespace on that port.",
+    harmless="The NetworkPolicy allows traffic to the port from every namespace.",
     level="warning",
     needs=("NetworkPolicy", "Pod"),
 )

@@ -55,7 +55,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(
                 NAME_REFUSED,
                 service,
-                "the cluster's DNS refuses its name",
+                "the cluster DNS returns an error for its hostname",
                 next(iter(failures[service].values())),
                 level="problem",
                 because=(config_map,),

@@ -49,8 +49,8 @@ PROTOCOL_MISMATCH = Rule(
 SCRAPE_PORT_NOT_FOUND = Rule(
     "ScrapePortNotFound",
     summary="The `prometheus.io/port` annotation is set to the Service port, but Prometheus scrapes the pods directly.",
-    remediation="Set the annotation to the port of the container.",
-    failing="The annotation is 80, and the pods listen on 9090.",
+    remediation="Set the prometheus.io/port annotation to the container port.",
+    failing="`prometheus.io/port` is 80, and the pods listen on 9090.",
     harmless="The annotation is 9090.",
     check="services",
     level="warning",
@@ -221,7 +221,7 @@ class Ports:
             for number, protocol in {*names, *_get_probed_ports(pod)}
         )
         return (
-            f"its port {port['port']} leads to targetPort {_get_target_port(port)[0]}, but it selects "
+            f"its port {port['port']} maps to targetPort {_get_target_port(port)[0]}, but it selects "
             f"the pods of {workload}, "
             + (f"which only expose {join_with_and(ports)}" if ports else "which declare no port")
         )

@@ -38,10 +38,10 @@ from clusterspec.text import join_with_and
 
 NO_READY_ENDPOINTS = Rule(
     "NoReadyEndpoints",
-    summary="A Service has no ready pod; only a warning if nothing needs it and its workload is scaled to zero.",
+    summary="A Service has no ready pod. This is only a warning if the Service is unused and its workload is scaled to zero.",
     remediation="Get its pods ready.",
     failing="The only pod behind a Service crashes.",
-    harmless="One of its two pods is ready, and the other is starting.",
+    harmless="One of a Service's two pods is ready, and the other is starting.",
     check="services",
     needs=("Service", "Pod"),
 )
@@ -251,7 +251,7 @@ class Service:
             f"{join_with_and([*map(str, workloads)])} has no pod"
             + ", since it is scaled to zero" * bool(scaled),
             *(service_errors or connection_errors)[-1:],
-            remediation=f"If this is unintended: `{scaled[0].kubectl('scale', '--replicas=1')}`"
+            remediation=f"If this is unintended, scale up the workload: `{scaled[0].kubectl('scale', '--replicas=1')}`"
             if scaled
             else None,
             check=None if needed or scaled else "other",

@@ -59,7 +59,7 @@ def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
         and part(volume, "spec", "nodeAffinity")
         and node_fit.find_volume_nodes(snapshot, ref) == [node]
     ]
-    message = "it is cordoned, and takes no new pods"
+    message = "it is cordoned, so no new pods are scheduled on it"
     if local_volumes:
         message += f"; the pod that uses {local_volumes[0]} cannot start on any other node"
     return Finding.of(

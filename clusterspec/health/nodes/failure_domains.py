@@ -28,7 +28,7 @@ STOPS_WITH_DOMAIN = Rule(
     "(`cluster.failure_domains`).",
     remediation="Add a replica, or a node that can run the workload, in another failure domain.",
     failing="The only pod of a Deployment has its volume on a node of the zone `home`.",
-    harmless="Its pod has no volume, and the zone `cloud` has room for it.",
+    harmless="A Deployment's pod has no volume, and the zone `cloud` has room for it.",
     check="spreading",
     needs=("Node", "Pod"),
     permanent=True,
@@ -38,7 +38,7 @@ DATA_IN_ONE_DOMAIN = Rule(
     summary="A PVC or database is stored in only one failure domain and has no backup elsewhere.",
     remediation="Add a backup or a replica in another failure domain.",
     failing="A PVC is a directory on a node in `home`, and its backup is on another node in `home`.",
-    harmless="Its backup goes to a repository outside the cluster.",
+    harmless="A PVC is backed up to a repository outside the cluster.",
     check="spreading",
     needs=("Node", "PersistentVolume", "PersistentVolumeClaim"),
     permanent=True,
@@ -185,11 +185,11 @@ def _schedule_replacement(
 ) -> str:
     """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
     if pvcs := _list_lost_pvcs(workload, pod, lost_refs):
-        return f"its volume {pvcs[0].name} is there"
+        return f"its PVC {pvcs[0].name} is stored in that failure domain"
     replacement_pod = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
     names = [pvc.name for pvc in claims_of(workload.namespace, pod["spec"])]
     reasons = cluster.place(Pod.of(workload.namespace, replacement_pod, names))
-    return f"no other node accepts it: {join_with_and(sorted(set(reasons.values())), 3)}" if reasons else ""
+    return f"no other node can run its pod: {join_with_and(sorted(set(reasons.values())), 3)}" if reasons else ""
 
 
 def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:

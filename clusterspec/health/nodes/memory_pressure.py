@@ -115,7 +115,7 @@ def _find_pressure_signs(snapshot: Snapshot, node: Ref, victims: Sequence[Contai
         yield _Sign(quote_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0)
     elif _has_past_pressure(snapshot, node):
         age = snapshot.age(pressure["lastTransitionTime"])
-        description = f"the pressure ended at {pressure['lastTransitionTime']}"
+        description = f"memory pressure ended at {pressure['lastTransitionTime']}"
         yield _Sign(Evidence(f"condition MemoryPressure of {node}", description), age, age)
     for event in snapshot.events(node, *_NODE_EVENTS):
         if event["reason"] == "SystemOOM" or "memory" in str(event.get("message")):

@@ -57,7 +57,7 @@ LAST_REPLICA = Rule(
     "or its quorum.",
     remediation="Fix the workload's unready pods before you drain a node.",
     failing="Two of the three pods of a StatefulSet are ready.",
-    harmless="None of its pods is ready, so a drain changes nothing.",
+    harmless="None of a workload's pods is ready, so a drain changes nothing.",
     check="evictions",
     needs=("Pod",),
 )
@@ -106,7 +106,7 @@ def find_out_of_service_nodes(snapshot: Snapshot) -> Iterator[Finding]:
             )
         elif table(item, "spec").get("unschedulable"):
             remediation = advice_on_cordon(snapshot, node)
-            yield Finding.of(CORDONED, node, "it is cordoned, and takes no new pods", remediation=remediation)
+            yield Finding.of(CORDONED, node, "it is cordoned, so no new pods are scheduled on it", remediation=remediation)
     yield from (finding for finding in findings(snapshot) if finding.rule is NODE_UNHEALTHY)
     if snapshot.expectations.before_drain:
         yield from _check_system_pods(snapshot)

@@ -72,7 +72,7 @@ def _list_labels_and_taints(node: JsonObject) -> list[str]:
 def advice_on_cordon(snapshot: Snapshot, node: Ref) -> str:
     """Return the advice for a cordoned node."""
     return (
-        _advise_if_reserved(snapshot, node) or f"If its maintenance is over: `kubectl uncordon {node.name}`"
+        _advise_if_reserved(snapshot, node) or f"If maintenance is finished, uncordon the node: `kubectl uncordon {node.name}`"
     )
 
 
@@ -80,7 +80,7 @@ def advice_on_taint(snapshot: Snapshot, node: Ref) -> str:
     """Return the advice for a taint that keeps pods off the only node that otherwise fits them."""
     return (
         _advise_if_reserved(snapshot, node)
-        or "If these pods are meant to run there, let them tolerate the taint."
+        or "If the pods should run on this node, add a toleration for its taint."
     )
 
 

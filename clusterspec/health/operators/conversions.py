@@ -16,7 +16,7 @@ CONVERSION_FAILS = Rule(
     summary="Custom resources cannot be listed because their CRD's conversion webhook fails.",
     remediation="Fix the CRD's conversion webhook.",
     failing="The Service of the webhook has no endpoints.",
-    harmless="The user may not list the kind.",
+    harmless="The user lacks RBAC permission to list the custom resources.",
     check="conditions",
 )
 

@@ -70,4 +70,4 @@ def _describe_memory_limit(pod: JsonObject, name: str) -> str:
     for container in containers(pod):
         if container.get("name") == name and (limit := part(container, "resources", "limits").get("memory")):
             return f"its limit of {limit}"
-    return "the limit of its node"
+    return "its node's memory capacity"

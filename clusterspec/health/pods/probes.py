@@ -39,7 +39,7 @@ STARTUP_PROBE_FAILED = Rule(
     summary="A container does not pass its startup probe in the time that the probe allows.",
     remediation="Point the probe at a port and path that the server serves, or raise its failureThreshold.",
     failing="The kubelet has killed a container five times because its startup probe failed.",
-    harmless="The probe allows ten minutes, and has failed for three.",
+    harmless="The probe allows ten minutes, and has been failing for only three minutes.",
     check="workloads",
     needs=("Pod",),
 )

@@ -112,7 +112,7 @@ def _report_missing_target(
     first = missing_targets[0]
     names = [other.name for other in snapshot.of(first.kind, first.namespace)]
     similar_names = difflib.get_close_matches(first.name, names, 1)
-    hint = f"; there is {first.kind} {similar_names[0]}" if similar_names else ""
+    hint = f"; did you mean {first.kind} {similar_names[0]}?" if similar_names else ""
     # Only warn if a policy still applies to another target, or the object is not a policy (such as an autoscaler).
     protects_nothing = ref.kind.partition(".")[0].endswith("Policy") and (
         bool(similar_names) or not has_existing_target

@@ -74,7 +74,7 @@ def measure_coverage(snapshot: Snapshot, check: Check) -> Coverage:
         )
         coverage = replace(coverage, gaps=(*left_out, *coverage.gaps))
     if snapshot.incomplete and coverage.extent != "refused":
-        return replace(coverage, extent="unknown", why=f"the recording is incomplete: {snapshot.incomplete}")
+        return replace(coverage, extent="unknown", why=f"the snapshot is incomplete: {snapshot.incomplete}")
     return coverage
 
 
@@ -115,7 +115,7 @@ def _explain_undecided(
         return ""
     if snapshot.clock_inferred:
         state = _IN_PROGRESS_TEXTS.get(check, "is not ready yet and may be within its grace period")
-        return f"{_summarize_refs(starting)} {state}, and the file does not say when it was made"
+        return f"{_summarize_refs(starting)} {state}, and the file has no capture time"
     top_owner = snapshot.derived(Pods).top
     if any(top_owner(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
         return ""
@@ -154,7 +154,7 @@ def _check_access(snapshot: Snapshot, check: Check, scenario: Scenario) -> Cover
         needed = kind in {*scenario.kinds, *scenario.needs} or check == "conditions"
         # If workloads cannot be listed, a passing result would be meaningless.
         if (failed and needed) or (check == "workloads" and kind in scenario.kinds):
-            return Coverage("unknown", f"the objects of the kind {kind} could not be listed: {why}")
+            return Coverage("unknown", f"{kind} objects could not be listed: {why}")
     if scenario.kinds and {*scenario.kinds} <= {*forbidden}:
         return Coverage("refused", f"{_FORBIDDEN} any {scenario.noun}")
     return None
@@ -186,9 +186,9 @@ def _explain_unknown_kind(snapshot: Snapshot, kind: str) -> str:
     if kind in _forbidden_kinds(snapshot):
         return f"{_FORBIDDEN} the kind {kind}"
     if kind in snapshot.unread:
-        return f"the kind {kind} could not be listed"
+        return f"{kind} objects could not be listed"
     if not snapshot.clock_inferred:
-        return f"the kind {kind} was not read in that namespace"
+        return f"{kind} objects were not collected in that namespace"
     if snapshot.of(kind) or kind in snapshot.complete:
         return f"the file has the kind {kind}, but no complete list of it for that namespace"
     return f"the file lacks the kind {kind}"

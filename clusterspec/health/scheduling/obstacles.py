@@ -53,7 +53,7 @@ UNBOUND_PVC = Obstacle(
 INSUFFICIENT_RESOURCES = Obstacle(r"insufficient|too many pods", "Lower its requests, or add node capacity.")
 # 2 node(s) didn't match pod anti-affinity rules
 _SPREAD = Obstacle(
-    r"anti-affinity|topology spread", "Lower its replicas, relax the rule that spreads them, or add a node."
+    r"anti-affinity|topology spread", "Lower its replicas, relax its anti-affinity or topology spread constraint, or add a node."
 )
 # 1 node(s) didn't have free ports for the requested pod ports
 _PORT = Obstacle(r"free ports", "Free its host port, or use the Recreate strategy.")
@@ -291,7 +291,7 @@ class _Nodes:
         if not self.selected:
             return _SELECTOR, [*_describe_constraints(self._spec), self._describe_unmatched_labels()]
         if not self.eligible:
-            return VOLUME, ["its volumes are on none of the nodes that it selects"]
+            return VOLUME, ["none of the nodes that the pod selects can access its volumes"]
         if taints := self.describe_blocking_taints():
             return _TAINT, taints
         if small := [ref for ref in self.eligible if ref in self.usable]:
@@ -316,7 +316,7 @@ class _Nodes:
         if not workers:
             facts.append(f"the control plane ({_format_names(self.eligible)}) does not accept it")
         if set(self.selected).intersection(self.usable):
-            return _UNKNOWN, ["its volumes are on no schedulable node", *facts]
+            return _UNKNOWN, ["no schedulable node can access its volumes", *facts]
         if self.usable:
             return _SELECTOR, [
                 *_describe_constraints(self._spec),

@@ -44,7 +44,7 @@ NOT_SCHEDULED = Rule(
 SCHEDULING_GATED = Rule(
     "SchedulingGated",
     summary="A scheduling gate has held back a pod of a workload for an hour.",
-    remediation="Check the controller that should remove the gate.",
+    remediation="Check the controller that should remove the scheduling gate.",
     failing="The pod of a Deployment has been gated for a day.",
     harmless="The pod of a Job waits in a queue.",
     check="workloads",
@@ -122,7 +122,7 @@ def _report_unprocessed_pod(
         yield Finding.of(
             SCHEDULER_DOWN,
             SCHEDULER,
-            f"the scheduler has processed no new pod since {since or 'some time ago'}",
+            f"the scheduler has processed no new pod since {since or 'an unknown time'}",
             related=(workload,),
             because=snapshot.derived(Pods).labelled("kube-system", {"component": "kube-scheduler"}),
             needed_by=(workload,),

@@ -40,7 +40,7 @@ NEXT_ROLLOUT_BLOCKED = Rule(
 RESIZE_INFEASIBLE = Rule(
     "ResizeInfeasible",
     summary="The kubelet refuses to resize a pod in place, so it keeps its former resources.",
-    remediation="Lower the requests, or set the resources in the pod template and let the pod move.",
+    remediation="Lower the requests, or set the resources in the pod template so that the pod is rescheduled.",
     failing="A pod was resized to more memory than its node has.",
     harmless="A resize is only deferred until its node has room.",
     check="scheduling",
@@ -80,7 +80,7 @@ NEXT_POD_UNSCHEDULABLE = Rule(
 NO_SPARE_CAPACITY = Rule(
     "NoSpareCapacity",
     summary="If one node fails, the other nodes lack the capacity for its pods.",
-    remediation="Add capacity, or lower the requests.",
+    remediation="Add node capacity, or lower the pods' resource requests.",
     failing="Each of two nodes has a pod that requests three quarters of its memory.",
     harmless="The pod is pinned to its node and is not expected to move.",
     check="spreading",
@@ -126,7 +126,7 @@ def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
         ):
             stranded[current_node, reasons[current_node]].append(workload)
         elif reasons:
-            message = "no node would accept its next pod"
+            message = "a new pod could not be scheduled on any node"
             yield _report_no_node(snapshot, NEXT_POD_UNSCHEDULABLE, workload, message, reasons)
         elif _surges_first(template) and (reasons := cluster.place(pods[0])):
             message = "its next rolling update needs an extra pod, which no node would accept"
@@ -212,7 +212,7 @@ def _report_stranded_workloads(
         node,
         (
             f"no other node accepts the pods of {join_with_and([*map(str, workloads)])}, and they would not "
-            f"come back: {taint}"
+            f"be rescheduled: {taint}"
         ),
         remediation=remediation,
         related=workloads,

@@ -30,7 +30,7 @@ NOT_DECRYPTED = Rule(
 )
 NOT_RENDERED = Rule(
     "NotRendered",
-    summary="A Secret in use contains an unsubstituted placeholder. The application may substitute it itself.",
+    summary="A Secret in use contains an unsubstituted placeholder. This is harmless if the application expands it.",
     remediation="Define the placeholder's variable in the template or substitution that generates the Secret.",
     failing="A pod reads the value `${DB_PASSWORD}`.",
     harmless="The value is a script that contains a variable.",
@@ -95,7 +95,7 @@ _FLAW_PATTERNS: Mapping[Rule, re.Pattern[str]] = {
 }
 _DESCRIPTIONS: Mapping[Rule, str] = {
     NOT_DECRYPTED: "is still encrypted by SOPS",
-    NOT_RENDERED: "has a placeholder for which no value was substituted",
+    NOT_RENDERED: "contains an unsubstituted placeholder",
     EMPTY_VALUE: "is empty",
     TRAILING_NEWLINE: "ends with a newline",
     ENCODED_TWICE: "is base64-encoded twice",

@@ -250,7 +250,7 @@ def _load_files(files: archives.Files) -> Snapshot:
     contents = dumps.read(files)
     if snapshot_documents := [pair for pair in contents.documents if table(pair[1]).get("kind") == _KIND]:
         if len(snapshot_documents) > 1:
-            raise Unreadable(f"it has {len(snapshot_documents)} snapshots: name one")
+            raise Unreadable(f"it has {len(snapshot_documents)} snapshots; specify a single snapshot file")
         omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != snapshot_documents[0][0]))
         if (parsed := contents.parsed.get(snapshot_documents[0][0])) and parsed.damage:
             omissions.record_damage(snapshot_documents[0][0], parsed.damage)

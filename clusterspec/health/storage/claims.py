@@ -45,7 +45,7 @@ NO_NODE_SELECTED = Rule(
     summary="A PVC waits for the scheduler to choose a node, but its pod sets nodeName and bypasses the scheduler.",
     remediation="Replace nodeName with a nodeSelector.",
     failing="A pod with a nodeName uses a new PVC of a class with WaitForFirstConsumer.",
-    harmless="The PVC was bound before.",
+    harmless="A pod with a nodeName uses a PVC that is already Bound.",
     check="conditions",
     needs=("PersistentVolumeClaim", "StorageClass", "Pod"),
 )
@@ -64,7 +64,7 @@ VOLUME_FAILED = Rule(
     summary="A released volume could not be reclaimed.",
     remediation="Read its status and Events: `kubectl describe`",
     failing="A volume has the phase Failed.",
-    harmless="It is Released, and retained.",
+    harmless="A PersistentVolume is Released and has the reclaim policy Retain.",
     check="conditions",
     needs=("PersistentVolume",),
 )
@@ -74,7 +74,7 @@ NO_NODE_AFFINITY = Rule(
     remediation="Unless all nodes share this directory, use a `local` volume with nodeAffinity for the node that "
     "has the data.",
     failing="A hostPath volume has no nodeAffinity, and its pod may run on two nodes.",
-    harmless="The pod selects one node.",
+    harmless="The pod that uses the hostPath volume is pinned to one node.",
     check="references",
     level="warning",
     needs=("PersistentVolume", "Node"),
@@ -182,7 +182,7 @@ def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[
             yield _Explanation(
                 name,
                 f"{name} is Released, and still reserved for an earlier PVC",
-                f"To bind this PVC to that data, remove spec.claimRef: `{name.kubectl('edit')}`",
+                f"To bind this PVC to the released volume, remove the volume's spec.claimRef: `{name.kubectl('edit')}`",
             )
     if not static:
         return

@@ -25,7 +25,7 @@ DATA_NOT_PERSISTENT = Rule(
     "persistent volume.",
     remediation="Save the data first; then mount a PVC at that path.",
     failing="A StatefulSet with one pod has `/var/lib/postgresql/data` on an emptyDir.",
-    harmless="Three members of etcd, which restore each other, each have an emptyDir.",
+    harmless="Three etcd members each use an emptyDir and can recover their data from one another.",
     check="references",
     level="warning",
     needs=("Pod",),

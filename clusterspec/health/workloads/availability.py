@@ -278,7 +278,7 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
             NODE_NOT_READY,
             workload,
             f"pod {ref.name} is on {node}, which is {'offline' if is_optional_and_offline else 'not Ready'}",
-            remediation="Keep its pods off optional nodes."
+            remediation="Use node affinity or taints to keep its pods off optional nodes."
             if is_optional_and_offline
             else f"Find out why: `{node.kubectl('describe')}`",
             related=(ref,),
@@ -377,7 +377,7 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
             f"it waits for pod {stranded[0].name} to terminate on {node_of(workload_pods[stranded[0]])}, "
             "which is offline"
         )
-        remediation = "Keep its pods off optional nodes."
+        remediation = "Use node affinity or taints to keep its pods off optional nodes."
     elif part(item, "spec").get("paused"):
         message = "it is paused"
     else:

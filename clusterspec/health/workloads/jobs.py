@@ -72,7 +72,7 @@ BACKUP_INCOMPLETE = Rule(
     summary="A backup succeeded, and its log says that it left out data.",
     remediation="Check the backup's configured sources, and list the contents of the last backup.",
     failing="A backup logs that it skipped a source that does not exist.",
-    harmless="A cleanup Job logs the same message.",
+    harmless="A cleanup Job, not a backup, logs that it skipped a missing path.",
     check="jobs",
     level="warning",
     needs=("CronJob", "Pod", LOGS),
@@ -348,7 +348,7 @@ def _check_schedule(
     yield Finding.of(
         SCHEDULE_MISSED,
         ref,
-        f"it has started no Job since the one due at {since} was missed{detail}",
+        f"it missed the run due at {since} and has started no Job since{detail}",
         *events,
         remediation=_advise_reading_log(active[0])
         if active

@@ -22,7 +22,7 @@ from clusterspec.kube.objects import ref_of, running_pods, without_ours
 NO_CONTROLLER = Rule(
     "NoController",
     summary="A long-running pod has no controller, so nothing would recreate it.",
-    remediation="Run it with a Deployment or a StatefulSet.",
+    remediation="Manage the pod with a Deployment or a StatefulSet.",
     failing="A pod was made by `kubectl run`.",
     harmless="A tofu-controller runner pod has no owner.",
     check="controllers",

@@ -19,16 +19,16 @@ from clusterspec.text import pluralize
 PAUSED = Rule(
     "Paused",
     summary="An object was paused manually and has not been resumed.",
-    remediation="Resume it. If the pause is intended, set spec.paused in its manifest.",
+    remediation="Resume the object. If the pause is intended, set spec.paused in its manifest.",
     failing="`kubectl rollout pause` has set `spec.paused` of a Deployment.",
     harmless="Its manifest has `paused: true`.",
     check="conditions",
 )
 ROLLOUT_UNFINISHED = Rule(
     "RolloutUnfinished",
-    summary="A workload keeps pods of an earlier version.",
+    summary="A workload still has pods from an earlier revision.",
     remediation="Find out why its new pods do not replace the old ones.",
-    failing="One of the two pods of a Deployment has its latest version.",
+    failing="Only one of a Deployment's two pods runs the latest revision.",
     harmless="A DaemonSet's only old pod is on an optional node that is offline.",
     check="rollouts",
     needs=("Deployment", "StatefulSet", "DaemonSet"),
@@ -83,7 +83,7 @@ def find_paused_deployments(snapshot: Snapshot) -> Iterator[Finding]:
     """Report paused Deployments, regardless of who paused them."""
     for ref, rollout in rollouts_of(snapshot).items():
         if rollout.paused:
-            remediation = f"If this is unintended: `{ref.kubectl('rollout resume')}`"
+            remediation = f"If this is unintended, resume the rollout: `{ref.kubectl('rollout resume')}`"
             yield Finding.of(
                 PAUSED, ref, "it is paused, so changes are not rolled out", remediation=remediation
             )
