@@ -135,7 +135,9 @@ def _check_vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec
                     _format_allowed_keys(vantage.kind),
                 )
         if name == "workstation" and vantage.kind == "ssh":
-            yield Mistake(f"{key}.kind", '"ssh"', '"local" or "namespace": clusterspec itself runs on the workstation')
+            yield Mistake(
+                f"{key}.kind", '"ssh"', '"local" or "namespace": clusterspec itself runs on the workstation'
+            )
 
 
 def _format_allowed_keys(kind: str) -> str:

@@ -261,7 +261,9 @@ def _require_backups(inventory: Inventory) -> None:
 
 def _require_conventions(inventory: Inventory) -> None:
     if not inventory.conventions:
-        raise _Lacks("it is a convention (a platform-specific check) that is not enabled (cluster.conventions)")
+        raise _Lacks(
+            "it is a convention (a platform-specific check) that is not enabled (cluster.conventions)"
+        )
 
 
 def _require_etcd(inventory: Inventory) -> None:

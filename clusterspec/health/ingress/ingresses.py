@@ -256,7 +256,8 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     yield Finding.of(
         NO_INGRESS_CLASS,
         ingress,
-        f"it specifies no IngressClass, and {explanation}" + (", so no controller serves it" if confirmed else ""),
+        f"it specifies no IngressClass, and {explanation}"
+        + (", so no controller serves it" if confirmed else ""),
         *(
             Evidence(
                 f"arguments of {ref}", "no argument makes the controller watch Ingresses without a class"
@@ -290,7 +291,10 @@ def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
         yield Finding.of(
             UNKNOWN_INGRESS_CLASS,
             ingress,
-            f"its annotation {CLASS_ANNOTATION} names the class {name}, but the cluster only has IngressClass {join_with_and(declared)}",
+            (
+                f"its annotation {CLASS_ANNOTATION} names the class {name}, but the cluster only has "
+                f"IngressClass {join_with_and(declared)}"
+            ),
             check=None if confirmed else "other",
             suspect=not confirmed,
         )

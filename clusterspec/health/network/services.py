@@ -38,7 +38,8 @@ from clusterspec.text import join_with_and
 
 NO_READY_ENDPOINTS = Rule(
     "NoReadyEndpoints",
-    summary="A Service has no ready pod. This is only a warning if the Service is unused and its workload is scaled to zero.",
+    summary="A Service has no ready pod. This is only a warning if the Service is unused and its workload is "
+    "scaled to zero.",
     remediation="Get its pods ready.",
     failing="The only pod behind a Service crashes.",
     harmless="One of a Service's two pods is ready, and the other is starting.",

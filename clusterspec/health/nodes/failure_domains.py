@@ -189,7 +189,9 @@ def _schedule_replacement(
     replacement_pod = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
     names = [pvc.name for pvc in claims_of(workload.namespace, pod["spec"])]
     reasons = cluster.place(Pod.of(workload.namespace, replacement_pod, names))
-    return f"no other node can run its pod: {join_with_and(sorted(set(reasons.values())), 3)}" if reasons else ""
+    return (
+        f"no other node can run its pod: {join_with_and(sorted(set(reasons.values())), 3)}" if reasons else ""
+    )
 
 
 def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:

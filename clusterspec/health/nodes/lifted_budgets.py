@@ -212,4 +212,6 @@ def _check_daemon_set_volumes(
                 is_shared = "ReadWriteMany" in (table(snapshot.get(claim), "spec").get("accessModes") or ())
                 if node_fit.volume_of(snapshot, claim).name in volumes and not is_shared:
                     reason = f"{ref}, which a drain does not evict, keeps the volume of {claim} attached"
-                    yield Obstacle(reason, "Before the drain, stop the pod that keeps the volume attached.", ref)
+                    yield Obstacle(
+                        reason, "Before the drain, stop the pod that keeps the volume attached.", ref
+                    )

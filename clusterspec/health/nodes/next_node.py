@@ -106,7 +106,9 @@ def find_out_of_service_nodes(snapshot: Snapshot) -> Iterator[Finding]:
             )
         elif table(item, "spec").get("unschedulable"):
             remediation = advice_on_cordon(snapshot, node)
-            yield Finding.of(CORDONED, node, "it is cordoned, so no new pods are scheduled on it", remediation=remediation)
+            yield Finding.of(
+                CORDONED, node, "it is cordoned, so no new pods are scheduled on it", remediation=remediation
+            )
     yield from (finding for finding in findings(snapshot) if finding.rule is NODE_UNHEALTHY)
     if snapshot.expectations.before_drain:
         yield from _check_system_pods(snapshot)

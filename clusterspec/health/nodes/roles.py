@@ -72,7 +72,8 @@ def _list_labels_and_taints(node: JsonObject) -> list[str]:
 def advice_on_cordon(snapshot: Snapshot, node: Ref) -> str:
     """Return the advice for a cordoned node."""
     return (
-        _advise_if_reserved(snapshot, node) or f"If maintenance is finished, uncordon the node: `kubectl uncordon {node.name}`"
+        _advise_if_reserved(snapshot, node)
+        or f"If maintenance is finished, uncordon the node: `kubectl uncordon {node.name}`"
     )
 
 

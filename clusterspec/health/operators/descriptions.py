@@ -256,7 +256,9 @@ def _validate(entry: Entry) -> None:
         != bool(entry.last_success),
         "`overridden_by` requires `schedule`": entry.overridden_by and not entry.schedule,
         "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),
-        "balances takes two labels: one that holds the Service's namespace and one that holds its name": len(entry.balances)
+        "balances takes two labels: one that holds the Service's namespace and one that holds its name": len(
+            entry.balances
+        )
         not in {0, 2},
     }
     for flaw, present in flaws.items():

@@ -53,7 +53,8 @@ UNBOUND_PVC = Obstacle(
 INSUFFICIENT_RESOURCES = Obstacle(r"insufficient|too many pods", "Lower its requests, or add node capacity.")
 # 2 node(s) didn't match pod anti-affinity rules
 _SPREAD = Obstacle(
-    r"anti-affinity|topology spread", "Lower its replicas, relax its anti-affinity or topology spread constraint, or add a node."
+    r"anti-affinity|topology spread",
+    "Lower its replicas, relax its anti-affinity or topology spread constraint, or add a node.",
 )
 # 1 node(s) didn't have free ports for the requested pod ports
 _PORT = Obstacle(r"free ports", "Free its host port, or use the Recreate strategy.")

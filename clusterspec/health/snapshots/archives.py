@@ -199,7 +199,9 @@ class _Reader:
                     "the archive is password-protected or uses an unsupported compression format: unpack it first"
                 ) from None
             self._omissions.add(Omitted.UNOPENED, name)
-            self._omissions.record_damage(name, "is password-protected or uses an unsupported compression format")
+            self._omissions.record_damage(
+                name, "is password-protected or uses an unsupported compression format"
+            )
 
     def _add_all(self, archive: str, members: Iterable[tuple[str, Stream]], depth: int) -> None:
         for inner, stream in members:
