@@ -54,7 +54,7 @@ def _check_control_plane_size(cluster: Cluster, nodes: tuple[Node, ...], node: N
         yield Mistake(
             "nodes",
             f'{number or "no"} nodes with the role "{CONTROLPLANE}"',
-            "an odd number of control-plane nodes, because etcd needs a majority",
+            "an odd number of them, because etcd needs a majority",
         )
 
 
@@ -135,9 +135,7 @@ def _check_vantages(cluster: Cluster, vantages: Mapping[VantageName, VantageSpec
                     _format_allowed_keys(vantage.kind),
                 )
         if name == "workstation" and vantage.kind == "ssh":
-            yield Mistake(
-                f"{key}.kind", '"ssh"', '"local" or "namespace": clusterspec itself runs on the workstation'
-            )
+            yield Mistake(f"{key}.kind", '"ssh"', '"local" or "namespace": the suite itself runs there')
 
 
 def _format_allowed_keys(kind: str) -> str:
@@ -169,7 +167,7 @@ def _check_lab_machines(
             yield Mistake(
                 f"cluster.{generated_key}",
                 "a value",
-                'nothing: the provider "lab" generates this value with each build',
+                'nothing: the provider "lab" generates a new one with each build',
             )
     if cluster.gateway is None:
         yield Mistake("cluster.gateway", "nothing", 'an IPv4 address, which the provider "lab" needs')
@@ -245,7 +243,7 @@ def _check_timeout_names(timeout_settings: Mapping[str, Timeouts], dns: Dns | No
             yield Mistake(
                 f"patience.{similar_name}",
                 f'an unknown key (did you mean "{name}"?)',
-                f'a duration for "{name}" (a timeout that steps use)',
+                f'a duration for "{name}", which steps need',
             )
 
 
@@ -293,7 +291,7 @@ def _check_power(
         if not any("{node}" in word for word in command):
             yield Mistake(
                 f"power.{name}",
-                "a command without the {node} placeholder",
+                "a command that names no node",
                 "a command with {node} in one of its arguments",
             )
 
@@ -328,14 +326,14 @@ def _check_service_paths(services: Mapping[str, Service]) -> Iterator[Mistake]:
     for name, service in services.items():
         if service.host is None and (service.public_paths or service.login_paths):
             yield Mistake(
-                f"services.{name}.host", "nothing", "a hostname (required by public_paths and login_paths)"
+                f"services.{name}.host", "nothing", "a name, which public_paths and login_paths need"
             )
         for path in service.login_paths:
             if (service.host, path) in public:
                 yield Mistake(
                     f"services.{name}.login_paths",
-                    f'"{path}", which is also in public_paths',
-                    "each path in either public_paths or login_paths, not both",
+                    f'"{path}", which public_paths has too',
+                    "one list for each path",
                 )
 
 

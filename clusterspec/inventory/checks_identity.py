@@ -28,9 +28,7 @@ def _check_provider(identity: Identity | None, services: Mapping[str, Service]) 
         yield Mistake("services.identity", "nothing", "a table, which [identity] needs")
     elif service.host != host:
         yield Mistake(
-            "identity.issuer",
-            f'"{identity.issuer}"',
-            f"a URL on the host of services.identity, {service.host}",
+            "identity.issuer", f'"{identity.issuer}"', f"an address of services.identity, {service.host}"
         )
     if identity.code_lifetime > LONGEST_CODE:
         yield Mistake(
@@ -59,15 +57,11 @@ def _check_relying_parties(
         first_owner = owners.setdefault(party.client_id, key)
         if first_owner != key:
             yield Mistake(
-                f"{key}.client_id",
-                f'"{party.client_id}", which {first_owner} also uses',
-                "a unique client ID",
+                f"{key}.client_id", f'"{party.client_id}", which {first_owner} has too', "a unique client ID"
             )
         if "openid" not in party.scopes:
             yield Mistake(
-                f"{key}.scopes",
-                'no "openid"',
-                "a list that includes openid: OpenID Connect requires this scope",
+                f"{key}.scopes", 'no "openid"', "a list that includes it: OpenID Connect requires this scope"
             )
         host = urlsplit(party.redirect_uri).hostname
         if urlsplit(party.login_start).hostname != host:

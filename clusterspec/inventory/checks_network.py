@@ -31,7 +31,7 @@ def _check_addresses(
     for key, address in [*lan, *_vantage_addresses(vantages)]:
         first = owners.setdefault(address, key)
         if first != key:
-            yield Mistake(key, f'"{address}", which {first} also uses', "a unique address")
+            yield Mistake(key, f'"{address}", which {first} has too', "a unique address")
 
 
 def _vantage_addresses(vantages: Mapping[VantageName, VantageSpec]) -> Iterator[tuple[str, IPv4Address]]:
@@ -69,7 +69,7 @@ def _check_pools_in_route(pools: tuple[Pool, ...], routes: Routes) -> Iterator[M
                 yield Mistake(
                     f"pools[{pool.name}].addresses",
                     f'"{addresses}"',
-                    f"addresses within routes.advertised, {routes.advertised}: the VPS can reach only that network",
+                    f"addresses within routes.advertised, {routes.advertised}: the VPS reaches no others",
                 )
 
 
@@ -102,7 +102,7 @@ def _check_nodes_outside_pools(
                 yield Mistake(
                     key,
                     f'"{address}", which pools[{pool.name}] may assign to a Service',
-                    "an address outside all [[pools]]",
+                    "an address in no pool",
                 )
 
 
@@ -124,7 +124,7 @@ def _check_vip_pools(vips: Vips, pools: tuple[Pool, ...]) -> Iterator[Mistake]:
         yield Mistake(
             "vips.api",
             f'"{vips.api}", which pools[{pool.name}] may assign to a Service',
-            "an address outside all [[pools]]",
+            "an address in no pool",
         )
 
 

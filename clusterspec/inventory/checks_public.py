@@ -25,19 +25,14 @@ def _check_zone(cluster: Cluster, dns: Dns | None) -> Iterator[Mistake]:
             "dns.parent", f'"{dns.parent}"', f'a parent domain of cluster.domain, "{cluster.domain}"'
         )
     if not dns.nameservers:
-        yield Mistake(
-            "dns.nameservers", "an empty list", "at least one nameserver that the parent zone delegates to"
-        )
+        yield Mistake("dns.nameservers", "an empty list", "at least one name that the parent delegates to")
     if len(set(dns.nameservers)) != len(dns.nameservers):
         yield Mistake("dns.nameservers", "a duplicate name", "each name once")
     if dns.retry > dns.refresh:
         yield Mistake(
             "dns.retry",
             f"{dns.retry:g} s",
-            (
-                f"at most the {dns.refresh:g} s of dns.refresh, because a failed zone transfer must be "
-                "retried no later than the next refresh"
-            ),
+            f"at most the {dns.refresh:g} s of dns.refresh: it is the shorter wait after a failed transfer",
         )
 
 
@@ -61,7 +56,7 @@ def _check_registry(registry: Registry | None) -> Iterator[Mistake]:
             yield Mistake(
                 "registry.unseen",
                 f'"{image}"',
-                f"images from a registry in registry.mirrored: {', '.join(registry.mirrored)}",
+                f"images of registry.mirrored: {', '.join(registry.mirrored)}",
             )
 
 

@@ -30,9 +30,7 @@ def _check_rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistak
         # These safeguards cannot be enforced for a custom command, so accepting them would mislead the user.
         for key in (key for key in ("layers", "protected", "machines") if getattr(rebuild, key)):
             yield Mistake(
-                f"rebuild.{key}",
-                "a value",
-                "nothing: this key needs a Terraform plan, which a custom `destroy` command does not produce",
+                f"rebuild.{key}", "a value", "nothing: `destroy` has no Terraform plan to check it against"
             )
     elif not rebuild.layers:
         yield Mistake("rebuild", "neither `layers` nor `destroy`", "one of them")
@@ -73,9 +71,7 @@ def _check_commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
     for name, sentinel in rebuild.sentinels.items():
         if not any("{value}" in word for word in sentinel.plant):
             allowed = "a command with {value} in one of its arguments"
-            yield Mistake(
-                f"rebuild.sentinels.{name}.plant", "a command without the {value} placeholder", allowed
-            )
+            yield Mistake(f"rebuild.sentinels.{name}.plant", "a command without the placeholder", allowed)
 
 
 def _check_layer(layer: RebuildLayer) -> Iterator[Mistake]:
@@ -83,9 +79,7 @@ def _check_layer(layer: RebuildLayer) -> Iterator[Mistake]:
     for key in ("deletes", "most", "volatile", "forgets", "refresh"):
         is_set = bool(getattr(layer, key))
         if is_set and layer.lifecycle == "persistent":
-            yield Mistake(
-                f"{key_prefix}.{key}", "a value", "nothing: this key applies only to ephemeral layers"
-            )
+            yield Mistake(f"{key_prefix}.{key}", "a value", "nothing: a persistent layer is only read")
         if not is_set and layer.lifecycle == "ephemeral" and key in {"deletes", "most"}:
             yield Mistake(f"{key_prefix}.{key}", "nothing", "a limit, which an ephemeral layer needs")
 

@@ -172,9 +172,7 @@ def _find_duplicate_names(document: Mapping[str, Any]) -> Iterator[Mistake]:
         for index, name in enumerate(_list_table_names(document.get(section))):
             if name and first_indexes.setdefault(name, index) != index:
                 first = f"{section}[{first_indexes[name]}]"
-                yield Mistake(
-                    f"{section}[{index}].name", f'"{name}", which {first} also uses', "a unique name"
-                )
+                yield Mistake(f"{section}[{index}].name", f'"{name}", which {first} has too', "a unique name")
 
 
 def _list_table_names(tables: object) -> list[str]:

@@ -282,7 +282,7 @@ def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     is_unserved = _is_class_unserved(snapshot, manifest)
     if name in declared:
         if is_unserved:
-            message = f"no controller has assigned an address to any Ingress of class {name}"
+            message = f"no controller has assigned an address to any Ingress of its class {name}"
             yield Finding.of(CLASS_NOT_SERVED, ingress, message, suspect=True)
     elif not declared_class(manifest):
         confirmed = (

@@ -185,7 +185,7 @@ def _schedule_replacement(
 ) -> str:
     """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
     if pvcs := _list_lost_pvcs(workload, pod, lost_refs):
-        return f"its PVC {pvcs[0].name} is stored in that failure domain"
+        return f"its volume {pvcs[0].name} is there"
     replacement_pod = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
     names = [pvc.name for pvc in claims_of(workload.namespace, pod["spec"])]
     reasons = cluster.place(Pod.of(workload.namespace, replacement_pod, names))
