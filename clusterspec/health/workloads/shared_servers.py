@@ -190,7 +190,7 @@ def _classify_rejection(text: str) -> Rule | None:
 def _report_known_server(server: Ref, clients: Sequence[_Client]) -> Finding:
     remediation = _REMEDIATIONS[clients[0].refusal].format("this server")
     return _build_finding(
-        server, f"it rejects connections from {len(clients)} failing workloads", remediation, clients
+        server, f"it refuses connections from {len(clients)} failing workloads", remediation, clients
     )
 
 
