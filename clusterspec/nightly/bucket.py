@@ -104,7 +104,7 @@ def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> Non
         )
     except S3Error as s3_error:
         hint = (
-            f": the bucket may be in another region than {bucket.region}"
+            f": the bucket may not be in region {bucket.region}"
             if s3_error.code in _WRONG_REGION_CODES
             else ""
         )
@@ -114,6 +114,6 @@ def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> Non
     except urllib3.exceptions.HTTPError as error:
         raise convert_network_error(error) from None
     except ValueError:
-        raise NotDelivered(f"S3 permits no bucket with the name {bucket.name!r}, or no such key") from None
+        raise NotDelivered(f"the bucket name {bucket.name!r} or the object key is not valid in S3") from None
     if not upload_result.etag:
         raise NotDelivered("the response is not from an S3 server: it has no ETag")

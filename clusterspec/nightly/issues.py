@@ -86,7 +86,7 @@ def test(issues: Issues, token: Secret) -> None:
         if rejected.status == HTTPStatus.UNPROCESSABLE_ENTITY:
             return
         hint = ": the token needs the scope write:issue" if rejected.status == HTTPStatus.FORBIDDEN else ""
-        raise NotDelivered(f"no issue can be opened, as {rejected}{hint}") from None
+        raise NotDelivered(f"cannot open an issue: {rejected}{hint}") from None
     raise NotDelivered(
         "the response is not from Gitea: the server accepted an issue without a title, which Gitea rejects"
     )

@@ -55,9 +55,9 @@ def describe_pins(config: NightlyConfig, evaluation: RunEvaluation) -> tuple[str
     if not run.pins:
         if file.is_file():
             return ("Pinned: from now on, a scenario that goes missing makes the nightly run red.",)
-        return ("Not pinned yet: the first green run records the expected results.",)
+        return ("Not pinned yet: the first passing run records the expected results.",)
     if pins.summarize_outdated(run) or pins.compare(run, evaluation.judged.results)[0]:
         return (
-            f"If the difference from the expected results is intended, remove {file}: the next green run recreates it.",
+            f"If the difference from the expected results is intended, remove {file}: the next passing run recreates it.",
         )
     return ()

@@ -45,7 +45,7 @@ class ProcessResult:
     def why_unknown(self) -> str:
         """Why the run counts as neither passed nor failed; "" if pytest finished normally."""
         if self.late:
-            return f"The run had not ended after {text.duration(self.within)}, its deadline."
+            return f"The run exceeded its deadline of {text.duration(self.within)}."
         if self.code in _VERDICT_EXIT_CODES:
             return ""
         signal_reason = f"pytest was killed by {signal.Signals(-self.code).name}" if self.code < 0 else ""

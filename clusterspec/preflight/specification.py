@@ -124,7 +124,7 @@ class ScenarioCollector:
         with self._folder:
             output, _ = self._process.communicate()
             if self._process.returncode or not self._file.exists():
-                raise UserError("the specification cannot be collected", output.strip()[-1000:])
+                raise UserError("pytest cannot collect the scenarios", output.strip()[-1000:])
             collected = json.loads(self._file.read_text(encoding="utf-8"))
         return Specification(
             self._inventory,

@@ -79,7 +79,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     else:  # keep the keys whose variables are not set in this shell
         _send(api, "PATCH", _get_object_path(secret), secret, "application/merge-patch+json")
     yield f"applied {len(objects) + 1} objects: the namespace {NAMESPACE}, roles, the inventory and its credentials"
-    yield from (f"${variable} is not set: scenarios that need it are unknown" for variable in unset_variables)
+    yield from (f"${variable} is not set: scenarios that need it will have the verdict unknown" for variable in unset_variables)
     yield "waiting for a pod to send the first heartbeat"
     _wait_for_first_heartbeat(cronjob, api)
     yield cronjob.plan.proof
@@ -110,7 +110,7 @@ def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
         error_lines = text.clean(last.reason).strip().splitlines()[-20:]
         raise NoHeartbeat(
             "\n  ".join([f"no heartbeat has arrived{timeout_note}:", *error_lines]),
-            "correct this, and install again",
+            "fix this error, and run `clusterspec nightly install` again",
         )
 
 
@@ -176,7 +176,7 @@ def _send(api: Api, method: str, path: str, body: Mapping[str, Any], content_typ
     if reply.status >= HTTPStatus.MULTIPLE_CHOICES:
         raise NoHeartbeat(
             f"{method} {resource_path}: {refusal(reply)}",
-            "correct this, and install again as an administrator",
+            "fix this error, and run `clusterspec nightly install` again as an administrator",
         )
     return parse_json_object(reply.data) or {}
 

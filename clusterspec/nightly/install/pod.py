@@ -68,7 +68,7 @@ def build_contents(plan: Plan) -> Contents:
     """Build the pod's contents. Raises ``UserError`` if the inventory needs something unavailable in a pod."""
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
-        raise UserError("a pod cannot write to nightly.pages", "use [nightly.bucket] in its place")
+        raise UserError("a pod cannot write to nightly.pages", "use [nightly.bucket] instead")
     kubeconfig_name = inventory.cluster.kubeconfig
     vantages = {name: vantage for name, vantage in inventory.vantages.items() if name != "workstation"}
     pod_inventory = dataclasses.replace(
@@ -111,7 +111,7 @@ def build_contents(plan: Plan) -> Contents:
         **(_read_suite(plan.suite) if plan.suite else {}),
     }
     return Contents(
-        _check_size(files, "the inventory, its pins and your own scenarios"), secret_files, variables
+        _check_size(files, "the inventory, its pins file and your own scenarios"), secret_files, variables
     )
 
 
@@ -133,7 +133,7 @@ def _find_paths(value: object, dotted_key: str) -> Iterator[tuple[str, Path]]:
     if isinstance(value, Path):
         if value.is_dir():
             raise UserError(
-                f"a pod cannot read the folder of {dotted_key}",
+                f"a pod cannot read the local directory set in {dotted_key}",
                 "install from a copy of the inventory that omits this key and has its own pins file",
             )
         yield dotted_key, value
@@ -170,7 +170,7 @@ def _read_known_host(name: str, vantage: VantageSpec) -> str:
         return ""
     if vantage.kind != "ssh":
         raise UserError(
-            f"a pod cannot enter the network namespace of vantages.{name}", 'give it kind = "ssh"'
+            f"a pod cannot enter the network namespace of vantages.{name}", 'set kind = "ssh" for this vantage point'
         )
     if vantage.identity_file is None:
         raise UserError(f"a pod has no ssh key for vantages.{name}", "set its identity_file")

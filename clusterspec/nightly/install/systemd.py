@@ -235,7 +235,7 @@ def install(service: Service) -> Iterator[str]:
         (_UNIT_DIR / name).write_text(text, encoding="utf-8")
         yield f"wrote {_UNIT_DIR / name}"
     yield from (
-        f"{path} is missing: scenarios that need it are unknown"
+        f"{path} is missing: scenarios that need it will have the verdict unknown"
         for path in service.list_missing_credentials(needed=False)
     )
     yield f"waiting for the first heartbeat of the service, as the user {service.user}"
@@ -287,7 +287,7 @@ def _send_first_heartbeat(service: Service) -> list[str]:
                         *(output_lines[-20:] or [f"the service ended with {' '.join(state)}"]),
                     ]
                 ),
-                f"correct this, and install again; the log: journalctl -u {name}",
+                f"fix this error and install again; to see the log, run journalctl -u {name}",
             )
     finally:
         for verb in ("stop", "reset-failed"):
@@ -302,7 +302,7 @@ def _run_command(*argv: str, stdin: str = "") -> str:
     process = subprocess.run(argv, input=stdin, capture_output=True, text=True, check=False)
     if process.returncode:
         raise NoHeartbeat(
-            f"{' '.join(argv)} failed: {process.stderr.strip()}", "correct this, and install again"
+            f"{' '.join(argv)} failed: {process.stderr.strip()}", "fix this error, and run `clusterspec nightly install` again"
         )
     return process.stdout
 

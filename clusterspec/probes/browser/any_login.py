@@ -339,11 +339,11 @@ class Login:
         if not self._may_enter_password(screen.url):
             return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
         if fields.password and self.sent_password and not fields.new_password:
-            return Refused(THE_PROVIDER, new_text or "it asks for the password again")
+            return Refused(THE_PROVIDER, new_text or "the login page asks for the password again")
         if extra_input := forms.describe_extra_input(screen, after_password=self.sent_password):
             return NeedsPerson(url, extra_input, self.sent_password)
         if self._sent_username:
-            return Refused(THE_PROVIDER, new_text or "it asks for the username again")
+            return Refused(THE_PROVIDER, new_text or "the login page asks for the username again")
         return Stuck(
             url,
             screen.title,

@@ -43,7 +43,7 @@ class SignedOut:
         window = "still has a session" if self.known else "has no session"
         old = "accepts" if self.good else "rejects"
         provider = "asks" if self.asked else "does not ask"
-        return f"the application {window} and {old} the old one; the identity provider {provider} for the password"
+        return f"the application {window} and {old} the old session; the identity provider {provider} for the password"
 
 
 def sign_in(

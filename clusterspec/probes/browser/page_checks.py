@@ -59,7 +59,7 @@ def is_login_page(screen: Screen) -> bool:
 def explain_no_content(window: Window, screen: Screen, url: str, *, signed_in: bool) -> str:
     """Require a loaded page of the application at `url`. Only there does the absence of a text prove anything."""
     if window.failure or window.status >= HTTPStatus.BAD_REQUEST:
-        return window.failure or f"an error page proves nothing; {describe_text(screen)}"
+        return window.failure or f"the server returned an error page, so the content cannot be checked; {describe_text(screen)}"
     if window.is_awaiting_content or not screen.lines:
         return LOADING if screen.lines else "the page is empty"
     if window.failed_script_request:
@@ -77,10 +77,10 @@ def explain_no_denial(window: Window, screen: Screen, *, signed_in: bool, page_e
         return (
             ""
             if page_exists
-            else "HTTP 404 is a denial only if another user has opened the page in this scenario"
+            else "HTTP 404 counts as access denied only if another user has opened the page in this scenario"
         )
     if window.status >= HTTPStatus.BAD_REQUEST:
-        return f"an error is not a denial; {describe_text(screen)}"
+        return f"this HTTP error does not show that access was denied; {describe_text(screen)}"
     if signed_in and is_login_page(screen):
         return "the page asks for a login, so the session may have ended"
     is_short = sum(map(len, screen.lines)) <= _MAX_DENIAL_LENGTH

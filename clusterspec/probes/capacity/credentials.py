@@ -134,7 +134,7 @@ def _get_token_expiry(secret: Ref, key: str, details: JsonObject) -> Iterator[Ex
             and not details.get("explicit_max_ttl")
             and details["ttl"] > period / 4
         ):
-            yield Expiry(secret, f"the token of Vault in its key {key}", expires_at)
+            yield Expiry(secret, f"the Vault token in its key {key}", expires_at)
 
 
 def list_vault_expiries(vault: Reader) -> Iterator[Expiry]:

@@ -33,7 +33,7 @@ TOO_MANY_PROCESSES = Rule(
     "TooManyProcesses",
     summary="A node uses 90% of its kernel's process limit, or will reach the limit soon.",
     remediation="Find the pod that leaks processes, and set podPidsLimit.",
-    failing="A pod leaves its children unreaped.",
+    failing="A pod accumulates zombie processes.",
     harmless="A node runs thousands of processes, of four million allowed.",
 )
 INODES_NEARLY_USED_UP = Rule(
@@ -79,7 +79,7 @@ def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
     """Return the usage figures from the stats summary of a node's kubelet. Raises CannotObserve."""
     proxy = f"/api/v1/nodes/{node}/proxy"
     summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
-    settings = part(api.get(f"the kubelet's settings of {node}", f"{proxy}/configz") or {}, "kubeletconfig")
+    settings = part(api.get(f"the kubelet configuration of {node}", f"{proxy}/configz") or {}, "kubeletconfig")
     levels = list(_measure_node(Ref("Node", "", node), part(summary, "node"), part(settings, "evictionHard")))
     workloads = templates(objects)
     for stats in parts(summary, "pods"):

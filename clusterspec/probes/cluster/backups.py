@@ -164,7 +164,7 @@ def folder(api: Api, namespace: str, name: str) -> Folder | None:
         if owner.get("namespace") == namespace and owner.get("name") in pvc_names:
             nodes = _get_affinity_nodes(spec)
             return Folder(nodes[0], source["path"]) if source and nodes else None
-    raise CannotObserve(description, api.vantage.name, f"it has no bound volume at {FOLDER}")
+    raise CannotObserve(description, api.vantage.name, f"the CronJob has no bound volume at {FOLDER}")
 
 
 def _get_affinity_nodes(volume: JsonObject) -> list[str]:
@@ -236,7 +236,7 @@ def _read_revision(pod: Vantage, description: str, argv: tuple[str, ...], *key_p
     text = _run_command(pod, description, *argv)
     revision = part(parse_json_object(text.encode()) or {}, *key_path).get("revision")
     if not revision:
-        raise CannotObserve(description, pod.name, f"it is not in {text[:100]!r}")
+        raise CannotObserve(description, pod.name, f"there is no revision in the output {text[:100]!r}")
     return Revision(int(revision))
 
 

@@ -66,7 +66,7 @@ class Held:
         if self.certificate:
             return f"{self.key} of the Certificate {self.certificate}, edited with {', '.join(self.tools)}"
         whose = f"of {self.owner}" if self.owner else "of no Kustomization"
-        lost = "" if self.tracked or not self.owner else ", which does not have it in its inventory"
+        lost = "" if self.tracked or not self.owner else ", whose Flux inventory does not list the object"
         by = f", written with {', '.join(self.tools)}" if self.tools else ""
         return f"{self.key} {whose}{lost}{by}{', being deleted' if self.pruned else ''}"
 
@@ -157,7 +157,7 @@ def get_api_path(api: Api, key: str) -> str:
     for served_kind in objects.kinds(api, group):
         if served_kind.name == kind:
             return f"{served_kind.group}{f'/namespaces/{namespace}' if namespace else ''}/{served_kind.plural}/{name}"
-    raise CannotObserve(key, api.vantage.name, "the cluster does not serve its kind")
+    raise CannotObserve(key, api.vantage.name, "the cluster does not serve this object's kind")
 
 
 def owner(api: Api, key: str) -> str:

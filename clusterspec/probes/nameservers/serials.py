@@ -63,7 +63,7 @@ class Late:
     secondary: int
 
     def __str__(self) -> str:
-        return f"late: {self.secondary} instead of {self.primary}, after the refresh interval and before the retry"
+        return f"late: the secondary has serial {self.secondary} instead of {self.primary}; the refresh interval has passed, but the retry interval has not"
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,7 +87,7 @@ class Ahead:
 
     def __str__(self) -> str:
         return (
-            f"ahead of its primary: {self.secondary} instead of {self.primary}; it will not retrieve the zone"
+            f"ahead of its primary: serial {self.secondary} instead of {self.primary}; it will not retrieve the zone"
         )
 
 

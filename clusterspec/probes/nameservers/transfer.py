@@ -101,7 +101,7 @@ class CutAfterOpening:
     idle: float = field(default=0.0, compare=False)
 
     def __str__(self) -> str:
-        return f"cut after the opening SOA: {_describe_end(self.how, self.idle)}"
+        return f"the transfer was cut after the opening SOA: {_describe_end(self.how, self.idle)}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +114,7 @@ class Stalled:
     idle: float = field(default=0.0, compare=False)
 
     def __str__(self) -> str:
-        return f"cut after {self.records} records, {self.bytes} bytes: {_describe_end(self.how, self.idle)}"
+        return f"the transfer was cut after {self.records} records, {self.bytes} bytes: {_describe_end(self.how, self.idle)}"
 
 
 Transfer = Transferred | RefusedTransfer | CutAfterOpening | Stalled | NetworkFailure

@@ -49,7 +49,7 @@ CONTROLLER_FAILING = Rule(
     "ControllerFailing",
     summary="A controller in a Cilium agent has failed three times in a row.",
     remediation="Run `cilium-dbg status --verbose` in this pod.",
-    failing="The controller that writes the CiliumNode keeps being refused.",
+    failing="The controller that writes the CiliumNode keeps getting errors from the API server.",
     harmless="A controller has failed once, for a pod that was deleted.",
 )
 NO_OPERATOR = Rule(
@@ -202,7 +202,7 @@ def check_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
     deployment = kubernetes.deployment(api, namespace, name)
     if deployment is None or not deployment.ready:
         message = (
-            f"{deployment or 'it does not exist'}; new nodes get no pod addresses, and unused Cilium "
+            f"{deployment or 'the Cilium operator Deployment does not exist'}; new nodes get no pod addresses, and unused Cilium "
             "identities are not deleted"
         )
         yield Finding.of(NO_OPERATOR, Ref("Deployment", namespace, name), message)
@@ -252,7 +252,7 @@ def find_unmanaged_pods(api: Api) -> Iterator[Finding]:
         )
         if (endpoint := endpoints.get(_get_qualified_name(pod))) is None:
             message = (
-                f"it runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so network policies do not "
+                f"the pod runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so network policies do not "
                 "apply to it"
             )
             yield Finding.of(NO_ENDPOINT, pod_ref, message, remediation=advice)
@@ -287,7 +287,7 @@ def check_kube_proxy_replacement(agents: Agents) -> Iterator[Finding]:
             yield Finding.of(
                 KUBE_PROXY_RUNS,
                 _make_pod_ref(pod),
-                f"it runs beside Cilium on {pod.node}",
+                f"kube-proxy runs alongside Cilium on {pod.node}",
                 remediation=advice,
             )
     yield from dependent_nodes
@@ -297,7 +297,7 @@ def _find_kube_proxy_users(agents: Agents) -> Iterator[Finding]:
     for pod, status in agents.run_debug_command("status").items():
         # Before 1.16, "Strict" meant the same.
         if (mode := part(status, "kube-proxy-replacement").get("mode")) not in {"True", "Strict"}:
-            message = f"its agent has KubeProxyReplacement {mode}"
+            message = f"the node's Cilium agent has KubeProxyReplacement {mode}"
             yield Finding.of(KUBE_PROXY_NOT_REPLACED, Ref("Node", "", pod.node), message)
 
 

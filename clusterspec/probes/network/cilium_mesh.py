@@ -111,7 +111,7 @@ def check_node_mesh(
         vantages.keys() - {responder.node for responder in all_responders if responder.of_pods}
     ):
         yield Finding.of(
-            NO_HEALTH_ENDPOINT, Ref("Node", "", node), "no CiliumNode has a health address for it"
+            NO_HEALTH_ENDPOINT, Ref("Node", "", node), "no CiliumNode has a health address for this node"
         )
     peers = {
         node: [
@@ -141,5 +141,5 @@ def attribute_failures(failures: Mapping[str, Mapping[Responder, str]]) -> Itera
         else:
             for node, reason in errors_by_node.items():
                 yield Finding.of(
-                    PEER_UNREACHABLE, Ref("Node", "", node), f"it cannot reach {responder}: {reason}"
+                    PEER_UNREACHABLE, Ref("Node", "", node), f"the node cannot reach {responder}: {reason}"
                 )

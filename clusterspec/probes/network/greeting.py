@@ -58,5 +58,5 @@ def parse(status: int, body: bytes) -> Greeting | Malformed:
         document = json.loads(body)
         greeting = Greeting(document["namespace"], document["pod"], document["node"])
     except (ValueError, KeyError, TypeError):
-        return Malformed(f"HTTP {status}, not a greeting: {body[:200]!r}")
-    return greeting if status == _OK else Malformed(f"HTTP {status} with the greeting of {greeting}")
+        return Malformed(f"HTTP {status}, not a test pod's response: {body[:200]!r}")
+    return greeting if status == _OK else Malformed(f"HTTP {status} from test pod {greeting}")

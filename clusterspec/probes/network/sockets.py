@@ -161,10 +161,10 @@ def _check_backend(backend: Backend, pod_sockets: Sequence[Socket]) -> Finding |
     evidence = (f"the listening sockets of {backend.pod}: {socket_list}",)
     for address, port in pod_sockets:
         if port in backend.ports - public:
-            message = f"it forwards to port {port}, on which {backend.pod} listens only at {address}"
+            message = f"the Service forwards to port {port}, on which {backend.pod} listens only at {address}"
             return Finding.of(LISTENS_ON_LOOPBACK, backend.service, message, *evidence)
     if backend.new or backend.ports & public:
         return None
     ports = ", ".join(map(str, sorted(backend.ports)))
-    message = f"it forwards to targetPort {ports}, on which {backend.pod} does not listen"
+    message = f"the Service forwards to targetPort {ports}, on which {backend.pod} does not listen"
     return Finding.of(NOTHING_LISTENS, backend.service, message, *evidence)

@@ -92,7 +92,7 @@ def _connect(sock: socket.socket, host: str, port: int) -> str:
     if reply in _ERRNO_BY_REPLY:
         raise OSError(_ERRNO_BY_REPLY[reply], os.strerror(_ERRNO_BY_REPLY[reply]))
     if reply:
-        return f"does not connect to it (SOCKS reply {reply})"
+        return f"cannot connect to the destination (SOCKS reply {reply})"
     _receive_exactly(sock, (_ADDRESS_BYTES.get(kind) or _receive_exactly(sock, 1)[0]) + 2)
     return ""
 

@@ -105,11 +105,11 @@ def find_stalled_downloads(
             )
         small, large = map(int, received)
         if not small:
-            message = f"its test pod gets no response from the pod on {next_node[node]}"
+            message = f"the node's test pod gets no response from the pod on {next_node[node]}"
             findings[node] = Finding.of(POD_UNREACHABLE, Ref("Node", "", node), message)
         elif large != size:
             message = (
-                f"its test pod gets a small response from {next_node[node]}, but only {large} of {size} bytes"
+                f"the node's test pod gets a small response from {next_node[node]}, but only {large} of {size} bytes"
             )
             findings[node] = Finding.of(LARGE_PACKETS_LOST, Ref("Node", "", node), message)
     yield from _merge_common_failure(findings, pods)
@@ -126,7 +126,7 @@ def find_egress_failures(
         lambda node: pods[node].run(connect_command, timeout=_COMMAND_SECONDS), pods
     ).items():
         if process.returncode:
-            message = f"its test pod cannot connect to {host}:{port}: {process.stderr.strip() or 'no answer'}"
+            message = f"the node's test pod cannot connect to {host}:{port}: {process.stderr.strip() or 'no answer'}"
             # The lookups go by TCP, and may fail where the pod's own program gets its address by UDP.
             dns_failure = dns_failures.get(node) if _RESOLVE_ERROR in process.stderr else None
             findings[node] = dns_failure or Finding.of(NO_EGRESS, Ref("Node", "", node), message)
@@ -143,7 +143,7 @@ def find_dns_failures(lookups: Lookups, host: str) -> Iterator[Finding]:
 def _collect_dns_failures(lookups: Lookups, host: str) -> dict[str, Finding]:
     return {
         node: Finding.of(
-            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"its test pod cannot resolve {host} ({lookup})"
+            POD_CANNOT_RESOLVE, Ref("Node", "", node), f"the node's test pod cannot resolve {host} ({lookup})"
         )
         for node, lookup in lookups.items()
         if not isinstance(lookup, Lookup) or not lookup.addresses

@@ -15,5 +15,5 @@ def boot_id(api: Api, node: str) -> str:
     """Return the ID that the node's kernel generates at each boot. Raises CannotObserve, also if there is none."""
     nodes = api.list(f"the Node {node}", "/api/v1/nodes", fieldSelector=f"metadata.name={node}")
     if not (boot := nodes and part(nodes[0], "status", "nodeInfo").get("bootID")):
-        raise CannotObserve(f"the boot of {node}", api.vantage.name, "its Node has no bootID")
+        raise CannotObserve(f"the boot of {node}", api.vantage.name, "the Node status has no bootID")
     return str(boot)

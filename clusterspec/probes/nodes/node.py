@@ -187,7 +187,7 @@ def clock(api: Api, name: str) -> ClockOffset:
             min_offset = sample.node_time - sample.received_at
             return ClockOffset((min_offset + max_offset) / 2, abs(max_offset - min_offset) / 2)
         previous = sample
-    raise CannotObserve(f"the clock of {name}", api.vantage.name, "its Date header does not change")
+    raise CannotObserve(f"the clock of {name}", api.vantage.name, "the kubelet's Date header does not change")
 
 
 def estimate_clock_offset(api: Api, name: str) -> ClockOffset:
@@ -207,7 +207,7 @@ def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
     what = f"the configuration of the kubelet on {name}"
     config = api.get(what, f"/api/v1/nodes/{name}/proxy/configz") or {}
     if "kubeletconfig" not in config:
-        raise CannotObserve(what, api.vantage.name, f"the response has {', '.join(config) or 'nothing'}")
+        raise CannotObserve(what, api.vantage.name, f"expected the key kubeletconfig, but the response has {', '.join(config) or 'nothing'}")
     return frozenset(part(config, "kubeletconfig").get("allowedUnsafeSysctls") or ())
 
 

@@ -139,7 +139,7 @@ class ShellSystem(NodeSystem):
             reason = "it is not a regular file" if process.rc == _NOT_REGULAR else process.stderr.strip()
             raise self._build_error(path, reason)
         if len(process.stdout.encode()) >= _MAX_FILE_BYTES:
-            raise self._build_error(path, f"it has {_MAX_FILE_BYTES >> 20} MiB or more")
+            raise self._build_error(path, f"the file is too large: {_MAX_FILE_BYTES >> 20} MiB or more")
         return process.stdout
 
     def read_service_state(self, service: str) -> ServiceState | None:

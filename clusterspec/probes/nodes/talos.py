@@ -76,7 +76,7 @@ def parse(text: str, now: datetime) -> tuple[NodeService, ...]:
     """
     header, *lines = text.strip("\n").splitlines() or [""]
     if _GAP.split(header.strip()) != _HEADER:
-        raise ValueError(f"not the table of services: {header!r}")
+        raise ValueError(f"unexpected header in the talosctl service table: {header!r}")
     rows: list[tuple[str, ...]] = []
     for line in lines:
         row = _ROW.match(line)
@@ -85,7 +85,7 @@ def parse(text: str, now: datetime) -> tuple[NodeService, ...]:
         elif rows:  # an event's text may have line breaks
             rows[-1] = (*rows[-1][:-1], f"{rows[-1][-1]} {line.strip()}")
         elif line.strip():
-            raise ValueError(f"not a row of services: {line!r}")
+            raise ValueError(f"unexpected row in the talosctl service table: {line!r}")
     return tuple(sorted((_parse_service(row, now) for row in rows), key=lambda service: service.name))
 
 

@@ -54,8 +54,8 @@ MEMORY_TOO_SMALL = Rule(
     "MemoryTooSmall",
     summary="A node has less memory than Talos requires for its role.",
     remediation="Give the machine more memory. If it uses ballooning, also raise the minimum.",
-    failing="A control-plane node has 1 GiB.",
-    harmless="A worker has 2 GiB.",
+    failing="A control-plane node has 1 GiB of memory.",
+    harmless="A worker has 2 GiB of memory.",
 )
 DISK_TOO_SMALL = Rule(
     "DiskTooSmall",

@@ -29,7 +29,7 @@ NOT_SENT = Rule(
     summary="An alert fires in Prometheus but does not reach Alertmanager.",
     remediation="Correct `alerting` in the Prometheus configuration.",
     failing="Prometheus sends its alerts to a Service that has been renamed.",
-    harmless="Alertmanager has the alert, and routes it to nobody.",
+    harmless="Alertmanager receives the alert but notifies no receiver.",
 )
 SILENCED = Rule(
     "Silenced",
@@ -152,7 +152,7 @@ def check_route(
     routes, alerting_rules = configuration(server), rules.alerting(prometheus)
     if not any(rule.name == name for rule in alerting_rules):
         yield _report_missing_rule(name)
-    advice = f'Make the first route one to {receiver} for namespace =~ "clusterspec-[0-9a-f]{{8}}-.*".'
+    advice = f'Add a first Alertmanager route with the receiver {receiver} and the matcher namespace =~ "clusterspec-[0-9a-f]{{8}}-.*".'
     # A failing pod also fires the other alerts about pods.
     for rule in (rule for rule in alerting_rules if rule.name == name or "kube_pod_" in rule.expression):
         possible = routing.possible_receivers(routes, _possible_labels(rule, labels))

@@ -29,8 +29,8 @@ ALERT_DROPPED = Rule(
     "AlertDropped",
     summary="Prometheus' relabelling drops critical alerts before they reach Alertmanager.",
     remediation="Narrow or remove the relabelling step.",
-    failing="A step of `alert_relabel_configs` drops the namespace of a database.",
-    harmless="A step drops only the label `prometheus_replica`.",
+    failing="A step of `alert_relabel_configs` drops all alerts from a database's namespace.",
+    harmless="A relabelling step drops only the label `prometheus_replica`.",
 )
 MUTED = Rule(
     "Muted",
@@ -305,12 +305,12 @@ class _Way:
                 *(f"the mute interval {name}" for name in route.muted),
                 *(f"the active interval {name}" for name in route.active),
             )
-            description = f"because of {' and '.join(names)}, its route holds back {{alerts}}"
+            description = f"because of {' and '.join(names)}, the receiver's route mutes {{alerts}}"
             yield Obstacle(
                 Ref("Receiver", "", route.receiver.name), MUTED, description, MUTED.remediation, minutes
             )
         elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in working_routes):
-            description = f"its route waits {working_routes[0].wait} before it sends {{alerts}}"
+            description = f"the receiver's route waits {working_routes[0].wait} before it sends {{alerts}}"
             yield Obstacle(
                 Ref("Receiver", "", working_routes[0].receiver.name),
                 DELAYED,

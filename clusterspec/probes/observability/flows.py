@@ -39,8 +39,8 @@ FLOW_RUNS_AWAY = Rule(
         "This is reported when the volume is high and ten times the previous peak (five times for notifications)."
     ),
     remediation="Find the scrape target, pod or alert that causes the increase.",
-    failing="A target had 2,000 series, and has 90,000.",
-    harmless="A target had 20 series, and has 400.",
+    failing="A target grew from 2,000 to 90,000 series.",
+    harmless="A target grew from 20 to 400 series.",
 )
 
 

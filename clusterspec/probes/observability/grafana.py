@@ -38,7 +38,7 @@ NODE_NOT_OFFERED = Rule(
     summary="A node cannot be selected in any variable of a node dashboard.",
     remediation="Check that the node's exporter is scraped.",
     failing="The exporter of a new node is not scraped.",
-    harmless="The dashboard offers the node by its address.",
+    harmless="The dashboard lists the node by its IP address.",
     former_reasons=("NodeMissing",),
 )
 NO_DATA = Rule(

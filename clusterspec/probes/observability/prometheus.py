@@ -33,7 +33,7 @@ TARGET_DOWN = Rule(
     summary="Prometheus cannot scrape a target.",
     remediation="Make the target serve metrics at this address, or correct its ServiceMonitor or PodMonitor.",
     failing="An exporter refuses the connection.",
-    harmless="The target is in the namespace of a scenario.",
+    harmless="The target is in a temporary test namespace.",
 )
 NO_TARGET = Rule(
     "NoTarget",

@@ -25,7 +25,7 @@ SERIES_DROPPED = Rule(
     summary="Relabelling drops series that alerts or dashboards read.",
     remediation="Correct the job's metric_relabel_configs (metricRelabelings of a monitor).",
     failing="A step drops `node_filesystem_avail_bytes`.",
-    harmless="A step drops a metric that no rule reads.",
+    harmless="A relabelling step drops a metric that no rule reads.",
 )
 SERIES_MISSING = Rule(
     "SeriesMissing",
@@ -38,7 +38,7 @@ JOB_RENAMED = Rule(
     "JobRenamed",
     summary="Prometheus rules select a job that has no targets; the metrics are stored under another job name.",
     remediation="Rename the scrape job to match the `job` label that the rules select.",
-    failing='The rules ask for `job="node-exporter"`, and the job is called `node`.',
+    failing='The rules select `job="node-exporter"`, but the job is called `node`.',
     harmless="The rules are for a program that is not installed.",
 )
 

@@ -43,15 +43,15 @@ NO_SUCH_PORT = Rule(
     "NoSuchPort",
     summary="A monitoring Service does not expose the port configured in the inventory.",
     remediation="Correct the port in the Service or in the inventory.",
-    failing="The inventory names 9090, and the Service has 80.",
-    harmless="The Service has 9090, and leads to a named port.",
+    failing="The inventory specifies port 9090, but the Service only exposes port 80.",
+    harmless="The Service exposes port 9090 with a named targetPort.",
 )
 REFUSED = Rule(
     "Refused",
     summary="A metrics, log or trace server rejects a request or returns an unexpected response.",
     remediation="Check this server's product, port, path, tenant and credential in the inventory.",
-    failing="Loki answers 401, since no tenant is named.",
-    harmless="The server answers with an empty result.",
+    failing="Loki returns HTTP 401 because no tenant is configured.",
+    harmless="The server returns an empty result.",
 )
 
 

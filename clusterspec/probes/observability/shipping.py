@@ -28,7 +28,7 @@ WRONG_LABELS = Rule(
     summary="A stored log line lacks its pod or node label.",
     remediation="Configure the collector to add the labels, or correct the label names in [logs] of the inventory.",
     failing="The collector adds no label for the node.",
-    harmless="The label has another name, which the inventory gives.",
+    harmless="The label has a custom name that is configured in the inventory.",
 )
 LINES_DOUBLED = Rule(
     "LinesDoubled",
@@ -48,7 +48,7 @@ LINE_CUT = Rule(
     "LineCut",
     summary="A long log line is truncated in the store.",
     remediation="Configure the collector to join the runtime's partial lines, and raise its line size limit.",
-    failing="A line of 100 KB ends after 16 KB.",
+    failing="A 100 KB log line is truncated to 16 KB.",
     harmless="The runtime splits the line, and the collector joins it.",
 )
 NOT_COLLECTED = Rule(
@@ -76,8 +76,8 @@ RATE_LIMITED = Rule(
     "RateLimited",
     summary="Log lines are missing, and the log store or collector has reached a rate limit.",
     remediation="Raise the rate limit.",
-    failing="Loki answers the collector with 429.",
-    harmless="The limit was reached, and the collector has sent the lines again.",
+    failing="Loki returns HTTP 429 to the collector.",
+    harmless="The rate limit was reached, but the collector resent the lines.",
 )
 LINES_REFUSED = Rule(
     "LinesRefused",

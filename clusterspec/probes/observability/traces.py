@@ -31,13 +31,13 @@ OTLP_CLOSED = Rule(
         "that no NetworkPolicy blocks the port."
     ),
     failing="The receiver listens only on localhost.",
-    harmless="The receiver answers, and rejects the spans.",
+    harmless="The OTLP receiver is reachable but rejects the spans.",
 )
 SPANS_REJECTED = Rule(
     "SpansRejected",
     summary="The collector does not accept all the spans of a trace.",
     remediation="Read the collector's log.",
-    failing="The response counts rejected spans.",
+    failing="The collector's response reports rejected spans.",
     harmless="The response has an empty `partialSuccess`.",
 )
 TRACE_NOT_FOUND = Rule(

@@ -112,7 +112,7 @@ def _submit_answer(walker: Walker, url: str, answer: Mapping[str, Any]) -> JsonO
 def _parse_challenge(page: Page | NetworkFailure) -> JsonObject | NetworkFailure:
     if isinstance(page, NetworkFailure):
         return page
-    return page.json if page.json is not None else Malformed(f"not a flow challenge: {page}")
+    return page.json if page.json is not None else Malformed(f"the response is not a flow challenge: {page}")
 
 
 def _build_answer(challenge: JsonObject, username: str, password: str) -> dict[str, Any] | None:
