@@ -58,6 +58,9 @@ def describe_pins(config: NightlyConfig, evaluation: RunEvaluation) -> tuple[str
         return ("Not pinned yet: the first passing run records the expected results.",)
     if pins.summarize_outdated(run) or pins.compare(run, evaluation.judged.results)[0]:
         return (
-            f"If the difference from the expected results is intended, remove {file}: the next passing run recreates it.",
+            (
+                f"If the difference from the expected results is intended, remove {file}: the next passing "
+                "run recreates it."
+            ),
         )
     return ()

@@ -79,7 +79,10 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     else:  # keep the keys whose variables are not set in this shell
         _send(api, "PATCH", _get_object_path(secret), secret, "application/merge-patch+json")
     yield f"applied {len(objects) + 1} objects: the namespace {NAMESPACE}, roles, the inventory and its credentials"
-    yield from (f"${variable} is not set: scenarios that need it will have the verdict unknown" for variable in unset_variables)
+    yield from (
+        f"${variable} is not set: scenarios that need it will have the verdict unknown"
+        for variable in unset_variables
+    )
     yield "waiting for a pod to send the first heartbeat"
     _wait_for_first_heartbeat(cronjob, api)
     yield cronjob.plan.proof

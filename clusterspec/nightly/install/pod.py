@@ -170,7 +170,8 @@ def _read_known_host(name: str, vantage: VantageSpec) -> str:
         return ""
     if vantage.kind != "ssh":
         raise UserError(
-            f"a pod cannot enter the network namespace of vantages.{name}", 'set kind = "ssh" for this vantage point'
+            f"a pod cannot enter the network namespace of vantages.{name}",
+            'set kind = "ssh" for this vantage point',
         )
     if vantage.identity_file is None:
         raise UserError(f"a pod has no ssh key for vantages.{name}", "set its identity_file")

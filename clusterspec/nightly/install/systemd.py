@@ -302,7 +302,8 @@ def _run_command(*argv: str, stdin: str = "") -> str:
     process = subprocess.run(argv, input=stdin, capture_output=True, text=True, check=False)
     if process.returncode:
         raise NoHeartbeat(
-            f"{' '.join(argv)} failed: {process.stderr.strip()}", "fix this error, and run `clusterspec nightly install` again"
+            f"{' '.join(argv)} failed: {process.stderr.strip()}",
+            "fix this error, and run `clusterspec nightly install` again",
         )
     return process.stdout
 

@@ -59,7 +59,10 @@ def is_login_page(screen: Screen) -> bool:
 def explain_no_content(window: Window, screen: Screen, url: str, *, signed_in: bool) -> str:
     """Require a loaded page of the application at `url`. Only there does the absence of a text prove anything."""
     if window.failure or window.status >= HTTPStatus.BAD_REQUEST:
-        return window.failure or f"the server returned an error page, so the content cannot be checked; {describe_text(screen)}"
+        return (
+            window.failure
+            or f"the server returned an error page, so the content cannot be checked; {describe_text(screen)}"
+        )
     if window.is_awaiting_content or not screen.lines:
         return LOADING if screen.lines else "the page is empty"
     if window.failed_script_request:

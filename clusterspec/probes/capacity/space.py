@@ -79,7 +79,9 @@ def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
     """Return the usage figures from the stats summary of a node's kubelet. Raises CannotObserve."""
     proxy = f"/api/v1/nodes/{node}/proxy"
     summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
-    settings = part(api.get(f"the kubelet configuration of {node}", f"{proxy}/configz") or {}, "kubeletconfig")
+    settings = part(
+        api.get(f"the kubelet configuration of {node}", f"{proxy}/configz") or {}, "kubeletconfig"
+    )
     levels = list(_measure_node(Ref("Node", "", node), part(summary, "node"), part(settings, "evictionHard")))
     workloads = templates(objects)
     for stats in parts(summary, "pods"):

@@ -63,7 +63,10 @@ class Late:
     secondary: int
 
     def __str__(self) -> str:
-        return f"late: the secondary has serial {self.secondary} instead of {self.primary}; the refresh interval has passed, but the retry interval has not"
+        return (
+            f"late: the secondary has serial {self.secondary} instead of {self.primary}; the refresh "
+            "interval has passed, but the retry interval has not"
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,9 +89,7 @@ class Ahead:
     secondary: int
 
     def __str__(self) -> str:
-        return (
-            f"ahead of its primary: serial {self.secondary} instead of {self.primary}; it will not retrieve the zone"
-        )
+        return f"ahead of its primary: serial {self.secondary} instead of {self.primary}; it will not retrieve the zone"
 
 
 Standing = InStep | Lag | Late | Broken | Ahead

@@ -114,7 +114,10 @@ class Stalled:
     idle: float = field(default=0.0, compare=False)
 
     def __str__(self) -> str:
-        return f"the transfer was cut after {self.records} records, {self.bytes} bytes: {_describe_end(self.how, self.idle)}"
+        return (
+            f"the transfer was cut after {self.records} records, {self.bytes} bytes: "
+            f"{_describe_end(self.how, self.idle)}"
+        )
 
 
 Transfer = Transferred | RefusedTransfer | CutAfterOpening | Stalled | NetworkFailure

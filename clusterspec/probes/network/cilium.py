@@ -202,7 +202,8 @@ def check_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
     deployment = kubernetes.deployment(api, namespace, name)
     if deployment is None or not deployment.ready:
         message = (
-            f"{deployment or 'the Cilium operator Deployment does not exist'}; new nodes get no pod addresses, and unused Cilium "
+            f"{deployment or 'the Cilium operator Deployment does not exist'}; new nodes get no pod "
+            "addresses, and unused Cilium "
             "identities are not deleted"
         )
         yield Finding.of(NO_OPERATOR, Ref("Deployment", namespace, name), message)

@@ -51,5 +51,9 @@ def egress(container: Vantage, url: str, name: str, *, without: str = "") -> Egr
     if process.returncode or "end" not in words:
         raise CannotObserve("the pod's egress", container.name, process.stdout.strip() or str(process))
     if "up" in words:
-        raise CannotObserve("the pod's egress", container.name, f"interface {without} came back up before the egress test finished")
+        raise CannotObserve(
+            "the pod's egress",
+            container.name,
+            f"interface {without} came back up before the egress test finished",
+        )
     return Egress("request" in words, "lookup" in words)

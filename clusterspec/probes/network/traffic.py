@@ -109,7 +109,8 @@ def find_stalled_downloads(
             findings[node] = Finding.of(POD_UNREACHABLE, Ref("Node", "", node), message)
         elif large != size:
             message = (
-                f"the node's test pod gets a small response from {next_node[node]}, but only {large} of {size} bytes"
+                f"the node's test pod gets a small response from {next_node[node]}, but only {large} of "
+                f"{size} bytes"
             )
             findings[node] = Finding.of(LARGE_PACKETS_LOST, Ref("Node", "", node), message)
     yield from _merge_common_failure(findings, pods)

@@ -207,7 +207,11 @@ def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
     what = f"the configuration of the kubelet on {name}"
     config = api.get(what, f"/api/v1/nodes/{name}/proxy/configz") or {}
     if "kubeletconfig" not in config:
-        raise CannotObserve(what, api.vantage.name, f"expected the key kubeletconfig, but the response has {', '.join(config) or 'nothing'}")
+        raise CannotObserve(
+            what,
+            api.vantage.name,
+            f"expected the key kubeletconfig, but the response has {', '.join(config) or 'nothing'}",
+        )
     return frozenset(part(config, "kubeletconfig").get("allowedUnsafeSysctls") or ())
 
 

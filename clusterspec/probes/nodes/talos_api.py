@@ -173,7 +173,11 @@ def connect_anonymously(vantage: Vantage, address: str, timeout: float = 10.0) -
         return failure
     if frame_header[3:4] == bytes([_HTTP2_SETTINGS_FRAME]):
         return Stranger(admitted=True)
-    return Malformed("the response does not start with an HTTP/2 SETTINGS frame") if frame_header else Truncated()
+    return (
+        Malformed("the response does not start with an HTTP/2 SETTINGS frame")
+        if frame_header
+        else Truncated()
+    )
 
 
 def _get_resources(
