@@ -64,7 +64,7 @@ class Late:
 
     def __str__(self) -> str:
         return (
-            f"late: the secondary has serial {self.secondary} instead of {self.primary}; the refresh "
+            f"late: {self.secondary} instead of {self.primary}; the refresh "
             "interval has passed, but the retry interval has not"
         )
 

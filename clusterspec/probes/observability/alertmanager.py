@@ -152,7 +152,10 @@ def check_route(
     routes, alerting_rules = configuration(server), rules.alerting(prometheus)
     if not any(rule.name == name for rule in alerting_rules):
         yield _report_missing_rule(name)
-    advice = f'Add a first Alertmanager route with the receiver {receiver} and the matcher namespace =~ "clusterspec-[0-9a-f]{{8}}-.*".'
+    advice = (
+        f"Add a first Alertmanager route with the receiver {receiver} "
+        'and the matcher namespace =~ "clusterspec-[0-9a-f]{8}-.*".'
+    )
     # A failing pod also fires the other alerts about pods.
     for rule in (rule for rule in alerting_rules if rule.name == name or "kube_pod_" in rule.expression):
         possible = routing.possible_receivers(routes, _possible_labels(rule, labels))
