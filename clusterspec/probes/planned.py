@@ -45,7 +45,11 @@ class Answered:
     start: str
 
     def __str__(self) -> str:
-        return f"HTTP {self.status}, {'as itself' if self.itself else 'as something else'}: {self.start}"
+        return (
+            f"HTTP {self.status}, "
+            f"{'from the expected product' if self.itself else 'not recognized as the expected product'}: "
+            f"{self.start}"
+        )
 
 
 _PING = b'"status":"OK"'

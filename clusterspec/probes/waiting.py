@@ -155,9 +155,9 @@ class WaitReport:
         if self.gave_up is not None:
             lines.append(f"gave up early: {self.gave_up}")
         if self.timeouts.hold and self.held:
-            lines.append(f"true for at most {self.held:.1f} s of {self.timeouts.hold:g} s")
+            lines.append(f"the condition was true for at most {self.held:.1f} s of {self.timeouts.hold:g} s")
         elif self.timeouts.hold and len(self.history) > 1:
-            lines.append(f"never true, though expected for {self.timeouts.hold:g} s")
+            lines.append(f"the condition was never true; it must hold for {self.timeouts.hold:g} s")
         earlier_lines = [f"  {seen.at:7.1f} s  {describe(seen.value, 300)}" for seen in self.history[:-1]]
         if len(earlier_lines) > _MAX_CHANGES:
             earlier_lines[2 : 2 - _MAX_CHANGES] = [

@@ -92,7 +92,7 @@ def _redact_member(
     try:
         decoded = content.decode("utf-8")
     except UnicodeDecodeError:
-        return _PLACEHOLDER.format("neither text nor a picture").encode()
+        return _PLACEHOLDER.format("the file is neither text nor an image").encode()
     if not decoded.lstrip().startswith(("{", "[")):
         return redact_text(decoded).encode()
     if _is_json(decoded):

@@ -92,12 +92,12 @@ def _observe_store(
             # Filtering out a noisy namespace is a common deliberate change.
             state = "suspect" if stored or len(expected) == 1 else "broken"
             detail, advice = (
-                "its pods write lines, but none arrive",
-                "Check the collector's filters, destination and log.",
+                "the pods write logs, but none arrive in the log store",
+                "Check the log collector's filters, destination and own logs.",
             )
             yield Signal(name, pipeline, state, detail, rule=SIGNAL_LOST, advice=advice)
         elif context.snapshot.of("Pod", namespace):
-            yield Signal(name, pipeline, "unknown", "the pods have written no recent lines")
+            yield Signal(name, pipeline, "unknown", "the pods have written no recent log lines")
 
 
 def _find_writing_namespaces(

@@ -232,7 +232,7 @@ class PrometheusSignals:
         for signal in self._before.values():
             alert = signal.memory.get("alert")
             if alert and alert not in errors and (source := self._alert_sources.get(alert)):
-                detail = f"{source} still declares it, but it is not loaded"
+                detail = f"{source} still declares the rule, but Prometheus has not loaded it"
                 lost = self._build_signal(f"the alerting rule {alert}", (source,), "broken", detail)
                 yield replace(lost, advice="Check the ruleSelector or rule_files of Prometheus.")
 
@@ -277,7 +277,7 @@ class PrometheusSignals:
             elif (previous := self._before.get(signal.name)) and (
                 state := self._classify_absence(selector, previous, targets)
             ):
-                detail = f"it has no series, but is read by {text.join_with_and(sorted(alerts), 3)}"
+                detail = f"the metric has no series, but is read by {text.join_with_and(sorted(alerts), 3)}"
                 advice = "Restore the metric and its job label, or update the alerting rules."
                 yield Signal(signal.name, previous.objects, state, detail, rule=SIGNAL_LOST, advice=advice)
 

@@ -44,7 +44,7 @@ def observe_status_urls(context: Context, _before: Signals) -> Iterator[Signal]:
         )
         if service := resolve_service(snapshot, origin[2], ref.namespace):
             state, detail = check_port(service, port, connect=bool(artifact_url))
-            advice = "Make the Service and the address that the controller advertises match."
+            advice = "Change the controller's advertised address or its Service so that they match."
             yield Signal(name, (service, ref), state, f"{origin[0]} {detail}", advice=advice)
         else:
             yield Signal(name, (ref,), "suspect", f"{origin[0]} is not the address of a Service")
@@ -105,10 +105,12 @@ def _compare_paths(receivers: dict[Ref, JsonObject], before: Signals) -> Iterato
         memory = {"path": hash_text(_get_path(item)), "purpose": hash_text(f"{spec.get('type')} {targets}")}
         current[name] = Signal(name, (ref,), "works", "it is published", memory, rule=WEBHOOK_MOVED)
         if not _get_path(item):
-            yield replace(current[name], state="unknown", detail="the Receiver has no path yet")
+            yield replace(current[name], state="unknown", detail="the Receiver has no status.webhookPath yet")
         elif name in before and before[name].memory.get("path") != memory["path"]:
             # Whoever rotates a token expects to update the sender.
-            yield replace(current[name], state="suspect", detail="it has changed with the Receiver's token")
+            yield replace(
+                current[name], state="suspect", detail="the URL changed because the Receiver's token changed"
+            )
         else:
             yield current[name]
     is_restored = any(name in before and before[name].lost for name in current)
@@ -117,7 +119,8 @@ def _compare_paths(receivers: dict[Ref, JsonObject], before: Signals) -> Iterato
             is_replacement = successor.name not in before or before[name].lost
             if is_replacement and successor.memory["purpose"] == before[name].memory.get("purpose"):
                 detail = (
-                    f"it no longer exists, and its replacement {successor.objects[0]} has a different path"
+                    f"the Receiver no longer exists, and its replacement {successor.objects[0]} has a "
+                    "different path"
                 )
                 yield Signal(name, successor.objects, "broken", detail, rule=WEBHOOK_MOVED)
 

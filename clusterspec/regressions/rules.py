@@ -6,7 +6,8 @@ from clusterspec.findings.rule import Rule
 
 REDIRECT_BROKEN = Rule(
     "RedirectBroken",
-    summary="A website works over HTTPS, but its http:// URL redirects to a dead address or no longer leads there.",
+    summary="A website works over HTTPS, but its http:// URL redirects to a dead address or no longer "
+    "redirects to HTTPS.",
     remediation="Redirect HTTP to the hostname and HTTPS port that clients use, not to the proxy's container port.",
     failing="Traefik redirects to its entry point's port 8443, and the load balancer only exposes 443.",
     harmless="Port 80 has never been open.",
@@ -14,7 +15,7 @@ REDIRECT_BROKEN = Rule(
 ENDPOINT_LOST = Rule(
     "EndpointLost",
     summary="An API path, or a URL that an object or a discovery document publishes, no longer works.",
-    remediation="Check the route for this URL and the application's setting for its own address.",
+    remediation="Check the route for this URL and the application's external URL setting.",
     failing="The OIDC discovery document now gives a cluster-internal `jwks_uri`.",
     harmless="The application was removed together with its route.",
 )

@@ -29,7 +29,7 @@ _LISTS = ("enable", "disable", "exclude", "provided")
 
 def switched_off(_: Repository) -> str:
     """Return the skip reason of a disabled rule."""
-    return f"it is switched off; {NAME} in the repository can enable it"
+    return f"the rule is switched off; {NAME} in the repository can enable it"
 
 
 @dataclass(frozen=True, slots=True)

@@ -36,7 +36,7 @@ DISCOVERY_NOT_SERVED = Rule(
     summary="The OIDC issuer in the inventory serves no discovery document.",
     remediation="",
     failing="The realm has been renamed.",
-    harmless="The issuer is written with a slash at its end.",
+    harmless="The issuer URL has a trailing slash.",
 )
 DISCOVERY_INCOMPLETE = Rule(
     "DiscoveryIncomplete",
@@ -49,8 +49,8 @@ PROVIDER_ADDRESS_INTERNAL = Rule(
     "ProviderAddressInternal",
     summary="An identity provider sends browsers to an address that is not public HTTPS.",
     remediation="Set the identity provider's base URL to its public HTTPS address.",
-    failing="The provider's authorization endpoint is the name of a Service.",
-    harmless="Only its keys are at the name of a Service.",
+    failing="The provider's authorization endpoint uses a cluster-internal Service hostname.",
+    harmless="Only the provider's `jwks_uri` uses a cluster-internal Service hostname.",
 )
 ISSUER_DIFFERS = Rule(
     "IssuerDiffers",
@@ -63,7 +63,7 @@ SECRET_KEY_PUBLISHED = Rule(
     "SecretKeyPublished",
     summary="An identity provider exposes a secret signing key, so anyone can forge tokens.",
     remediation="Replace the key.",
-    failing="The provider's key set has the member `d` of a private key.",
+    failing="The provider's key set includes the private key parameter `d`.",
     harmless="The provider's key set has public keys and their certificates.",
 )
 KEYS_NOT_SERVED = Rule(

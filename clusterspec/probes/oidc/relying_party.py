@@ -185,7 +185,7 @@ def build_admin_error(what: str, vantage: Vantage, response: object) -> CannotOb
         return build_response_error(what, vantage, response)
     cause = (
         "the administrator's credential is refused (401). An application keeps its password when the Secret is "
-        "regenerated: reset the password in the application, or give the inventory an access token (Gitea)"
+        "regenerated: reset the password in the application, or set an access token in the inventory (Gitea)"
     )
     return CannotObserve(what, vantage.name, cause)
 

@@ -20,8 +20,8 @@ ACCOUNT_NOT_REGISTERED = Rule(
         "Check that cert-manager can reach the ACME directory and trusts its certificate, "
         "and that the CA accepts the account."
     ),
-    failing="cert-manager does not trust the directory's certificate.",
-    harmless="The issuer is Ready, with an account at that directory.",
+    failing="cert-manager does not trust the ACME server's certificate.",
+    harmless="The issuer is Ready and has an account on the configured ACME server.",
 )
 
 
@@ -43,7 +43,7 @@ def check_registration(api: Api, name: str, directory: str, shown_as: str) -> tu
     account = str(part(issuer, "status", "acme").get("uri", ""))
     if current and ready.get("status") == "True" and urlsplit(account).netloc == urlsplit(directory).netloc:
         return ()
-    reason = ready.get("message") if current else "cert-manager has not finished its attempt"
+    reason = ready.get("message") if current else "cert-manager has not finished registering the ACME account"
     return (
         Finding.of(ACCOUNT_NOT_REGISTERED, Ref("ClusterIssuer", "", shown_as), f"at {directory}: {reason}"),
     )

@@ -20,7 +20,7 @@ def merge_with_system_cas(file: Path) -> Generator[Path]:
     try:
         extra_cas = x509.load_pem_x509_certificates(file.read_bytes())
     except ValueError:
-        raise ValueError("it has no certificate in PEM format") from None
+        raise ValueError("the file has no certificate in PEM format") from None
     trusted_pem = memory.read(authorities.trusted())
     if all(certificate.public_bytes(Encoding.PEM) in trusted_pem for certificate in extra_cas):
         # Keep the parent's bundle. Forked workers would share a new one, and the first to exit would delete it.

@@ -76,7 +76,7 @@ class Report:
 
     def __str__(self) -> str:
         weaknesses = "; ".join(map(str, self.of_severity("LOW")))
-        return f"{len(self.findings)} findings; {weaknesses or 'none is LOW or above'}"
+        return f"{len(self.findings)} findings; {weaknesses or 'none has severity LOW or higher'}"
 
 
 def scan(
@@ -90,7 +90,7 @@ def scan(
         CannotObserve: the program is missing, timed out, or had no result.
 
     """
-    what = f"the TLS of {host} with testssl.sh"
+    what = f"the TLS configuration of {host} with testssl.sh"
     trusted = authorities.read_extra_cas(roots)
     process = vantage.run(("sh", "-c", _SCRIPT, "sh", host, address), timeout=timeout, stdin=trusted)
     report = parse(process.stdout)

@@ -54,7 +54,7 @@ def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -
     identities = tuple(part(urls, "meta").get("caaIdentities") or ())
     key = _parse_key(pem)
     if key is None:
-        return Account("the account's Secret holds no private key", identities)
+        return Account("the ACME account's Secret holds no private key", identities)
     algorithm: Any = "RS256" if isinstance(key, RSAKey) else f"ES{key.curve_name[-3:].replace('521', '512')}"
     registry = jws.JWSRegistry(_ACME_JWS_HEADERS, algorithms=[algorithm])
     registry.max_header_length = 4096  # the JWS header holds the public key

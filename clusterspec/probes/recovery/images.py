@@ -40,21 +40,21 @@ IMAGE_NOT_FOUND = Rule(
     ),
     remediation="Push the image again, use an image that exists, or renew the pull secret.",
     failing="The tag of a running Deployment was deleted in its registry.",
-    harmless="The image is in no registry by design, and loaded on every node that the pod may use.",
+    harmless="The image is deliberately not in a registry, and is preloaded on every eligible node.",
 )
 IMAGE_PULL_DENIED = Rule(
     "ImagePullDenied",
     summary="The registry rejects a workload's image pull secrets.",
-    remediation="Push the image again, use an image that exists, or renew the pull secret.",
+    remediation="Renew the pull secret, and check that the image exists and the credentials may pull it.",
     failing="The token in the pull secret of a running Deployment was revoked.",
     harmless="The first of two pull secrets is refused, and the second is accepted.",
 )
 REGISTRY_UNREACHABLE = Rule(
     "RegistryUnreachable",
     summary="The registry of a workload's image is unreachable.",
-    remediation="Push the image again, use an image that exists, or renew the pull secret.",
-    failing="The name of the registry no longer resolves.",
-    harmless="The registry answers a node, but not the workstation.",
+    remediation="Check the registry's hostname, DNS record and availability, or use an image from another registry.",
+    failing="The registry's hostname no longer resolves.",
+    harmless="The registry is reachable from a node, but not from the workstation.",
 )
 _HUB, _HUB_API = "docker.io", "registry-1.docker.io"
 _MANIFEST_MEDIA_TYPES = (

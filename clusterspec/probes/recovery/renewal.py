@@ -45,21 +45,21 @@ SECRET_MISSING = Rule(
     "SecretMissing",
     summary="A Secret or Secret key that an issuer needs for the next certificate renewal is missing.",
     remediation="Restore the Secret or its missing key.",
-    failing="The Secret with the key of a Ready issuer's solver was deleted.",
-    harmless="The Secret of a ClusterIssuer is in the namespace of cert-manager, not in that of the Certificate.",
+    failing="The issuer is still Ready, but its solver's credentials Secret was deleted.",
+    harmless="A ClusterIssuer's Secret is in cert-manager's namespace rather than the Certificate's namespace.",
 )
 ACME_ACCOUNT_UNUSABLE = Rule(
     "AcmeAccountUnusable",
     summary="The ACME server does not accept the account of an issuer.",
     remediation="Correct the ACME server URL, or delete the account key Secret to register again.",
     failing="The account of a Ready issuer was deactivated.",
-    harmless="The server rejects a nonce once, and then knows the account.",
+    harmless="The ACME server rejects one nonce, then accepts the account on retry.",
 )
 NO_SOLVER = Rule(
     "NoSolver",
     summary="None of the issuer's solvers matches one of a Certificate's DNS names.",
     remediation="Add an ACME solver for this DNS name, or widen an existing solver's selector.",
-    failing="A Certificate has a wildcard, and its issuer solves only by HTTP.",
+    failing="A Certificate has a wildcard DNS name, but its issuer only has an HTTP-01 solver.",
     harmless="One solver's selector excludes the name, but another solver has no selector.",
 )
 SOLVER_REFUSED = Rule(
@@ -67,21 +67,23 @@ SOLVER_REFUSED = Rule(
     summary="The DNS server does not let an ACME solver create the DNS-01 challenge record.",
     remediation="Configure the ACME solver with the DNS server's address and current key.",
     failing="The TSIG key was replaced on the server, but not in the solver's Secret.",
-    harmless="The server accepts the key, and refuses the trial update only for its prerequisite.",
+    harmless="The DNS server accepts the TSIG key, and rejects the test update only because its prerequisite is "
+    "not met.",
 )
 CAA_FORBIDS = Rule(
     "CaaForbids",
     summary="A domain's CAA records do not allow the issuer's CA to issue certificates.",
     remediation="Add the CA to the CAA records.",
-    failing="The zone permits only another CA.",
-    harmless="The zone permits only another CA, but the name has records of its own that permit this one.",
+    failing="The zone's CAA records only allow a different CA.",
+    harmless="The zone's CAA records only allow a different CA, but the hostname's own CAA records allow the "
+    "issuer's CA.",
 )
 CHALLENGE_DIVERTED = Rule(
     "ChallengeDiverted",
     summary="A CNAME redirects a Certificate's DNS-01 challenge to a DNS name that no solver updates.",
     remediation="Remove the CNAME record, or set cnameStrategy: Follow on the solver.",
-    failing="`_acme-challenge` is an alias that remains from an earlier provider.",
-    harmless="The alias comes from a wildcard, which the record of the challenge will hide.",
+    failing="`_acme-challenge` is a CNAME left over from a previous provider.",
+    harmless="The CNAME comes from a wildcard record, which the challenge's TXT record will override.",
 )
 KINDS = ("Certificate", "Issuer", "ClusterIssuer", "Secret", "Service")
 """The kinds that `obstacles` reads."""
@@ -145,7 +147,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
                 what = f"Secret {self._namespace}/{reference['name']}" + (
                     f", key {reference['key']}" * ("key" in reference)
                 )
-                yield self._finding(SECRET_MISSING, f"the next renewal needs the {what}")
+                yield self._finding(SECRET_MISSING, f"the next renewal needs the {what}, which is missing")
         elif settings := part(spec, "acme"):
             yield from self._check_acme(settings, certificates)
 

@@ -30,14 +30,14 @@ UNSEAL_KEY_MISSING = Rule(
     "UnsealKeyMissing",
     summary="The Secret contains fewer unseal keys than Vault's unseal threshold.",
     remediation="Store Vault's current keys in the Secret before a server restarts, or rekey Vault while it runs.",
-    failing="The Secret has two shares, and the threshold is three.",
-    harmless="The Secret has three of five shares, and the threshold is three.",
+    failing="The Secret has two key shares, but the unseal threshold is three.",
+    harmless="The Secret has three of five key shares, and the unseal threshold is three.",
 )
 UNSEAL_KEY_WRONG = Rule(
     "UnsealKeyWrong",
     summary="A stored unseal key would not unseal Vault, so a restarted server stays sealed.",
     remediation="Store Vault's current keys in the Secret before a server restarts, or rekey Vault while it runs.",
-    failing="Vault was rekeyed, and the Secret has the earlier shares.",
+    failing="Vault was rekeyed, but the Secret still holds the old key shares.",
     harmless="The Secret also has the root token, which is not a key share.",
 )
 KINDS = frozenset({"shamir", "static"})
@@ -112,7 +112,7 @@ def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) 
     # An unsealer sends the shares in order, so a single wrong one may stop it.
     invalid_keys = sorted(keys.keys() - valid_keys) if sealed.kind == "shamir" or not valid_keys else []
     message = f"{', '.join(invalid_keys)} would not unseal Vault: a restarted server stays sealed"
-    evidence = f"the {sealed.kind} seal of the running Vault has encrypted a snapshot with another key"
+    evidence = f"a snapshot from the running Vault ({sealed.kind} seal) is encrypted with a different key"
     return [Finding.of(UNSEAL_KEY_WRONG, secret, message, evidence)] if invalid_keys else []
 
 

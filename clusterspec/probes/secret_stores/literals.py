@@ -96,7 +96,7 @@ class Search:
 
     def __str__(self) -> str:
         summary = "; ".join(map(str, self.found)) or "none found"
-        return f"{self.values} values of Secrets in {self.objects} objects: {summary}"
+        return f"searched {self.objects} objects for {self.values} Secret values: {summary}"
 
 
 def of_secrets(api: Api) -> Search:

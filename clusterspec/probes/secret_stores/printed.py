@@ -34,7 +34,7 @@ def text(name: str, command: Sequence[str]) -> str:
         reason = (
             f"exited with code {process.returncode}"
             if process.returncode
-            else "printed too much for a secret"
+            else "printed too much output for a secret"
         )
     except subprocess.TimeoutExpired:
         reason = f"did not finish within {SECONDS} s"

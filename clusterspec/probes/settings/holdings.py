@@ -25,7 +25,7 @@ DELETED = Rule(
     "Deleted",
     summary="A PVC, CronJob, route, Service or workload in the accepted drift baseline no longer exists.",
     remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
-    failing="A CronJob was pruned with its folder.",
+    failing="A CronJob was pruned after its folder was removed from Git.",
     harmless="An HTTPRoute publishes all the paths of a deleted Ingress.",
 )
 VOLUME_REPLACED = Rule(
@@ -53,7 +53,7 @@ CLAIM_LEFT = Rule(
     "ClaimLeft",
     summary="A workload no longer mounts one of its PVCs.",
     remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
-    failing="A chart's upgrade has switched persistence off.",
+    failing="A chart upgrade disabled persistence.",
     harmless="The PVC is mounted at another path.",
 )
 TOLERATION_LOST = Rule(
@@ -68,7 +68,7 @@ ADDRESS_CHANGED = Rule(
     summary="A LoadBalancer Service no longer has one of its previous addresses or ports.",
     remediation="Revert the change. If it is intended, accept it with `clusterspec drift --accept`.",
     failing="The Service was recreated and got the next address in the pool.",
-    harmless="The Service has a further port.",
+    harmless="The Service has an additional port.",
 )
 
 
@@ -189,7 +189,9 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
     }
     if unlisted_kinds:
         raise CannotObserve(
-            f"every {min(unlisted_kinds)}", "the operator's workstation", "the user may not list them"
+            f"every {min(unlisted_kinds)}",
+            "the operator's workstation",
+            "the user may not list this kind",
         )
     current_guards = {guard for values in present.values() for guard in _split_values(values, GUARDED)}
     findings: list[Finding] = []
@@ -204,7 +206,9 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
         ):
             continue
         if lost_guards and not (new and {*_split_values(old, "guards")} - {*_split_values(new, "guards")}):
-            evidence = (f"it was guarded by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
+            evidence = (
+                (f"access was previously restricted by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
+            )
             findings.append(
                 Finding.of(
                     GUARD_LOST,

@@ -48,14 +48,14 @@ SETTING_REMOVED = Rule(
     "An object in the accepted drift baseline was removed outside Git.",
     _REVERT_ADVICE,
     failing="A client of the identity provider was deleted.",
-    harmless="The removal has been accepted since.",
+    harmless="The removal was accepted with `clusterspec drift --accept`.",
 )
 SETTING_CHANGED = Rule(
     "SettingChanged",
     "A setting differs from the accepted drift baseline and is not declared in Git.",
     _REVERT_ADVICE,
     failing="A Harbor project was made public.",
-    harmless="Only the time of its last update differs.",
+    harmless="Only the object's last-updated timestamp differs.",
 )
 
 

@@ -36,7 +36,7 @@ SETUP_OPEN = Rule(
     summary="Anonymous users can run a product's initial setup and become its administrator.",
     remediation="Complete the initial setup.",
     failing="Vault reports at its public hostname that it is not initialized.",
-    harmless="A proxy answers every path with a page of its own.",
+    harmless="A proxy returns its own page for every path.",
 )
 DEFAULT_PASSWORD = Rule(
     "DefaultPassword",

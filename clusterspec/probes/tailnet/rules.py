@@ -43,28 +43,28 @@ CONTROL_UNREACHABLE = Rule(
         "route fails over, and no client can join."
     ),
     failing="Headscale is stopped.",
-    harmless="Headscale answers, and no node is connected.",
+    harmless="Headscale responds, but no node is connected.",
 )
 NOT_JOINED = Rule(
     "NotJoined",
     summary="A machine has not joined the tailnet.",
     remediation="Join the machine with a new pre-auth key; the one in its configuration may have expired.",
     failing="A rebuilt machine had an expired pre-auth key.",
-    harmless="The machine has a node, which is offline.",
+    harmless="The machine is registered in the tailnet but is offline.",
 )
 DUPLICATE_NODE = Rule(
     "DuplicateNode",
     summary="Several tailnet nodes are registered with the same machine's hostname.",
     remediation="Remove the stale node: `headscale nodes delete`.",
-    failing="A rebuilt machine has joined again.",
-    harmless="Two of the owner's own devices have one name.",
+    failing="A rebuilt machine joined the tailnet again, and its old node is still registered.",
+    harmless="Two personal devices share a hostname.",
 )
 NO_NODE_CONNECTED = Rule(
     "NoNodeConnected",
     summary="The tailnet's control server responds, but no node is connected to it.",
     remediation="Check a machine's tailscaled log. If Headscale's noise_private.key changed, restart tailscaled on "
     "every machine.",
-    failing="The server has a new noise key.",
+    failing="Headscale's noise_private.key was replaced.",
     harmless="One node is offline.",
 )
 OFFLINE = Rule(
@@ -72,7 +72,7 @@ OFFLINE = Rule(
     summary="A machine is registered in the tailnet but not connected to the control server.",
     remediation="Read the machine's tailscaled log: the daemon is stopped or cannot reach the control server.",
     failing="The machine's tailscaled is stopped.",
-    harmless="One of the owner's own devices is offline.",
+    harmless="A personal device, such as a laptop, is offline.",
 )
 ROUTE_NOT_ADVERTISED = Rule(
     "RouteNotAdvertised",
@@ -85,7 +85,7 @@ ROUTE_NOT_APPROVED = Rule(
     "RouteNotApproved",
     summary="A subnet router advertises the route to the cluster, but the control server has not approved the route.",
     remediation="Run `headscale nodes approve-routes`.",
-    failing="The router's key had no tag that the policy approves.",
+    failing="The router's pre-auth key had no tag listed in the policy's autoApprovers.",
     harmless="The route is approved, and another router serves it.",
 )
 FOREIGN_ROUTER = Rule(
@@ -114,7 +114,7 @@ KEY_EXPIRES_SOON = Rule(
     summary="A node key or clusterspec's Headscale API key expires soon.",
     remediation="Reauthenticate the node, or create a new Headscale API key.",
     failing="The API key expires next week.",
-    harmless="The key of one of the owner's own devices expires next week.",
+    harmless="The node key of a personal device expires next week.",
 )
 LOSS_UNNOTICED = Rule(
     "LossUnnoticed",
@@ -123,7 +123,7 @@ LOSS_UNNOTICED = Rule(
         "Run Headscale 0.29 or newer, with node.routes.ha.probe_interval above 0: it then probes the "
         "routers. Otherwise failover waits for a TCP timeout of about 15 minutes."
     ),
-    failing="The router has lost its power, and still counts as online.",
+    failing="The router lost power, but Headscale still lists it as online.",
     harmless="Another router serves the route after some seconds.",
 )
 RELAYED = Rule(
@@ -141,20 +141,20 @@ CLIENT_NOT_RUNNING = Rule(
     summary="The Tailscale client on the VPS is not running.",
     remediation="Start tailscaled, and run `tailscale up`.",
     failing="The client's state is `NeedsLogin`.",
-    harmless="The client runs but has lost the control server.",
+    harmless="The Tailscale client is running but is disconnected from the control server.",
 )
 ROUTES_NOT_ACCEPTED = Rule(
     "RoutesNotAccepted",
     summary="The VPS does not accept subnet routes from the tailnet.",
     remediation="Run `tailscale set --accept-routes` on the VPS.",
     failing="The client was started without `--accept-routes`.",
-    harmless="The VPS accepts routes, and no peer offers one.",
+    harmless="The VPS accepts subnet routes, but no peer advertises any.",
 )
 ROUTE_NOT_RECEIVED = Rule(
     "RouteNotReceived",
     summary="The VPS does not receive the route to the cluster from any tailnet peer.",
     remediation="Check that a node serves the route, and that the tailnet's policy lets the VPS reach it.",
-    failing="The policy has no rule from the VPS to the route.",
+    failing="No tailnet policy rule allows traffic from the VPS to the cluster's subnet.",
     harmless="A different router now offers the route.",
 )
 ROUTE_OUTDATED = Rule(
@@ -169,7 +169,7 @@ ROUTER_SILENT = Rule(
     summary="A router does not answer pings from the VPS.",
     remediation="Check that tailscaled is running on the router.",
     failing="The router is off.",
-    harmless="The router answers through a relay.",
+    harmless="The router responds to pings through a relay.",
 )
 ROUTER_NOT_FORWARDING = Rule(
     "RouterNotForwarding",
@@ -179,7 +179,7 @@ ROUTER_NOT_FORWARDING = Rule(
         "--snat-subnet-routes, and the ports in the tailnet's policy."
     ),
     failing="The router's firewall refuses forwarded packets.",
-    harmless="The address does not answer at home either.",
+    harmless="The address is also unreachable from the nodes' LAN.",
     shallow=True,
     former_reasons=("NotForwarded",),
 )
@@ -189,7 +189,7 @@ OWN_NETWORK_THROUGH_TUNNEL = Rule(
     remediation="Remove --accept-routes from the node's Tailscale client: Tailscale's routes override the main "
     "routing table.",
     failing="A router has `--accept-routes`.",
-    harmless="The node sends only to the tailnet's own addresses through the tunnel.",
+    harmless="The node only uses the tunnel for traffic to tailnet addresses.",
 )
 
 
@@ -326,7 +326,7 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
             for network in routes
             if network.overlaps(route) and network.prefixlen >= route.prefixlen
         ]:
-            message = f"the node is not a control-plane node but may serve {', '.join(overlapping_routes)}"
+            message = f"the node is not a control-plane node but is approved to route {', '.join(overlapping_routes)}"
             yield Finding.of(FOREIGN_ROUTER, node(member.name), message)
 
 

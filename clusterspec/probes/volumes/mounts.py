@@ -23,15 +23,15 @@ VOLUME_NOT_MOUNTED = Rule(
     "VolumeNotMounted",
     summary="A container writes to a plain node directory because its PVC is not mounted.",
     remediation="Copy the container's data out of the pod first, then restart the pod.",
-    failing="The driver reported a mount that it had not made.",
-    harmless="The volume is a folder of the node by design.",
+    failing="The CSI driver reported success without mounting the volume.",
+    harmless="The volume is intentionally a directory on the node.",
 )
 VOLUME_FOLDER_DELETED = Rule(
     "VolumeFolderDeleted",
-    summary="The folder behind a mounted PVC was deleted.",
+    summary="The directory that backs a mounted PVC was deleted.",
     remediation="Restore the data, and restart the pod.",
     failing="Somebody has removed the folder of a local volume on its node.",
-    harmless="The folder exists, and is empty.",
+    harmless="The volume's directory exists but is empty.",
 )
 VOLUME_STALE = Rule(
     "VolumeStale",
@@ -45,7 +45,7 @@ VOLUME_READ_ONLY = Rule(
     summary="A PVC that its pod mounts for writing is read-only.",
     remediation="Read the kernel log of the pod's node: a full pool or a disk error makes a volume read-only.",
     failing="The kernel has remounted the volume after an I/O error.",
-    harmless="The pod asks for `readOnly`.",
+    harmless="The pod mounts the PVC with `readOnly: true`.",
 )
 
 

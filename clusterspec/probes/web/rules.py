@@ -8,6 +8,6 @@ UNANSWERED = Rule(
     "NoAnswer",
     summary="A server does not respond to a request, or returns a server error.",
     remediation="Check the logs of the server and of its proxy.",
-    failing="Prometheus' pod is ready, and its port refuses the connection.",
-    harmless="The server answers that the request is not allowed.",
+    failing="The Prometheus pod is Ready, but its port refuses connections.",
+    harmless="The server responds but denies the request.",
 )

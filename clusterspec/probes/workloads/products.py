@@ -105,7 +105,7 @@ def ready_pod(api: Api, product: str) -> Running:
     """Return one ready pod of a product. Raises CannotObserve, also if there is none."""
     for pod in ready_pods(api, product):
         return pod
-    raise CannotObserve(product, api.vantage.name, "it has no ready pod")
+    raise CannotObserve(product, api.vantage.name, "the product has no ready pod")
 
 
 def _is_product_image(image: str, product: str) -> bool:

@@ -204,15 +204,15 @@ def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
         "spec": {**part(template, "spec"), "volumes": volumes},
     }
     path = f"/api/v1/namespaces/{metadata['namespace']}/pods?dryRun=All"
-    reply = api.request("POST", path, what=f"the next pod of {what}", body=pod, kind="application/json")
+    reply = api.request("POST", path, what=f"a replacement pod for {what}", body=pod, kind="application/json")
     if isinstance(reply, NetworkFailure):
-        raise CannotObserve(f"the next pod of {what}", api.vantage.name, str(reply))
+        raise CannotObserve(f"a replacement pod for {what}", api.vantage.name, str(reply))
     if reply.status in _ACCEPTED:
         return NextPod(what)
     message = str((parse_json_object(reply.data) or {}).get("message") or "")
     # A webhook can deny a request with any HTTP status, so its denial is recognised by the message.
     if not (reply.status in _REFUSED or _WEBHOOK.search(message)) or "cannot create resource" in message:
-        raise CannotObserve(f"the next pod of {what}", api.vantage.name, refusal(reply))
+        raise CannotObserve(f"a replacement pod for {what}", api.vantage.name, refusal(reply))
     return NextPod(
         what,
         message or refusal(reply),

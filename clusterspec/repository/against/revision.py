@@ -36,7 +36,7 @@ class Revision:
     def __str__(self) -> str:
         short = self.commit[:_SHORT_HASH_LENGTH]
         if self.is_fork:
-            return f"{short}, where this branch left {self.given}"
+            return f"{short}, the merge base with {self.given}"
         return short if self.commit.startswith(self.given) else f"{self.given} ({short})"
 
 
@@ -50,7 +50,9 @@ def find(root: Path, given: str) -> Revision:
         else _read_git_line(root, "rev-parse", "--verify", "--quiet", f"{given}^{{commit}}")
     )
     if not commit:
-        raise NoRevision(f"there is no commit {given!r}; fetch it first, also in a shallow clone")
+        raise NoRevision(
+            f"there is no commit {given!r}; fetch it first, as a shallow clone may not include it"
+        )
     merge_base = _read_git_line(root, "merge-base", commit, "HEAD") or commit
     # A clean checkout of an ancestor of the ref is a rollback, so compare it with the ref itself.
     if (
@@ -73,7 +75,7 @@ def write(root: Path, revision: Revision, folder: Path) -> list[str]:
         if not is_outside_root(name) and {"..", ".git"}.isdisjoint(name.split("/"))
     ]
     if any(kind == "blob" and not size.isdecimal() for _, kind, _, size, _ in entries):
-        raise NoRevision(f"this clone lacks files of {revision}; fetch it without a filter")
+        raise NoRevision(f"this clone lacks files of {revision}; fetch that commit without --filter")
     blob_ids = [
         blob for _, kind, blob, size, _ in entries if kind == "blob" and int(size) <= limits.LARGEST_MANIFEST
     ]
@@ -105,7 +107,7 @@ def _read_blobs(root: Path, revision: Revision, blobs: list[str]) -> dict[str, b
         begin = output.find(b"\n", offset) + 1
         size = output[offset:begin].strip().rpartition(b" ")[2]
         if not size.isdigit():
-            raise NoRevision(f"this clone lacks files of {revision}; fetch it without a filter")
+            raise NoRevision(f"this clone lacks files of {revision}; fetch that commit without --filter")
         contents[blob], offset = output[begin : begin + int(size)], begin + int(size) + 1
     return contents
 

@@ -33,4 +33,4 @@ def lines(text: Text) -> Iterator[Line]:
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about documents does not apply; an empty string when it does."""
-    return "" if next(current(repo), None) else "there are no documents here"
+    return "" if next(current(repo), None) else "this repository has no current Markdown documents"

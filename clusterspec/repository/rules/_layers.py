@@ -46,7 +46,7 @@ def layers(repo: Repository) -> tuple[Layer, ...]:
 
 def no_layers(repo: Repository) -> str:
     """Why a rule about layers does not apply; an empty string when it does."""
-    return "" if layers(repo) else "there are no numbered Terraform layers (01-…) here"
+    return "" if layers(repo) else "this repository has no numbered Terraform layers (01-…)"
 
 
 def _collect_blocks(folder: str, folders: Mapping[str, list[Block]], seen: set[str]) -> Iterator[Block]:

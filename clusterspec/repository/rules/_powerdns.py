@@ -68,7 +68,7 @@ def _is_server(container: dict[str, Any]) -> bool:
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about PowerDNS does not apply; an empty string when it does."""
-    return "" if next(servers(repo), None) else "no authoritative PowerDNS is deployed from here"
+    return "" if next(servers(repo), None) else "this repository deploys no authoritative PowerDNS"
 
 
 def services(repo: Repository, server: Server) -> Iterator[Object]:

@@ -78,4 +78,4 @@ def list_remote_keys(obj: Object) -> Iterator[tuple[str, str, Place]]:
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about external secrets does not apply; an empty string when it does."""
-    return "" if next(list_external_secrets(repo), None) else "there are no ExternalSecrets here"
+    return "" if next(list_external_secrets(repo), None) else "this repository has no ExternalSecrets"

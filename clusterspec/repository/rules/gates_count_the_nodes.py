@@ -72,7 +72,7 @@ def _count_by_role(layer: _layers.Layer) -> dict[str, int]:
 
 
 def _skip_reason(repo: Repository) -> str:
-    return "" if any(True for _ in _find_count_gates(repo)) else "no script here counts nodes"
+    return "" if any(True for _ in _find_count_gates(repo)) else "no script in this repository counts nodes"
 
 
 DECISION = Decision(

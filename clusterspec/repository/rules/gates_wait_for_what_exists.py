@@ -191,7 +191,7 @@ def vips(repo: Repository) -> set[IPv4Address]:
 
 def _skip_reason(repo: Repository) -> str:
     if not repo.scripts:
-        return "there are no scripts here"
+        return "this repository has no shell scripts"
     waits = next(_gates.waits(repo), None) or next(
         (
             url
@@ -201,7 +201,7 @@ def _skip_reason(repo: Repository) -> str:
         ),
         None,
     )
-    return "" if waits else "no script here waits for an object or an address"
+    return "" if waits else "no script in this repository waits for an object or an address"
 
 
 DECISION = Decision(

@@ -98,6 +98,8 @@ DECISION = Decision(
     signs=r"(?i)advertise|TS_ROUTES|Pool\b",
     incident="tailscale-bad-cidr",
     reads=("yaml", "rendered", "hcl", "shell"),
-    applies=lambda repo: "" if any(True for _ in routes(repo)) else "no route is advertised from here",
+    applies=lambda repo: (
+        "" if any(True for _ in routes(repo)) else "this repository advertises no Tailscale subnet route"
+    ),
     check=check,
 )
