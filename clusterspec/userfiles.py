@@ -32,7 +32,7 @@ _PASTE_ARTIFACTS = {
     "\u00a0": "a no-break space",
     "\u200b": "a zero-width space",
     "\u201c": "typographic quotation marks",
-    "```": "the fence of a code block",
+    "```": "a Markdown code block fence",
 }
 _TOO_DEEP = f"tables or lists that are nested too deeply (more than {MAX_NESTING_DEPTH} levels)"
 

@@ -335,7 +335,7 @@ class _Build:
         return eventually(
             lambda: self._call_unless_stopping(unit, lambda: unit.start(self.context) or ""),
             lambda _: True,
-            expected=f"the servers that {unit.name} needs answer",
+            expected=f"the servers that {unit.name} needs are responding",
             timeouts=START_TIMEOUTS,
             clock=self.clock,
         )

@@ -43,7 +43,8 @@ def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
     value = _read_value(credential, name, read_secret)
     if not value:
         raise UserError(
-            f"the credential '{name}' is empty", f"add the value where credentials.{name} points to"
+            f"the credential '{name}' is empty",
+            f"add the value to the source that credentials.{name} specifies",
         )
     return Secret(name, value)
 
@@ -134,7 +135,8 @@ def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
         if inventory.cluster.context or inventory.cluster.provider != "lab":
             return files()
         raise UserError(
-            "the inventory names no kubeconfig", "set cluster.kubeconfig to a name from [credentials]"
+            "the inventory does not specify a kubeconfig",
+            "set cluster.kubeconfig to a name from [credentials]",
         )
     credential = _get_credential(inventory, name)
     if credential.environment == VARIABLE and inventory.cluster.context:

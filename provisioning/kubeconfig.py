@@ -85,7 +85,7 @@ def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tupl
         )
     raise UserError(
         f"{source} names the kubeconfig {os.pathsep.join(map(str, candidates))}, which is not a file",
-        "set it to the path of an existing file",
+        "specify the path of an existing kubeconfig file",
     )
 
 

@@ -278,4 +278,4 @@ class LogLine(CanaryData):
         query = logs.Question(labels, now - self.retention_seconds, now + _CLOCK_TOLERANCE_SECONDS, most=1)
         if logs.store(self.kind, self.backend()).lines(query):
             return None
-        return f"there is no line {self._name} within the retention period"
+        return f"there is no log line {self._name} within the retention period"

@@ -76,7 +76,7 @@ def run_cron_job_once(
                 progress=progress,
             )
         except NeverHappened:
-            reason = "another of its Jobs has not finished, and its concurrencyPolicy allows only one"
+            reason = "another Job of the CronJob has not finished, and its concurrencyPolicy allows only one"
             raise CannotObserve(f"a run of {ref}", api.vantage.name, reason) from None
     deadline_seconds = max(_MIN_DEADLINE_SECONDS, math.ceil(2 * timeouts.within))
     job = Ref("Job", namespace, start_job(api, cron_job, deadline_seconds))

@@ -62,7 +62,9 @@ class Products:
         token, node = self._credential(vault.CREDENTIAL), self._inventory.workers[0].name
         pod = vantages.probe_pods(self._api, self._inventory.probe).get(node)
         if pod is None:
-            raise CannotObserve(f"the node {node}", self._api.vantage.name, "no probe pod is ready there")
+            raise CannotObserve(
+                f"the node {node}", self._api.vantage.name, "no probe pod is ready on this node"
+            )
         folder = Path(self._stack.enter_context(tempfile.TemporaryDirectory(prefix="clusterspec-")))
         servers = vault.servers(
             self._inventory, self._api, vantages.on_node(self._target, node, pod), token, folder
@@ -104,7 +106,7 @@ class Products:
         """Return the slugs of authentik's enrollment flows, or an empty list without an administrator token."""
         if people.CREDENTIAL not in self._inventory.credentials:
             return []
-        with self._translate_errors("the flows of the identity provider"):
+        with self._translate_errors("the login flows of the identity provider"):
             provider = self._connect_provider()
             flows = provider.listed("/flows/instances/") if isinstance(provider, Authentik) else ()
             return [flow["slug"] for flow in flows if flow["designation"] == "enrollment"]

@@ -137,8 +137,9 @@ class Folders(NamedResourceFactory[str]):
         if status["localFiles"]:
             return ""
         return (
-            f"the folder has no file, and is {status['state'] or 'paused'} {status.get('error', '')}".strip()
-        )
+            f"the folder has no file; the folder's state is {status['state'] or 'paused'} "
+            f"{status.get('error', '')}"
+        ).strip()
 
     def _resolve_path(self, folder: str) -> str:
         parent = self._cluster.ask("GET", "config/defaults/folder")["path"] or "~"

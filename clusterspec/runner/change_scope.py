@@ -29,9 +29,10 @@ class ChangeScope:
         self._paths: dict[Ref, set[Ref]] = {}
 
     def is_reached_from(self, starts: Iterable[Ref], *, with_workers: bool = False) -> bool:
-        """Whether these hosts or objects depend on a changed object.
+        """Return whether any host or object in ``starts`` has changed or depends on a changed object.
 
-        ``with_workers`` also counts a changed background worker that shares their database or volume.
+        Indirect dependencies count, in the graphs from both before and after the change. With ``with_workers``, so
+        does a Service or PVC that a changed background worker uses in its own namespace, such as a shared database.
         """
         targets = self._changed | self._worker_stores if with_workers else self._changed
         return any(not targets.isdisjoint(self._find_path(start)) for start in starts)

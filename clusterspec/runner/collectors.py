@@ -65,7 +65,7 @@ def _collect_failed_programs(target: Target) -> str:
                 log = supervisor.log_of(root, state.name)
                 text = log.read_text(errors="replace") if log.exists() else "no log"
                 lines += [f"{host.name}: {state}", *(f"  {line}" for line in excerpt_log(text))]
-    return _join_lines(lines) or "all programs run and none has died"
+    return _join_lines(lines) or "all processes are running, and none has crashed"
 
 
 def excerpt_log(log: str) -> list[str]:
@@ -113,7 +113,10 @@ def _collect_zone_diff(target: Target) -> str:
         return f"zone transfer from the primary: {primary_zone}"
     vps = str(target.inventory.vantages["vps"].address)
     query = partial(dns.query, target.vantages["internet"], vps, timeout=_REQUEST_SECONDS, recurse=False)
-    return f"the VPS' answers for {len(primary_zone.records)} records: {_compare_records(primary_zone.records, query)}"
+    return (
+        f"DNS responses of the VPS for {len(primary_zone.records)} records: "
+        f"{_compare_records(primary_zone.records, query)}"
+    )
 
 
 def _compare_records(records: frozenset[Record], query: Callable[[str, str], Answer | NetworkFailure]) -> str:

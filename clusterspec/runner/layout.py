@@ -72,7 +72,8 @@ def _find_user_suite(config: pytest.Config) -> Path | None:
     if suite_option is not None:
         if not suites.is_own(suite_option):
             raise pytest.UsageError(
-                f"--suite: {suite_option} has no conftest.py that names {suites.PLUGIN}; `clusterspec init` writes one"
+                f"--suite: {suite_option} has no conftest.py that loads the plugin {suites.PLUGIN}; "
+                "`clusterspec init` writes one"
             )
         return suite_option
     loaded = (Path(str(conftest.__file__)).parent for conftest in config.pluginmanager._conftest_plugins)

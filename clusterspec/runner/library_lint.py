@@ -192,5 +192,5 @@ def pytest_runtest_call(item: pytest.Item) -> None:
     """Keep a plugin such as pytest-rerunfailures from starting a scenario that can write a second time."""
     if scenarios.template(item) is not None and library_steps.get_effect(item) > Effect.READS:
         item.stash[verdicts.NOT_RUN] = (
-            "it has already run once, and a scenario that can write is never retried"
+            "the scenario has already run once, and a scenario that can write is never retried"
         )

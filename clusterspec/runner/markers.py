@@ -21,7 +21,7 @@ MARKERS = (
     ),
     "health: passes on any healthy cluster and queries only the API server; `clusterspec check` runs these",
     "incident(slug): a known cause that this scenario may reveal",
-    "next-node: must hold before a node is drained and restarted; changes nothing",
+    "next-node: must pass before a node is drained and restarted; changes nothing",
     "planned: an item of the roadmap that is not built yet",
     "readonly: needs only the read-only role of deploy/rbac; its requests to the API server were recorded",
     "requires(capability): a capability that the target must have",

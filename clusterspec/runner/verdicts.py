@@ -110,7 +110,9 @@ def describe_error(error: BaseException) -> str:
     if finding := overload.get_finding(error):
         return f"{finding.message}\n{error}"
     if isinstance(error, pytest.skip.Exception | pytest.xfail.Exception):
-        return f"a step skipped the rest ({error.msg}); only @requires:… and unsupported(…) may"
+        return (
+            f"a step skipped the rest ({error.msg}); only @requires:… and unsupported(…) may skip a scenario"
+        )
     if isinstance(error, _EXPECTED_ERRORS):
         return str(error) or "an assertion without a message"
     return f"{type(error).__name__}: {error}"

@@ -92,7 +92,7 @@ def build_pod_finding(
 def _blame_pod(
     snapshot: Snapshot, pod: Ref, response: Response | NetworkFailure, direct_response_evidence: Evidence
 ) -> Finding:
-    message = f"its ready pod itself {_describe_response(response)}"
+    message = f"the ready backend pod itself {_describe_response(response)}"
     log_finding = errors.last_logged(snapshot, pod)
     if log_finding and not log_finding.suspect:
         # The failed request confirms the error in the log.

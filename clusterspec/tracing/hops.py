@@ -155,7 +155,7 @@ def _check_outside_zone(host: str, way: Way) -> Trace | None:
         f"{host} does not resolve: it is outside the zone {way.domain}, and the cluster has no record for it"
     )
     hops = (
-        Link(_RESOLVER, AFFECTED, f"{host} has no address for {way.client.name}"),
+        Link(_RESOLVER, AFFECTED, f"{host} does not resolve from {way.client.name}"),
         Link(Ref("Name", "", host), BROKEN, message),
     )
     remediation = f"Use a hostname under {way.domain}, or add a DNS record to the hostname's own zone."
@@ -165,7 +165,7 @@ def _check_outside_zone(host: str, way: Way) -> Trace | None:
 
 def _find_missing_record(host: str, way: Way) -> Trace:
     """Query the VPS, then the primary DNS server, to find where a hostname's record is missing."""
-    message = f"{host} has no address for {way.client.name}"
+    message = f"{host} does not resolve from {way.client.name}"
     resolver = (Link(_RESOLVER, AFFECTED, message),)
     if not (way.public and way.primary):
         return replace(

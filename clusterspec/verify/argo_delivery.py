@@ -63,7 +63,8 @@ def _compute_deliveries(
         status.stage == "failed" and status.may_be_concerned for status in statuses
     ):
         statuses = [
-            replace(status, stage="under way", why="it does not have the commit yet") for status in statuses
+            replace(status, stage="under way", why="the Application does not have the commit yet")
+            for status in statuses
         ]
     yield from statuses
     for ref, item in snapshot.of(argocd.SET).items():
@@ -257,7 +258,12 @@ def _check_removals_and_hooks(
         )
         if hooks := argo_files.changed_hooks(files, last_synced_revision, change):
             return "held", f"only a hook differs ({join_with_and(hooks)}), which does not trigger a sync"
-    return "applied", f"it does not prune, and still has {_format_objects(left_over)}" if left_over else ""
+    return (
+        "applied",
+        f"pruning is disabled, and the Application still has {_format_objects(left_over)}"
+        if left_over
+        else "",
+    )
 
 
 def _format_objects(objects: Iterable[AppliedObject]) -> str:

@@ -94,7 +94,7 @@ def determine_stage(
     ):
         return (
             "held",
-            f"its policy is {policy}, so {join_with_and(sorted(stale or edited_files))} has no effect",
+            f"the ApplicationSet's policy is {policy}, so {join_with_and(sorted(stale or edited_files))} has no effect",
             files,
         )
     # A deletion leaves no timestamp, so it is visible only if Application paths match the generator's paths.

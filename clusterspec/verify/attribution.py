@@ -72,7 +72,7 @@ class Attribution:
         if not (all_changes or blame.range):
             return entry
         return replace(
-            entry, cause=_with_change(cause, all_changes, blame, "nothing that is known to be on its path")
+            entry, cause=_with_change(cause, all_changes, blame, "no known dependency of the failing object")
         )
 
     def attribute_warning(self, entry: Entry) -> Entry:

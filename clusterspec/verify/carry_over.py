@@ -26,7 +26,7 @@ from clusterspec.verify.watch import ClusterObservation
 from clusterspec.websites import promises
 
 _FROM_EARLIER_CHANGE = "not fixed since an earlier change"
-_EDITED = "the problem is older, but this change edited the object without fixing it"
+_EDITED = "the problem already existed, but this change edited the object without fixing it"
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,7 +187,9 @@ class CarryOver:
                 return bool(current) or is_hidden, None if current is None or current.accepted else current
         if _is_reverted(problem, now):
             return False, None
-        advice = f"If it is fixed, run the scenario {problem.scenarios[0]} again with the same options."
+        advice = (
+            f"If the problem is fixed, run the scenario {problem.scenarios[0]} again with the same options."
+        )
         return True, replace(
             cause, message=f"not checked again; last result: {cause.message}", remediation=advice
         )

@@ -106,12 +106,12 @@ def _split_url(address: str) -> tuple[str, str]:
         parts = urlsplit("")
     if "@" in parts.netloc:
         raise UserError(
-            "the address for the commit status contains credentials", f"put the token into ${TOKEN_VARIABLE}"
+            "the URL for the commit status contains credentials", f"put the token into ${TOKEN_VARIABLE}"
         )
     *prefix, owner, name = ["", *parts.path.strip("/").removesuffix(".git").split("/")]
     if parts.scheme not in {"http", "https"} or not parts.netloc or not _SLUG.fullmatch(f"{owner}/{name}"):
         raise UserError(
-            "the address for the commit status is not a repository URL",
+            "the URL for the commit status is not a repository URL",
             "write it like https://git.example.org/ops/cluster",
         )
     return f"{parts.scheme}://{parts.netloc}{'/'.join(prefix)}", f"{owner}/{name}"

@@ -117,7 +117,9 @@ class _Assessor:
             return outdated
         if used := self._find_use(change.object):
             return replace(used, detail=f"removed; its application: {used.detail}")
-        return ObjectCoverage(change.object, "not-run", "removed", "Confirm that nothing still needs it.")
+        return ObjectCoverage(
+            change.object, "not-run", "removed", "Confirm that nothing still needs the deleted object."
+        )
 
     def _find_outdated(self, change: Difference) -> ObjectCoverage | None:
         if (workload := self._activation.find_outdated_workload(change)) is None:
@@ -143,7 +145,8 @@ class _Assessor:
             advice = "Resume the CronJob, and verify with --run-cronjobs."
         else:
             advice = (
-                "Run it once with `clusterspec verify --run-cronjobs`, or check after its next scheduled run."
+                "Run the CronJob once with `clusterspec verify --run-cronjobs`, or check after its next "
+                "scheduled run."
             )
         subject = "" if workload == ref else f"{workload} "
         return ObjectCoverage(ref, "not-run", f"{subject}has not run since the change", advice)
@@ -153,7 +156,7 @@ class _Assessor:
             detail = f"exercised by {text.join_with_and(names, _SCENARIOS_SHOWN)}"
             return ObjectCoverage(ref, "exercised", detail, scenarios=tuple(names))
         if host := self._usage.answering_hosts.get(ref):
-            detail = f"only answered an anonymous request to {host}"
+            detail = f"only responded to an anonymous request to {host}"
             return ObjectCoverage(ref, "answered", detail, self._advise(ref))
         return None
 
@@ -163,5 +166,5 @@ class _Assessor:
         elif ref.kind in {*CONTROLLING, "Service"}:
             action = f"sends a request or a command to {ref}"
         else:
-            return "Check its effect yourself: no website or workload is known to use it."
+            return "Check the change manually: no website or workload is known to use this object."
         return f"A passing scenario that {action} would test it. {self._advice}".strip()

@@ -86,7 +86,7 @@ def _check_dependencies(inputs: Inputs, release: flux.HelmRelease) -> Lag | None
                 queue.append(other)
             elif other.has_failed and not other.is_under_way:
                 return "held", f"it depends on {dependency}, which is not ready"
-    return ("behind", "it waits for a HelmRelease that it depends on") if seen else None
+    return ("behind", "waiting for a HelmRelease listed in dependsOn") if seen else None
 
 
 def _check_release(

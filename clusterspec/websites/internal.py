@@ -55,7 +55,9 @@ def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]
             and _is_same_response(response, internal_response)
         ):
             internal = next((listener for listener in host.listeners if listener.internal), None)
-            restriction = f"it is meant for {internal}" if internal else "it admits only private addresses"
+            restriction = (
+                f"it is meant for {internal}" if internal else "its allowlist contains only private addresses"
+            )
             message = (
                 f"{host.name} is served at {public_endpoint} to {public_endpoint.vantage.name}, although "
                 f"{restriction}"

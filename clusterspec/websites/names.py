@@ -40,7 +40,7 @@ def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     if host_resolution.addresses:
         yield Kept(host.name, f"{', '.join(host_resolution.addresses)} for {client_name}")
     elif not (host_resolution.denied or resolvable_hosts):
-        yield Undecided(host.name, f"the resolver of {client_name} does not answer", blocked=True)
+        yield Undecided(host.name, f"the resolver of {client_name} does not respond", blocked=True)
     elif is_internal_only(host) and not (
         survey.visitor.at_home or any(map(is_internal_only, resolvable_hosts))
     ):
@@ -51,7 +51,7 @@ def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         )
     else:
         yield from _explain_missing_record(
-            survey.snapshot, host, f"{host.name} has no address for {client_name}"
+            survey.snapshot, host, f"{host.name} does not resolve from {client_name}"
         )
 
 

@@ -152,7 +152,9 @@ def _report_rejected_encoding(
         f"{control_response.status}"
     )
     pod_evidence = (
-        "its pod accepts the same path" if is_confirmed_by_pod else "its pod could not be tested directly"
+        "the backend pod accepts the same path"
+        if is_confirmed_by_pod
+        else "the backend pod could not be tested directly"
     )
     subject = _find_proxy_object(survey, target, "encodedCharacters")
     cause = Finding.of(
@@ -229,7 +231,7 @@ def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     limit = _find_body_size_limit(survey.snapshot, target.path)
     message = f"{host.name} returns HTTP 413 for a request of {UPLOAD_BYTES // 10**6} MB"
     pod_evidence = (
-        f"{pod} does not reject the same request" if pod else "its pod could not be tested directly"
+        f"{pod} does not reject the same request" if pod else "the backend pod could not be tested directly"
     )
     # The default of ingress-nginx is 1 MB, which does no harm to an application that takes no uploads.
     subject = limit or _find_proxy_object(survey, target, "buffering")

@@ -20,7 +20,8 @@ from clusterspec.probes.web.http import Response
 from clusterspec.websites.visitor import Visitor
 
 POD_NOT_COMPARED = (
-    "the response could not be compared with the pod's own, which needs port-forward permission"
+    "the response could not be compared with a direct response from the pod, which needs port-forward "
+    "permission"
 )
 
 

@@ -148,7 +148,10 @@ def _check_missing_provider(entrance: Entrance, route: Ref) -> Iterator[Result]:
     if entrance.dead_end is not None:
         yield Finding.of(LOGIN_UNAVAILABLE, route, str(entrance), affects=(entrance.host,))
     elif entrance.needs_browser:
-        yield Undecided(entrance.host, "any login is started by JavaScript, which this check does not run")
+        yield Undecided(
+            entrance.host,
+            "the login, if there is one, is started by JavaScript, which this check does not run",
+        )
 
 
 def _check_provider(
