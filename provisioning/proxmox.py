@@ -76,7 +76,7 @@ class Proxmox:
         task_status = eventually(
             lambda: self._request("GET", f"tasks/{quote(task, safe='')}/status", {"status": str}),
             lambda status: status["status"] == "stopped",
-            expected=f"the task to {verb} {name} ends",
+            expected=f"the Proxmox task to {verb} {name} finishes",
             timeouts=self.timeouts,
         )
         if not _SUCCEEDED.fullmatch(result := str(task_status.get("exitstatus"))):
@@ -100,7 +100,7 @@ class Proxmox:
         if len(allowed) != 1:
             raise UserError(
                 f"{name} is the name of {', '.join(map(str, matching_ids))}, and --ids must have exactly one of them",
-                "correct --ids, or the names of the machines",
+                "correct --ids, or rename the VMs",
             )
         return allowed[0]
 

@@ -119,7 +119,7 @@ def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]
             continue
         if target in store.list_saved_runs(out):
             if history.document(target).get("cluster") != document.get("cluster"):
-                raise store.UnreadableRun(f"{folder} has the id of a run of another cluster, {target}.")
+                raise store.UnreadableRun(f"{folder} has the same id as a run of another cluster, {target}.")
             known.append(name)
             continue
         gitignore.create_ignored_folder(out)

@@ -84,7 +84,7 @@ class Evidence:
         try:
             content = redact_content(content, attachment.media_type, self._redactor)
         except Exception:  # noqa: BLE001 - what cannot be unpacked cannot be checked
-            return replace(attachment, note="Withheld: it could not be checked for secrets.")
+            return replace(attachment, note="Withheld: the attachment could not be checked for secrets.")
         attachment = replace(attachment, size=len(content))
         if secret_names := self._redactor.leaks_packed(content):
             return replace(
@@ -107,7 +107,7 @@ class Evidence:
                 note=f"Withheld because it contains a secret ({text.join_with_and(list(leak.names))}).",
             )
         except OSError as problem:
-            return replace(attachment, note=f"Not kept: it could not be written ({problem.strerror}).")
+            return replace(attachment, note=f"Not kept: the attachment could not be written ({problem.strerror}).")
         self._bytes_by_scenario[scenario_id] = total_bytes
         return replace(attachment, path=path.as_posix())
 

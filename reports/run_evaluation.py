@@ -217,7 +217,7 @@ def _find_contradiction(scenario: Scenario) -> str:
     """Why the recorded verdict is not credible; ``""`` if it is."""
     if scenario.verdict is Verdict.PASS:
         if not scenario.steps:
-            return "It was recorded as passed, but without a step."
+            return "The scenario was recorded as passed, but without a step."
         for step in scenario.steps:
             if step.verdict is not Verdict.PASS:
                 return f"The scenario was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
@@ -231,13 +231,13 @@ def _find_contradiction(scenario: Scenario) -> str:
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
         return "The scenario was recorded as planned, but does not have the tag @planned."
     if scenario.verdict is Verdict.UNSUPPORTED and not scenario.reason and not _capabilities(scenario):
-        return "It was recorded as unsupported, but without a missing capability."
+        return "The scenario was recorded as unsupported, but without a missing capability."
     return ""
 
 
 def _reason_of(step: Step | None, verdict: Verdict) -> str:
     if verdict is Verdict.UNSUPPORTED:
-        return "The target lacks a capability that it needs."
+        return "The target lacks a capability that the scenario needs."
     if step is None:
         return "No reason was recorded."
     return text.first_line(step.error) or f"The step “{step.text}” is {step.verdict.value}."

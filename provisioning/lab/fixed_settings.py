@@ -34,7 +34,7 @@ def check(inventory: Inventory) -> None:
         f"{key} must be {value}" for key, value in expected.items() if actual.get(key) != value
     ]:
         raise UserError(
-            f"the lab is built from platform/k8s, so {'; '.join(mismatches)}",
+            f"the lab's manifests in platform/k8s have fixed values, so {'; '.join(mismatches)}",
             "correct the inventory, or change platform/k8s together with inventories/lab.toml",
         )
 

@@ -260,7 +260,7 @@ def power_on(
         eventually(
             control.exists,
             bool,
-            expected=f"the supervisor of {host} answers",
+            expected=f"the supervisor of {host} responds",
             timeouts=Timeouts(within=20.0, every=0.02),
         )
     except AssertionError as timeout:
@@ -296,7 +296,7 @@ def kill(pids: list[int]) -> None:
             timeouts=_EXIT_TIMEOUTS,
         )
     except AssertionError as timeout:
-        raise CannotObserve("the end of killed processes", "this machine", str(timeout)) from timeout
+        raise CannotObserve("the killed processes have exited", "this machine", str(timeout)) from timeout
 
 
 def _is_alive(pid: int) -> bool:

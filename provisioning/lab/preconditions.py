@@ -43,5 +43,5 @@ def check(state: Path, *, minimal: bool = False) -> None:
 
 def _check_tools() -> list[Obstacle]:
     missing = sorted({package for tool, package in TOOLS.items() if shutil.which(tool, path=PATH) is None})
-    message = f"programs of these packages are missing: {' '.join(missing)}"
+    message = f"these required packages are missing: {' '.join(missing)}"
     return [Obstacle(message, "install them, or run `make setup-lab`")] if missing else []

@@ -23,19 +23,19 @@ SAMPLE_REPOSITORY = StandIn(
 )
 _DEFAULT_SUBSTITUTES = (
     StandIn(
-        "Debian in namespaces, with s6", "Talos", "a Talos node is a virtual machine of its own", PRODUCT
+        "Debian in namespaces, with s6", "Talos", "each Talos node needs its own virtual machine", PRODUCT
     ),
-    StandIn("a plain link of MTU 1280", "Tailscale", "it runs only in a variant", IMITATION),
-    StandIn("flannel and kube-proxy", "Cilium", "it is heavier, and runs only in a variant", PRODUCT),
-    StandIn("keepalived", "Talos' virtual IP", "it is a part of Talos", PRODUCT),
+    StandIn("a plain link of MTU 1280", "Tailscale", "Tailscale runs only in a lab variant", IMITATION),
+    StandIn("flannel and kube-proxy", "Cilium", "Cilium needs more resources, and runs only in a lab variant", PRODUCT),
+    StandIn("keepalived", "Talos' virtual IP", "the lab does not run Talos", PRODUCT),
     StandIn("Pebble", "Let's Encrypt", "a public CA does not issue certificates for a lab", PRODUCT),
     StandIn(
         "a PowerDNS with the zones above the cluster's",
         "the registry and Route 53",
-        "they are public",
+        "the lab uses no public DNS service",
         PRODUCT,
     ),
-    StandIn("PowerDNS' recursor", "public resolvers", "they do not use the lab's root zone", PRODUCT),
+    StandIn("PowerDNS' recursor", "public resolvers", "public resolvers do not use the lab's root zone", PRODUCT),
     StandIn(
         "PowerDNS of Debian 12",
         "PowerDNS' own images",
@@ -45,7 +45,7 @@ _DEFAULT_SUBSTITUTES = (
     StandIn(
         "Traefik",
         "ingress-nginx",
-        "it is not available as a Go module; Traefik reads the same objects",
+        "ingress-nginx is not available as a Go module; Traefik reads the same objects",
         PRODUCT,
     ),
     StandIn(
@@ -63,26 +63,26 @@ _DEFAULT_SUBSTITUTES = (
     StandIn(
         "a reconciler of HelmReleases over Helm",
         "Flux' helm-controller",
-        "only its API types are available as a Go module",
+        "only helm-controller's API types are available as a Go module",
         IMITATION,
     ),
     StandIn(
         "a Terraform provider that calls the lab's units",
         "the providers of Proxmox, Talos, Flux and authentik",
-        "they are not available as Go modules",
+        "the real providers are not available as Go modules",
         IMITATION,
     ),
-    StandIn("OpenBao", "Vault", "it is not available as a package; OpenBao has the same API", PRODUCT),
+    StandIn("OpenBao", "Vault", "Vault is not available as a package; OpenBao has the same API", PRODUCT),
     StandIn(
         "Keycloak",
         "authentik",
-        "it is not available as a package; Keycloak supports OpenID Connect too",
+        "authentik is not available as a package; Keycloak supports OpenID Connect too",
         PRODUCT,
     ),
     StandIn(
         "VictoriaLogs and vlagent",
         "Loki and Promtail",
-        "they are not available as packages or modules",
+        "Loki and Promtail are not available as packages or modules",
         PRODUCT,
     ),
     StandIn(
@@ -92,15 +92,15 @@ _DEFAULT_SUBSTITUTES = (
         PRODUCT,
     ),
     StandIn(
-        "a webhook that keeps its notifications", "the receiver of alerts", "it pages a person", IMITATION
+        "a webhook that keeps its notifications", "the receiver of alerts", "the real receiver pages a person", IMITATION
     ),
     StandIn(
         "an SFTP server on the machine of the Git server",
         "a NAS or a storage box",
-        "it is outside the cluster",
+        "the real backup storage is outside the cluster",
         PRODUCT,
     ),
-    StandIn("a machine with Git and sshd", "GitHub", "it is public", PRODUCT),
+    StandIn("a machine with Git and sshd", "GitHub", "GitHub is a public service", PRODUCT),
     StandIn(
         "docker-registry",
         "Harbor's cache and Docker Hub",
@@ -110,28 +110,28 @@ _DEFAULT_SUBSTITUTES = (
     StandIn(
         "a program that restarts workloads after a Secret changes",
         "Reloader",
-        "its module is not available",
+        "Reloader is not available as a Go module",
         IMITATION,
     ),
     StandIn(
         "DNS updates (RFC 2136)",
         "the PowerDNS webhook of cert-manager",
-        "its module is not available",
+        "the webhook is not available as a Go module",
         PRODUCT,
     ),
     StandIn(
         "external-dns' packages under a main loop of this project",
         "external-dns",
-        "its own main program links the clients of all DNS providers",
+        "the upstream external-dns binary links the clients of all DNS providers",
         IMITATION,
     ),
     StandIn(
         "cert-manager with a shorter wait for DNS caches",
         "cert-manager",
-        "it would wait a minute for each certificate",
+        "unmodified cert-manager would wait a minute for each certificate",
         BUILD,
     ),
-    StandIn("OpenBao's static seal", "Bank-Vaults", "its unsealer is not available as a Go module", PRODUCT),
+    StandIn("OpenBao's static seal", "Bank-Vaults", "the Bank-Vaults unsealer is not available as a Go module", PRODUCT),
     StandIn("a file in layer 00", "libsecret", "the lab has no desktop keyring", IMITATION),
 )
 

@@ -36,7 +36,7 @@ HEADINGS = {
     "inline_volumes": "this data outside PVCs is lost too, if the destroy removes its node or its server:",
     "backups": "their backups, which only help if they are stored outside this cluster:",
     "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
-    "restore_needs": "a restore needs these, and the destroy REMOVES them; keep a copy or a fallback:",
+    "restore_needs": "a restore needs the following, and destroying the cluster REMOVES them; keep a copy or a fallback:",
     "procedure": "the procedure:",
     "obstacles": "based on the repository's files, the rebuild is LIKELY TO FAIL after the destroy:",
 }
@@ -166,7 +166,7 @@ def _plan_layers(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Map
             deletes = gate.validate_destroy_plan(plan_json, site.rules(layer))
             digest = plan.digest
         if layer.state() != state:
-            raise UserError(f"the state of {layer.name} changed while it was planned", "try again")
+            raise UserError(f"the state of {layer.name} changed while the destroy plan was being created", "try again")
         plans.append(plan_json)
         layers[layer.name] = {
             "state": state.digest,

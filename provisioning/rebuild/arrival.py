@@ -61,7 +61,7 @@ def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
     """Raise Refusal if the reachable cluster existed before the destroy. Raises CannotObserve."""
     if predates_destroy(live.api(site.inventory), journal):
         raise Refusal(
-            f"the kubeconfig leads to the cluster {live.identity(site.inventory)}, which is older than this rebuild",
+            f"the kubeconfig points to the cluster {live.identity(site.inventory)}, which is older than this rebuild",
             "update the kubeconfig to point to the rebuilt cluster",
         )
 
@@ -81,7 +81,7 @@ def wait_for_gitops(site: Site, agreed: Agreement, progress: Progress) -> None:
         )
     except NeverHappened as error:
         raise UserError(
-            f"after {seconds:g} s these are not ready as in the old cluster: {error.history[-1].value}",
+            f"after {seconds:g} s these GitOps resources are not ready as in the old cluster: {error.history[-1].value}",
             "fix these resources, and commit manually created ones to Git",
         ) from error
 

@@ -95,7 +95,7 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
 
     if group := interrupted.working:
         raise build_refusal(
-            f"the process group {group} of this rebuild is still running", "wait until it has finished"
+            f"the process group {group} of this rebuild is still running", "wait until the process group has exited"
         )
     reachable_cluster = _identify_cluster(rebuild_site, interrupted, consent)
     digest = consent.plan or _renew_agreement(
@@ -107,7 +107,7 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
     destroys_again = teardown.may_run(record, agreed) and reachable_cluster != "by hand"
     if destroys_again and not reachable_cluster:
         unreachable_error = recovery_advice.Outdated(
-            "the old cluster does not answer, so no command was run", ""
+            "the old cluster does not respond, so no command was run", ""
         )
         raise recovery_advice.add_recovery_advice(
             unreachable_error, rebuild_site, interrupted, consent.inventory
@@ -161,7 +161,7 @@ def _identify_cluster(
         return "by hand"
     raise Refusal(
         (
-            f"the kubeconfig leads to the cluster {reachable_identity}, but the interrupted rebuild belongs "
+            f"the kubeconfig points to the cluster {reachable_identity}, but the interrupted rebuild belongs "
             f"to {old_identity}"
         ),
         "correct the kubeconfig; if you built this cluster as the replacement, add --procedure=skip",

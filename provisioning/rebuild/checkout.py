@@ -101,7 +101,7 @@ class Checkout:
             )
         except (OSError, subprocess.TimeoutExpired) as error:
             raise UserError(
-                f"`git {arguments[0]}` did not work in {self.root}",
+                f"`git {arguments[0]}` could not complete in {self.root}",
                 "run the Git command in that folder to see the error",
             ) from error
         if process.returncode != 0:

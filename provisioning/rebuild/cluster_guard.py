@@ -175,7 +175,7 @@ class ClusterGuard:
     def _build_refusal(self, setting: str, context: Kubeconfig, reason: str) -> WrongCluster:
         name = self.inventory.cluster.name
         return WrongCluster(
-            f"the commands would find another cluster than {name}: {setting} selects the context "
+            f"the rebuild commands would find another cluster than {name}: {setting} selects the context "
             f"{context.context} of {context}, which {reason}",
             f"select the context of {name}, or set {kubeconfig.VARIABLE} to a file for that cluster alone",
         )

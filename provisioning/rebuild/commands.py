@@ -66,7 +66,7 @@ def run(
     if group := journal.working:  # only the shell around it was killed
         raise UserError(
             f"the process group {group} of this rebuild is still running",
-            "wait until it has finished; do not kill it",
+            "wait until the process group has exited; do not kill it",
         )
     return command_exit
 

@@ -32,7 +32,7 @@ class Effect:
 
 _EFFECT_BY_KIND = {
     "Namespace": Effect(NAMESPACE, "all its PVCs are deleted with it"),
-    "CustomResourceDefinition": Effect(DEFINITION, "all objects of the kind are deleted with it"),
+    "CustomResourceDefinition": Effect(DEFINITION, "all custom resources of this CRD are deleted with it"),
     "PersistentVolumeClaim": Effect(valuables.DISK),
     "PersistentVolume": Effect(valuables.DISK),
 }

@@ -61,7 +61,7 @@ def find_dependencies(site: Site, snapshot: Snapshot, states: Sequence[Backend])
     }
     if unread := sorted(kind for kind in snapshot.unread if kind.partition(".")[0] in required_kinds):
         raise UserError(
-            f"the cluster does not list {', '.join(unread)}, so its contents are unknown",
+            f"the cluster does not list {', '.join(unread)}, so the rebuild's dependencies cannot be checked",
             "check the API server, or use a kubeconfig with permission to list all resources",
         )
     address_map = AddressMap(snapshot, site.inventory, live.api(site.inventory).server)
@@ -112,7 +112,7 @@ def _locate_state(site: Site, address_map: AddressMap, backend: Backend) -> Iter
         ):
             yield Dependency(subject, backend.folder, Place("inside", "is a Secret of this cluster"))
         else:
-            yield Dependency(subject, backend.folder, Place("doubt", "is a Secret of some cluster"))
+            yield Dependency(subject, backend.folder, Place("doubt", "is a Secret in an unidentified cluster"))
     elif not backend.hosts:
         yield Dependency(subject, backend.folder, Place("doubt", "has no address in its settings"))
     else:
@@ -140,7 +140,7 @@ def _locate_git_servers(site: Site, address_map: AddressMap) -> Iterator[Depende
             paths = ("spec.source.repoURL", "spec.sources.repoURL", "spec.sourceHydrator.drySource.repoURL")
             for address in texts_at(item, *paths):
                 yield from _locate_address(
-                    "a repository of Argo CD", str(ref), address, address_map, ref.namespace
+                    "an Argo CD repository", str(ref), address, address_map, ref.namespace
                 )
 
 
@@ -163,7 +163,7 @@ def _locate_backup_store(address_map: AddressMap, backup: Backup) -> Iterator[De
         yield Dependency(subject, name, Place(side, f"is the {servers[0]}"))
     elif store.is_on_node or store.claims:
         # A node's folder or a PVC may be backed by a mount from another machine.
-        where = f"is the {store.claims[0]}" if store.claims else "is a folder of a node"
+        where = f"is the {store.claims[0]}" if store.claims else "is a folder on a node"
         yield Dependency(subject, name, Place("doubt", where))
     elif store.hosts:
         yield from (

@@ -77,7 +77,7 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
     folders = sorted(_find_state_folders(root))
     if not folders:
         raise UserError(
-            f"no folder below {root} has a state", "pass the Git checkout from which you built the cluster"
+            f"no folder below {root} has a Terraform state", "pass the Git checkout from which you built the cluster"
         )
     folder_list = "".join(f"\n  {folder}" for folder in folders)
     matches_by_name = {
@@ -89,7 +89,7 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
     ephemeral_folders = {folder for (folder,) in matches_by_name.values()}
     if not ephemeral_folders or ephemeral_folders == set(folders):
         raise UserError(
-            f"these layers have a state:{folder_list}",
+            f"these layers have a Terraform state:{folder_list}",
             "pass --ephemeral=FOLDER for each layer that a rebuild destroys; at least one must survive",
         )
     names = [slug(Path(folder).name) for folder in folders]

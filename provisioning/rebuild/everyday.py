@@ -25,9 +25,9 @@ _REASONS = {
     "replace_because_tainted": "it is tainted",
     "replace_by_request": "-replace names it",
     "replace_by_triggers": "its replace_triggered_by has changed",
-    "delete_because_no_resource_config": "it is no longer in the configuration",
+    "delete_because_no_resource_config": "the resource is no longer in the configuration",
     "delete_because_no_module": "its module is no longer in the configuration",
-    "delete_because_count_index": "its index is beyond count",
+    "delete_because_count_index": "its index is out of range for `count`",
     "delete_because_each_key": "its key is no longer in for_each",
     "delete_because_wrong_repetition": "count or for_each was added or removed",
     "delete_because_no_move_target": "the target of its moved block is not in the configuration",
@@ -116,7 +116,7 @@ def evaluate_plan(
         changes += 1
         action_names = set(map(str, cast("list[Any]", actions)))
         if not action_names <= {*_HARMLESS_ACTIONS, "delete"}:
-            doubts.append(f"{address} has an action that is not known")
+            doubts.append(f"{address} has an unknown action")
         declared_category = _get_declared_category(address, protected, machines)
         if "delete" in action_names:
             action = "is replaced" if "create" in action_names else "is deleted"
@@ -133,16 +133,16 @@ def evaluate_plan(
 def _list_doubts(plan: JsonObject) -> Iterator[str]:
     # A plan with -target is not `complete`, but does no more than it shows.
     if not str(plan["format_version"]).startswith("1."):
-        yield "its format is not 1.x"
+        yield "the plan's format is not 1.x"
     if plan.get("errored"):
         yield "planning ended with errors"
     if plan.get("deferred_changes"):
-        yield "some of its changes are deferred"
+        yield "some of the plan's changes are deferred"
     if plan.get("action_invocations"):
-        yield "it invokes actions of providers"
+        yield "the plan invokes provider actions"
     changes: Any = plan.get("resource_changes") or []
     if not isinstance(changes, list) or tables(cast("object", changes)) != changes:
-        yield "its resource_changes are not a list of changes"
+        yield "the plan's resource_changes are not a list of changes"
 
 
 def _find_provisioner_addresses(module: JsonObject, prefix: str) -> Iterator[str]:

@@ -89,14 +89,14 @@ def validate_destroy_plan(plan: object, rules: Rules) -> tuple[Deletion, ...]:
     changes: object = plan_json.get("resource_changes", [])
     deleted: list[Deletion] = []
     if not isinstance(changes, list):
-        raise Refused(rules.layer.name, [*reasons, "its resource_changes are not a list"])
+        raise Refused(rules.layer.name, [*reasons, "the plan's resource_changes are not a list"])
     for change in cast("list[object]", changes):
         change_reasons, deletion = _validate_change(change, rules)
         reasons += change_reasons
         deleted += [deletion] if deletion else []
     max_deletions = rules.layer.most or 0
     if len(deleted) > max_deletions:
-        reasons.append(f"it deletes {len(deleted)} resources, and the inventory allows {max_deletions}")
+        reasons.append(f"the plan deletes {len(deleted)} resources, and the inventory allows {max_deletions}")
     if reasons:
         raise Refused(rules.layer.name, reasons)
     return tuple(sorted(deleted))
@@ -104,7 +104,7 @@ def validate_destroy_plan(plan: object, rules: Rules) -> tuple[Deletion, ...]:
 
 def _find_format_problems(plan: Mapping[str, Any]) -> Iterator[str]:
     if plan.get("format_version") not in FORMATS:
-        yield f"its format is {plan.get('format_version')!r}; supported formats are {', '.join(FORMATS)}"
+        yield f"the plan's format is {plan.get('format_version')!r}; supported formats are {', '.join(FORMATS)}"
     if plan.get("errored") is not False:
         yield "planning ended with errors"
     if plan.get("complete", True) is not True:

@@ -98,7 +98,7 @@ class AddressMap:
         for address, owner in self._owners.items():
             if (ip := _parse_address(address)) and not ip.is_loopback and _is_local(ip):
                 return Place("doubt", f"has the address of {owner}")
-        return Place("outside", "has no address of the cluster")
+        return Place("outside", "has none of the cluster's IP addresses")
 
     @cached_property
     def _owners(self) -> dict[str, str]:
@@ -122,9 +122,9 @@ class AddressMap:
                 yield f"which {owner} matches"
         networks = filter(None, (inventory.cluster.pod_network, inventory.cluster.service_network))
         if any(address in ip_network(network) for network in networks for address in ips):
-            yield "which is in a network of the cluster"
+            yield "which is in the cluster's pod or Service network"
         if inventory.dns and f".{host}".endswith(f".{inventory.cluster.domain}"):
-            yield "which is in the zone that the cluster serves"
+            yield "which is in the DNS zone that the cluster serves"
         vps = inventory.vantages.get("vps")
         if vps and str(vps.address) in addresses:
             yield "which is the VPS in front of the cluster"

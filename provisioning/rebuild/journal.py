@@ -168,6 +168,6 @@ def lock_directory(root: Path) -> Generator[None]:
         fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
         yield
     except BlockingIOError:
-        raise UserError(f"another rebuild uses {root}", "wait until it has finished") from None
+        raise UserError(f"another rebuild uses {root}", "wait until the other process has finished") from None
     finally:
         os.close(folder)

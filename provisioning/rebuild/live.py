@@ -102,7 +102,7 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
                     f"{certificate.namespace}/{certificate.name} was issued {issued} times in a week: the "
                     "ACME server will refuse it"
                 ),
-                'wait, or set acme.environment = "staging" and the issuer in your repository',
+                'wait, or set acme.environment = "staging" and use the staging issuer in your repository',
             )
             return
 
@@ -122,7 +122,7 @@ def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iter
             when = f"is from {job.last:%Y-%m-%d %H:%M}" if job.last else "does not exist"
             yield UserError(
                 f"the newest snapshot of {store} by {namespace}/{name} {when}",
-                f"take one: `kubectl --namespace={namespace} create job --from=cronjob/{name} before-the-rebuild`",
+                f"take a snapshot: `kubectl --namespace={namespace} create job --from=cronjob/{name} before-the-rebuild`",
             )
 
 
@@ -307,7 +307,7 @@ def _require_own_nodes(api: Api, inventory: Inventory) -> None:
     if not all(str(node.address) in node_addresses.get(node.name, ()) for node in inventory.nodes):
         raise WrongCluster(
             (
-                f"the kubeconfig now leads to {api.server} instead of {previous_server}, and the nodes "
+                f"the kubeconfig now points to {api.server} instead of {previous_server}, and the nodes "
                 "there have other addresses"
             ),
             "update the kubeconfig to point to the rebuilt cluster",

@@ -69,7 +69,7 @@ class Attempt:
     def problem(self) -> UserError:
         """Return the UserError that explains the failure."""
         if self.opaque:
-            return UserError(self.end, f"read {self.log}, and repair the cause")
+            return UserError(self.end, f"read {self.log}, and fix the error that it shows")
         if self.errors:
             reason = f": {'; '.join(self.errors)}"
         elif self.unbuilt:
@@ -82,7 +82,7 @@ class Attempt:
         advice = (
             "and fix the procedure before the next rebuild"
             if self.built
-            else "repair the cause, and import resources that are missing from the state"
+            else "fix the error, and import resources that are missing from the state"
         )
         return UserError(f"{self.end}{reason}{timeout_note}", f"read {self.log}, {advice}")
 

@@ -90,7 +90,7 @@ class RebuildProvider(ExistingProvider):
         ) as rebuild_run:
             if interrupted and interrupted.begun("procedure") and not self._consent.resume:
                 raise rebuild_run.explained(
-                    UserError("the procedure has already run and is only repeated on request", "")
+                    UserError("the bootstrap procedure has already run and is only repeated on request", "")
                 )
             rebuild_run.build, rebuild_run.thorough = self._options.build, True
             phases = [phase.name for phase in rebuild_run.construction]

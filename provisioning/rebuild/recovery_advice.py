@@ -90,7 +90,7 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
         return f"update cluster.identity, and test the cluster:\n    {run_command}"
     resume = ["--resume"] * journal.applied
     if plan is None or isinstance(problem, Outdated | Refused):
-        return f"read a new plan, which destroys nothing:\n    {command(site, file, None, *resume)}"
+        return f"read a new plan (this command destroys nothing):\n    {command(site, file, None, *resume)}"
     attempt = None if journal.done("procedure") else procedure.find_last_attempt(site, journal)
     if attempt and attempt.built:
         action = "continue without running the procedure again"

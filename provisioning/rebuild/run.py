@@ -143,7 +143,7 @@ class Run:
         if group := self.journal.working:
             raise UserError(
                 f"the process group {group} of this rebuild is still running",
-                "wait until it has finished; do not kill it",
+                "wait until the process group has exited; do not kill it",
             )
         if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
             raise UserError(f"the destroy is not complete: {waiting[0]}", "")
@@ -266,7 +266,7 @@ class Run:
         self._follow_upstream()
         if attempt.code or attempt.errors or attempt.unbuilt:
             raise attempt.problem()
-        return f"it exited with status 0 after {command_exit.seconds:.0f} s"
+        return f"the procedure exited with status 0 after {command_exit.seconds:.0f} s"
 
     def _report(self, apply_streams: Sequence[Stream]) -> None:
         """Emit an event for each resource in the `apply` logs, under the layer whose state matches that log best."""
@@ -335,7 +335,7 @@ class Run:
             self.site.rebuild, planted["planted"], self.site.guard(self.journal).protect
         ):
             raise UserError(
-                f"these sentinels did not survive: {', '.join(lost)}", "restore the data, and fix its backup"
+                f"the test data of these sentinels did not survive: {', '.join(lost)}", "restore the data, and fix its backup"
             )
         slow_phases = [
             f"{name} took {seconds:.0f} s, usually {usual:.0f} s"
@@ -350,7 +350,7 @@ def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:
     """Describe the resources of the ephemeral layers that remain after a destroy."""
     return (
         *(teardown.find_running_api(site) if site.by_commands else ()),
-        *(f"the kubelet of {node} still answers" for node in _list_reachable_nodes(site)),
+        *(f"the kubelet of {node} still responds" for node in _list_reachable_nodes(site)),
         *(f"{layer.name} has resources" for layer in site.ephemeral_layers if not layer.state().empty),
         *sentinels.residue(site.rebuild, site.guard(journal or find_unfinished(site.name)).protect),
     )

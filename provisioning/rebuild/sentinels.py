@@ -97,7 +97,7 @@ def _run(command: Sequence[str], rebuild: Rebuild, variables: Variables) -> subp
                 check=False,
             )
     except subprocess.TimeoutExpired:
-        reason = f"did not end within {_TIMEOUT_SECONDS} s"
+        reason = f"did not finish within {_TIMEOUT_SECONDS} s"
     except OSError as error:
         reason = f"cannot start: {error.strerror}"
     raise UserError(f"{command[0]} {reason}", "correct [rebuild]")

@@ -53,7 +53,7 @@ def variables(rebuild: Rebuild) -> dict[str, str]:
             else "does not run the command that follows it"
         )
     except subprocess.TimeoutExpired:
-        reason = f"did not end within {_TIMEOUT_SECONDS} s"
+        reason = f"did not finish within {_TIMEOUT_SECONDS} s"
     except OSError as error:
         reason = f"cannot start: {error.strerror}"
     # Omit the output, which may contain secrets.
@@ -131,7 +131,7 @@ def remarks(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
     checked = (
         f"`{rebuild.format_command(rebuild.check)}` has passed there"
         if rebuild.check
-        else "NOT CHECKED: whether it finds its programs and passes its own checks; set rebuild.check"
+        else "NOT CHECKED: whether the procedure finds its programs and passes its own checks; set rebuild.check"
     )
     notes = (
         f"`{rebuild.format_command(rebuild.procedure)}` runs once, {where}",

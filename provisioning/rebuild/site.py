@@ -103,7 +103,7 @@ class Site:
             if layer.is_locked():
                 raise UserError(
                     f"another process holds the lock of the state of {layer.name}",
-                    "wait until it has finished; do not kill it, and do not unlock the state by force",
+                    "wait until that process has finished; do not kill it, and do not unlock the state by force",
                 )
             if (layer.folder / _ERRORED_STATE_FILE).exists():
                 raise UserError(

@@ -104,7 +104,7 @@ def _refuse_method_change(rebuild_site: Site) -> None:
     if interrupted and bool(interrupted.last(teardown.BEGUN)) != rebuild_site.by_commands:
         key = "layers" if rebuild_site.by_commands else "destroy"
         raise Refusal(
-            f"a rebuild of {rebuild_site.name} by `{key}` is not complete",
+            f"a rebuild of {rebuild_site.name} that was started with `{key}` is not complete",
             "revert [rebuild] in the inventory to the settings that this rebuild started with, and use --resume",
         )
 

@@ -34,7 +34,7 @@ _API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FO
 def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
     """Run the destroy command unless it already ran for this agreement. Raises UserError if it did not succeed."""
     if not agreed.content["destroys"]:
-        return "the command is not run again"
+        return "the destroy command is not run again"
     if may_run(journal, agreed):
         if live.identity(site.inventory) != agreed.content["identity"]:
             raise Outdated(
@@ -50,9 +50,9 @@ def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits
             journal.write("interrupted", log=log.name, why=command_exit.stopped)
     if reason := describe_failure(journal):
         raise Outdated(
-            f"{reason}; running it again requires a new confirmation", "read the log, and repair the cause"
+            f"{reason}; running it again requires a new confirmation", "read the log, and fix the error that it shows"
         )
-    return "it exited with status 0"
+    return "the destroy command exited with status 0"
 
 
 def may_run(journal: Journal, agreed: Agreement) -> bool:

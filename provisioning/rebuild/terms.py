@@ -70,11 +70,11 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
                 f"`{rebuild.format_command(rebuild.destroy or ())}` runs once in {site.checkout.root}, for "
                 f"the cluster {identity}"
             ),
-            "NOT CHECKED: what it deletes; it has no plan to read",
+            "NOT CHECKED: which resources the destroy command deletes; it provides no plan",
         ],
         "needs": [
             *dependencies.describe_dependencies(rebuild_dependencies),
-            "NOT CHECKED: what else the commands need, such as another tool's state",
+            "NOT CHECKED: other dependencies of the commands, such as another tool's state",
         ],
         "states": _fingerprint(states, salt),
         **recoverability.assess(site.inventory, snapshot),
@@ -91,9 +91,9 @@ def without_destroy(site: Site, journal: Journal) -> Terms:
     previous_terms = {
         key: value for key, value in agreement.load_agreement(journal).content.items() if key not in HEADINGS
     }
-    notes = ["the command is NOT RUN AGAIN"]
+    notes = ["the destroy command is NOT RUN AGAIN"]
     if not journal.begun("procedure") and (reason := teardown.describe_failure(journal)):
-        notes += [reason, "the old cluster does not answer; finish its destroy by hand BEFORE you agree"]
+        notes += [reason, "the old cluster does not respond; finish its destroy by hand BEFORE you agree"]
     return {
         **previous_terms,
         **_describe_commands(site, secrets.token_hex(16)),
@@ -105,7 +105,7 @@ def without_destroy(site: Site, journal: Journal) -> Terms:
 def require_unchanged(agreed: Agreement, present: Terms) -> None:
     """Raise Refusal if something else would be destroyed or built than was agreed to, or more would be lost."""
     confirmed = agreed.content
-    labels = {"identity": "the cluster", "commit": "the repository", "states": "a backend or a workspace"}
+    labels = {"identity": "the cluster", "commit": "the repository", "states": "a Terraform backend or workspace"}
     changed = [f"{label} has changed" for key, label in labels.items() if confirmed[key] != present[key]]
     changed += [
         f"the volume {name} is new"

@@ -89,7 +89,7 @@ def _apply_patches(module: GoModule, patched_source: Path) -> None:
 
 def _match_files(module: GoModule, patched_source: Path, pattern: str, key: str) -> list[Path]:
     if not (matching_paths := sorted(patched_source.glob(pattern))):
-        raise UserError(f"{module.module} {module.version} has no {pattern}", f"correct `{key}` in pins.toml")
+        raise UserError(f"{module.module} {module.version} has no file that matches {pattern}", f"correct `{key}` in pins.toml")
     return matching_paths
 
 
@@ -107,7 +107,7 @@ def _remove_imports(module: GoModule, file: str, text: str, imports: Iterable[st
 def _apply_edit(module: GoModule, edit: Edit, text: str) -> str:
     location, advice = f"{edit.file} of {module.module} {module.version}", "correct `edits` in pins.toml"
     if text.count(edit.text) != 1:
-        raise UserError(f"{location} has {edit.text!r} {text.count(edit.text)} times", advice)
+        raise UserError(f"{location} has {edit.text!r} {text.count(edit.text)} times; expected once", advice)
     before, _, after = text.partition(edit.text)
     if edit.until is not None:
         if edit.until not in after:

@@ -111,7 +111,7 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
     try:
         return tuple(images[name] for name in TopologicalSorter(needs).static_order())
     except CycleError as error:
-        raise UserError(f"the bases of images form a cycle: {error.args[1]}", "correct `base`") from error
+        raise UserError(f"the base images form a cycle: {error.args[1]}", "correct `base`") from error
 
 
 def _read_image(path: Path) -> Image:

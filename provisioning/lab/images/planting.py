@@ -23,7 +23,7 @@ def plant(seed: Path, into: Path) -> None:
     """
     into.mkdir(parents=True, exist_ok=True)
     if any(into.iterdir()):
-        raise FileExistsError(errno.EEXIST, "a containerd root is already there", str(into))
+        raise FileExistsError(errno.EEXIST, "the containerd data directory is not empty", str(into))
     # Use cp: while other threads run, Python needs seconds for these 12,000 files.
     try:
         _copy("--link", f"{seed}/.", into)

@@ -95,7 +95,7 @@ class Operations:
             runs_whole_layer = resource_type.whole_layer and not (self.hurried and unit.layer is max(Layer))
             self._run_units(unit.layer, None if runs_whole_layer else self._with_dependencies(unit))
         if not (resource_id := self.read(kind, name)):
-            raise ProvisioningFailed(unit, f"it did not create the {kind} {name}")
+            raise ProvisioningFailed(unit, f"the unit did not create the {kind} {name}")
         return resource_id
 
     def read(self, kind: str, name: str) -> str:

@@ -70,9 +70,9 @@ class Rehearsal:
     def destroy(self, say: Say = discard_message) -> None:
         """Destroy the ephemeral layers."""
         approval_option = self.plan(say)
-        say("The rehearsal approves this plan. It will kill the command once, in the middle of layer 01.")
+        say("The rebuild test approves this plan. It will kill the command once, in the middle of layer 01.")
         self._run_rebuild(approval_option, "--destroy-only", kill=lambda: not self._lab.kubeconfig.exists())
-        say("The command was killed. The rehearsal waits for OpenTofu to exit, then continues with --resume.")
+        say("The command was killed. The rebuild test waits for OpenTofu to exit, then continues with --resume.")
         self.settle()
         self._run_rebuild(approval_option, "--destroy-only", "--resume")
 

@@ -16,7 +16,7 @@ def success_gate(namespace: str, name: str) -> Gate[Lab]:
     """Return a gate that passes when a CronJob has succeeded once; it starts a run if there was none."""
     return Gate(
         observe=lambda lab: poll_first_job(lab, namespace, name),
-        expected=f"a run of {namespace}/{name} has succeeded",
+        expected=f"a Job of CronJob {namespace}/{name} has succeeded",
         timeouts="workload",
     )
 

@@ -98,7 +98,7 @@ def _make_unit(
         needs=("flux", *needs, *after),
         gate=Gate(
             observe=lambda lab: readiness_problems(lab, name) or (extra_check(lab) if extra_check else ()),
-            expected=f"the Kustomization {name} is applied, and works",
+            expected=f"the Kustomization {name} is applied and healthy",
             # Kustomizations in the configuration layer also wait for public certificates.
             timeouts=timeouts or ("workload" if layer is Layer.SERVICES else "test_site"),
             abort_if=abort_if,

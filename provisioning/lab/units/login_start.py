@@ -37,5 +37,5 @@ def redirect_problems(lab: Lab, party: str) -> tuple[str, ...]:
     return (
         ()
         if login_redirect.host == provider_host
-        else (f"{relying_party.login_start} leads to {login_redirect.host}, not to {provider_host}",)
+        else (f"{relying_party.login_start} redirects to {login_redirect.host}, not to {provider_host}",)
     )

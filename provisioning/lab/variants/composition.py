@@ -119,7 +119,7 @@ def _read_files(folder: Path) -> dict[str, tuple[bytes, int]]:
 def _apply_edit(text: str, edit: Edit, variant: Variant) -> str:
     if text.count(edit.text) != 1:
         raise _outdated_variant_error(
-            variant, f"platform/{edit.file} has {edit.text!r} {text.count(edit.text)} times"
+            variant, f"platform/{edit.file} has {edit.text!r} {text.count(edit.text)} times; expected once"
         )
     before, _, after = text.partition(edit.text)
     if edit.until is not None:

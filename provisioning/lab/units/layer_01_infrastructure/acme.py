@@ -123,7 +123,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=ready_environments,
         until=lambda names: names == ("production", "staging"),
-        expected="both ACME directories answer a node",
+        expected="both ACME directories are reachable from a node",
         timeouts="acme",
     ),
 )

@@ -43,6 +43,6 @@ UNIT: Unit[Lab] = Unit(
     on=HOST,
     start=start,
     gate=Gate(
-        observe=answers, until=bool, expected="a node reaches the receiver of alerts", timeouts="machine"
+        observe=answers, until=bool, expected="a node reaches the alert receiver", timeouts="machine"
     ),
 )

@@ -76,7 +76,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=nodes_missing_routes,
-        expected="every node has routes to the others' pods",
+        expected="every node has routes to the pods on the other nodes",
         timeouts="cni",
     ),
 )

@@ -47,7 +47,7 @@ UNIT: Unit[Lab] = Unit(
             for host in lab.nodes
             if not (lab.root(host.name) / "run/containerd/containerd.sock").exists()
         ],
-        expected="the container runtime of every node answers",
+        expected="the container runtime of every node responds",
         timeouts="containerd",
     ),
 )

@@ -66,7 +66,7 @@ UNIT: Unit[Lab] = Unit(
             {running_machine.host for running_machine in machine.list_running(lab.name)}
             ^ {host.name for host in lab.machines}
         ),
-        expected="every machine of the topology is on",
+        expected="every lab machine is powered on",
         timeouts="machine",
     ),
 )

@@ -51,7 +51,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=resolve_acme_host,
         until=bool,
-        expected="the workstation resolves a public name",
+        expected="the workstation resolves a public hostname",
         timeouts="name_server",
     ),
 )

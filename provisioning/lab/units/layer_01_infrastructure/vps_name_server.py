@@ -67,7 +67,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=answers,
         until=bool,
-        expected="the VPS' DNS server answers the public internet",
+        expected="the DNS server on the VPS responds to queries from the internet",
         timeouts="name_server",
     ),
 )

@@ -58,7 +58,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=default_certificate_subject,
         until=bool,
-        expected="the VPS presents its own certificate for an unknown name",
+        expected="the VPS presents its own certificate for an unknown hostname",
         timeouts="proxy",
     ),
 )

@@ -87,7 +87,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=readiness_problems,
-        expected="Flux follows the platform's repository",
+        expected="Flux has applied the latest commit of the platform's repository",
         timeouts="workload",
         abort_if=rollout.abort_if,
     ),

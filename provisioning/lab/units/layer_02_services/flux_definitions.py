@@ -44,6 +44,6 @@ UNIT: Unit[Lab] = Unit(
     artifacts=(MANIFESTS,),
     start=start,
     gate=Gate(
-        observe=are_crds_served, until=bool, expected="the API serves Flux' objects", timeouts="apiserver"
+        observe=are_crds_served, until=bool, expected="the API serves the Flux CRDs", timeouts="apiserver"
     ),
 )

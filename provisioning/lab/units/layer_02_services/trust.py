@@ -32,7 +32,7 @@ def root(lab: Lab) -> str:
     path = f"/api/v1/namespaces/cert-manager/secrets/{SECRET}"
     encoded = part(lab.api().get(SECRET, path) or {}, "data").get("tls.crt")
     if not encoded:
-        raise CannotObserve(SECRET, "the workstation", "it has no certificate yet")
+        raise CannotObserve(SECRET, "the workstation", "the root CA Secret has no certificate yet")
     return base64.b64decode(str(encoded)).decode()
 
 

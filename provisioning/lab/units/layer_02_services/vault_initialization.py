@@ -117,7 +117,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("vault_certificate", "storage"),
     gate=Gate(
         observe=advance_initialization,
-        expected="three Vault servers are unsealed and vote",
+        expected="three Vault servers are unsealed and are Raft voters",
         timeouts="workload",
     ),
 )

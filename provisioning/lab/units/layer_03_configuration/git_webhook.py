@@ -37,7 +37,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         # Request "/", because calling the webhook path would modify the GitRepository in every bootstrap.
         observe=lambda lab: publishing.http_problems(lab, _SERVICE, "/", text="ok"),
-        expected="the Receiver's public name answers with a trusted certificate",
+        expected="the Flux Receiver's public hostname serves a trusted certificate",
         timeouts="test_site",
     ),
 )

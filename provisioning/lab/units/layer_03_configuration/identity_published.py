@@ -49,7 +49,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("realm", "cert_manager_environment", "external_dns", "vps_name_server", "vps_proxy"),
     gate=Gate(
         observe=readiness_problems,
-        expected="pods and clients on the internet read the identity provider's discovery document at its public name",
+        expected="pods and internet clients can fetch the OIDC discovery document from its public URL",
         timeouts="test_site",
     ),
 )

@@ -101,7 +101,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("vault_ingress", "relying_parties"),
     gate=Gate(
         observe=configure_and_check,
-        expected="a login at Vault leads to the identity provider's public address",
+        expected="Vault's login redirects to the identity provider's public URL",
         timeouts="login_start",
     ),
 )

@@ -55,7 +55,7 @@ def isolate_host_mounts(daemonset: str) -> str:
     for path in SHARED:
         volume = f" path: {path}\n"
         if daemonset.count(volume) != 1:
-            raise UserError(f"Cilium's chart mounts {path} {daemonset.count(volume)} times", "correct SHARED")
+            raise UserError(f"Cilium's chart mounts {path} {daemonset.count(volume)} times; expected once", "correct SHARED")
         daemonset = daemonset.replace(volume, f" path: {OWN}/{Path(path).name}\n")
     return daemonset
 
@@ -124,7 +124,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=install,
         gate=Gate(
             observe=readiness_problems,
-            expected="Cilium runs on every node, with routes to the others' pods",
+            expected="Cilium runs on every node, with routes to the pods on the other nodes",
             timeouts="cni",
             abort_if=rollout.abort_if,
         ),

@@ -89,7 +89,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=configure,
         gate=Gate(
             observe=publish_issuer_when_ready,
-            expected="the provider answers at its name",
+            expected="the identity provider responds at its hostname",
             timeouts="test_site",
         ),
     ),

@@ -112,7 +112,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         gate=Gate(
             observe=resolve_public_gateway,
             until=bool,
-            expected="the provider answers for the zone",
+            expected="the DNS provider serves the zone",
             timeouts="name_server",
         ),
     ),

@@ -57,7 +57,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=are_crds_served,
         until=bool,
-        expected="the API serves the operator's objects",
+        expected="the API serves the prometheus-operator CRDs",
         timeouts="apiserver",
     ),
 )

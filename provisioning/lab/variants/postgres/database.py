@@ -84,7 +84,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=install_operator,
         gate=Gate(
             observe=admission_problems,
-            expected="the operator admits a database",
+            expected="CloudNativePG's admission webhook accepts the Cluster",
             timeouts="workload",
             abort_if=rollout.abort_if,
         ),

@@ -62,7 +62,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=rejects_anonymous_requests,
         until=bool,
-        expected="the object store asks for a signature",
+        expected="the object store responds and rejects unsigned requests",
         timeouts="machine",
     ),
 )

@@ -77,7 +77,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=lambda lab: control.survey(lab).whole(),
-        expected="every machine is in the tailnet, and the VPS has the route",
+        expected="every machine is in the tailnet, and the VPS has the subnet route",
         timeouts="tailnet",
     ),
 )

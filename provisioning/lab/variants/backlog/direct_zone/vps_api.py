@@ -55,7 +55,7 @@ UNIT: Unit[Lab] = Unit(
     gate=Gate(
         observe=vps_name_server.answers,
         until=bool,
-        expected="the VPS' DNS server answers again",
+        expected="the DNS server on the VPS responds again",
         timeouts="name_server",
     ),
 )

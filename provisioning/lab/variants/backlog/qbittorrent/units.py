@@ -71,7 +71,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         gate=Gate(
             observe=lambda lab: lab.vantage(_HOST).run(["ip", "route", "show", _CLIENT_ADDRESS]).stdout,
             until=bool,
-            expected="the VPN's server has a route to its customer",
+            expected="the VPN server has a route to its client",
             timeouts="registry",
         ),
     ),

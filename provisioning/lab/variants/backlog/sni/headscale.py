@@ -42,7 +42,7 @@ UNIT: Unit[Lab] = Unit(
             lab.vantage("internet"), f"https://{lab.front.own_sites[-1]}/health", verify=False, timeout=3.0
         ),
         until=lambda answer: isinstance(answer, http.Response) and "pass" in answer.text,
-        expected="Headscale answers the public internet on port 443",
+        expected="Headscale is reachable from the internet on port 443",
         timeouts="name_server",
     ),
 )
