@@ -11,7 +11,8 @@ ROLES = {
     READ: "Reads objects, but no Secret.",
     CHANGE: "Creates and changes objects, and impersonates users.",
     EVERY_SECRET: "Optional, not bound by default: reads all objects, including every Secret.",
-    "clusterspec-exec": "Optional, not bound by default: runs commands in pods. In a privileged pod, that is root on its node.",
+    "clusterspec-exec": "Optional, not bound by default: runs commands in pods. In a privileged pod, that is root on its "
+    "node.",
     "clusterspec-proxy": "Optional, not bound by default: sends requests to kubelets and pods through the API server.",
 }
 """The description of each ClusterRole. ``SECRETS`` is not listed because it is a namespaced Role."""

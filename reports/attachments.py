@@ -107,7 +107,9 @@ class Evidence:
                 note=f"Withheld because it contains a secret ({text.join_with_and(list(leak.names))}).",
             )
         except OSError as problem:
-            return replace(attachment, note=f"Not kept: the attachment could not be written ({problem.strerror}).")
+            return replace(
+                attachment, note=f"Not kept: the attachment could not be written ({problem.strerror})."
+            )
         self._bytes_by_scenario[scenario_id] = total_bytes
         return replace(attachment, path=path.as_posix())
 

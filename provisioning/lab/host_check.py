@@ -239,7 +239,8 @@ def _check_cgroups(system: System) -> Iterator[Obstacle]:
         yield Obstacle(
             "the root cgroup of this container has processes, so it cannot delegate controllers",
             (
-                f"move the processes to a child cgroup: `cd /{cgroup_root}; mkdir init; for p in $(cat cgroup.procs); do echo $p "
+                f"move the processes to a child cgroup: `cd /{cgroup_root}; mkdir init; for p in $(cat "
+                "cgroup.procs); do echo $p "
                 ">init/cgroup.procs; done`"
             ),
         )
@@ -273,7 +274,8 @@ def _check_memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
     sizes += [int(limit) for limit in limits if limit.isdigit()]
     if min(sizes) < (MINIMAL_MEMORY if minimal else MEMORY):
         yield Obstacle(
-            f"this machine has {min(sizes) / GIB:.1f} GiB of memory", f"increase the memory to {4 if minimal else 8} GiB"
+            f"this machine has {min(sizes) / GIB:.1f} GiB of memory",
+            f"increase the memory to {4 if minimal else 8} GiB",
         )
 
 

@@ -26,7 +26,12 @@ _DEFAULT_SUBSTITUTES = (
         "Debian in namespaces, with s6", "Talos", "each Talos node needs its own virtual machine", PRODUCT
     ),
     StandIn("a plain link of MTU 1280", "Tailscale", "Tailscale runs only in a lab variant", IMITATION),
-    StandIn("flannel and kube-proxy", "Cilium", "Cilium needs more resources, and runs only in a lab variant", PRODUCT),
+    StandIn(
+        "flannel and kube-proxy",
+        "Cilium",
+        "Cilium needs more resources, and runs only in a lab variant",
+        PRODUCT,
+    ),
     StandIn("keepalived", "Talos' virtual IP", "the lab does not run Talos", PRODUCT),
     StandIn("Pebble", "Let's Encrypt", "a public CA does not issue certificates for a lab", PRODUCT),
     StandIn(
@@ -35,7 +40,9 @@ _DEFAULT_SUBSTITUTES = (
         "the lab uses no public DNS service",
         PRODUCT,
     ),
-    StandIn("PowerDNS' recursor", "public resolvers", "public resolvers do not use the lab's root zone", PRODUCT),
+    StandIn(
+        "PowerDNS' recursor", "public resolvers", "public resolvers do not use the lab's root zone", PRODUCT
+    ),
     StandIn(
         "PowerDNS of Debian 12",
         "PowerDNS' own images",
@@ -92,7 +99,10 @@ _DEFAULT_SUBSTITUTES = (
         PRODUCT,
     ),
     StandIn(
-        "a webhook that keeps its notifications", "the receiver of alerts", "the real receiver pages a person", IMITATION
+        "a webhook that keeps its notifications",
+        "the receiver of alerts",
+        "the real receiver pages a person",
+        IMITATION,
     ),
     StandIn(
         "an SFTP server on the machine of the Git server",
@@ -131,7 +141,12 @@ _DEFAULT_SUBSTITUTES = (
         "unmodified cert-manager would wait a minute for each certificate",
         BUILD,
     ),
-    StandIn("OpenBao's static seal", "Bank-Vaults", "the Bank-Vaults unsealer is not available as a Go module", PRODUCT),
+    StandIn(
+        "OpenBao's static seal",
+        "Bank-Vaults",
+        "the Bank-Vaults unsealer is not available as a Go module",
+        PRODUCT,
+    ),
     StandIn("a file in layer 00", "libsecret", "the lab has no desktop keyring", IMITATION),
 )
 

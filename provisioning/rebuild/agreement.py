@@ -166,7 +166,9 @@ def _plan_layers(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Map
             deletes = gate.validate_destroy_plan(plan_json, site.rules(layer))
             digest = plan.digest
         if layer.state() != state:
-            raise UserError(f"the state of {layer.name} changed while the destroy plan was being created", "try again")
+            raise UserError(
+                f"the state of {layer.name} changed while the destroy plan was being created", "try again"
+            )
         plans.append(plan_json)
         layers[layer.name] = {
             "state": state.digest,

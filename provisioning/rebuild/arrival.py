@@ -81,7 +81,10 @@ def wait_for_gitops(site: Site, agreed: Agreement, progress: Progress) -> None:
         )
     except NeverHappened as error:
         raise UserError(
-            f"after {seconds:g} s these GitOps resources are not ready as in the old cluster: {error.history[-1].value}",
+            (
+                f"after {seconds:g} s these GitOps resources are not ready as in the old cluster: "
+                f"{error.history[-1].value}"
+            ),
             "fix these resources, and commit manually created ones to Git",
         ) from error
 

@@ -95,7 +95,8 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
 
     if group := interrupted.working:
         raise build_refusal(
-            f"the process group {group} of this rebuild is still running", "wait until the process group has exited"
+            f"the process group {group} of this rebuild is still running",
+            "wait until the process group has exited",
         )
     reachable_cluster = _identify_cluster(rebuild_site, interrupted, consent)
     digest = consent.plan or _renew_agreement(

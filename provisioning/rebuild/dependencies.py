@@ -112,7 +112,9 @@ def _locate_state(site: Site, address_map: AddressMap, backend: Backend) -> Iter
         ):
             yield Dependency(subject, backend.folder, Place("inside", "is a Secret of this cluster"))
         else:
-            yield Dependency(subject, backend.folder, Place("doubt", "is a Secret in an unidentified cluster"))
+            yield Dependency(
+                subject, backend.folder, Place("doubt", "is a Secret in an unidentified cluster")
+            )
     elif not backend.hosts:
         yield Dependency(subject, backend.folder, Place("doubt", "has no address in its settings"))
     else:

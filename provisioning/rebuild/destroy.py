@@ -164,7 +164,9 @@ class Destroy:
         """Remove command-only resources whose command failed from the state. Raises UserError if there are none."""
         if not failed_addresses:
             errors = "; ".join(streams.errors(stream)) or "no error message was reported"
-            raise UserError(f"{layer.name} was not destroyed: {errors}", f"read {log}, and fix the error that it shows")
+            raise UserError(
+                f"{layer.name} was not destroyed: {errors}", f"read {log}, and fix the error that it shows"
+            )
         if not self._may_forget(layer):
             raise UserError(
                 (

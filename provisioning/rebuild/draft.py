@@ -77,7 +77,8 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
     folders = sorted(_find_state_folders(root))
     if not folders:
         raise UserError(
-            f"no folder below {root} has a Terraform state", "pass the Git checkout from which you built the cluster"
+            f"no folder below {root} has a Terraform state",
+            "pass the Git checkout from which you built the cluster",
         )
     folder_list = "".join(f"\n  {folder}" for folder in folders)
     matches_by_name = {

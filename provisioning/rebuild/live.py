@@ -122,7 +122,10 @@ def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iter
             when = f"is from {job.last:%Y-%m-%d %H:%M}" if job.last else "does not exist"
             yield UserError(
                 f"the newest snapshot of {store} by {namespace}/{name} {when}",
-                f"take a snapshot: `kubectl --namespace={namespace} create job --from=cronjob/{name} before-the-rebuild`",
+                (
+                    f"take a snapshot: `kubectl --namespace={namespace} create job --from=cronjob/{name} "
+                    "before-the-rebuild`"
+                ),
             )
 
 

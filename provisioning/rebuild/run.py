@@ -335,7 +335,8 @@ class Run:
             self.site.rebuild, planted["planted"], self.site.guard(self.journal).protect
         ):
             raise UserError(
-                f"the test data of these sentinels did not survive: {', '.join(lost)}", "restore the data, and fix its backup"
+                f"the test data of these sentinels did not survive: {', '.join(lost)}",
+                "restore the data, and fix its backup",
             )
         slow_phases = [
             f"{name} took {seconds:.0f} s, usually {usual:.0f} s"

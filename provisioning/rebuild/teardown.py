@@ -50,7 +50,8 @@ def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits
             journal.write("interrupted", log=log.name, why=command_exit.stopped)
     if reason := describe_failure(journal):
         raise Outdated(
-            f"{reason}; running it again requires a new confirmation", "read the log, and fix the error that it shows"
+            f"{reason}; running it again requires a new confirmation",
+            "read the log, and fix the error that it shows",
         )
     return "the destroy command exited with status 0"
 

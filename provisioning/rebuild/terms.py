@@ -105,7 +105,11 @@ def without_destroy(site: Site, journal: Journal) -> Terms:
 def require_unchanged(agreed: Agreement, present: Terms) -> None:
     """Raise Refusal if something else would be destroyed or built than was agreed to, or more would be lost."""
     confirmed = agreed.content
-    labels = {"identity": "the cluster", "commit": "the repository", "states": "a Terraform backend or workspace"}
+    labels = {
+        "identity": "the cluster",
+        "commit": "the repository",
+        "states": "a Terraform backend or workspace",
+    }
     changed = [f"{label} has changed" for key, label in labels.items() if confirmed[key] != present[key]]
     changed += [
         f"the volume {name} is new"

@@ -89,7 +89,10 @@ def _apply_patches(module: GoModule, patched_source: Path) -> None:
 
 def _match_files(module: GoModule, patched_source: Path, pattern: str, key: str) -> list[Path]:
     if not (matching_paths := sorted(patched_source.glob(pattern))):
-        raise UserError(f"{module.module} {module.version} has no file that matches {pattern}", f"correct `{key}` in pins.toml")
+        raise UserError(
+            f"{module.module} {module.version} has no file that matches {pattern}",
+            f"correct `{key}` in pins.toml",
+        )
     return matching_paths
 
 

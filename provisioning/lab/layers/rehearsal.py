@@ -72,7 +72,9 @@ class Rehearsal:
         approval_option = self.plan(say)
         say("The rebuild test approves this plan. It will kill the command once, in the middle of layer 01.")
         self._run_rebuild(approval_option, "--destroy-only", kill=lambda: not self._lab.kubeconfig.exists())
-        say("The command was killed. The rebuild test waits for OpenTofu to exit, then continues with --resume.")
+        say(
+            "The command was killed. The rebuild test waits for OpenTofu to exit, then continues with --resume."
+        )
         self.settle()
         self._run_rebuild(approval_option, "--destroy-only", "--resume")
 

@@ -42,7 +42,5 @@ UNIT: Unit[Lab] = Unit(
     needs=("public_resolver",),
     on=HOST,
     start=start,
-    gate=Gate(
-        observe=answers, until=bool, expected="a node reaches the alert receiver", timeouts="machine"
-    ),
+    gate=Gate(observe=answers, until=bool, expected="a node reaches the alert receiver", timeouts="machine"),
 )

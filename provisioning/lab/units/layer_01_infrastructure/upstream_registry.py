@@ -83,6 +83,9 @@ UNIT: Unit[Lab] = Unit(
     on=HOST,
     start=start,
     gate=Gate(
-        observe=is_reachable, until=bool, expected="the public registry is reachable from a node", timeouts="registry"
+        observe=is_reachable,
+        until=bool,
+        expected="the public registry is reachable from a node",
+        timeouts="registry",
     ),
 )

@@ -120,5 +120,7 @@ def as_root(lab: Lab) -> Vault:
     """Return the API with the root token. Raises CannotObserve as `Api.get`, and if the token does not exist."""
     token = root_token(lab)
     if token is None:
-        raise CannotObserve("Vault's root token", "the workstation", f"the Secret {KEYS} has no key {ROOT_TOKEN}")
+        raise CannotObserve(
+            "Vault's root token", "the workstation", f"the Secret {KEYS} has no key {ROOT_TOKEN}"
+        )
     return connect(lab, token=token)

@@ -55,7 +55,10 @@ def isolate_host_mounts(daemonset: str) -> str:
     for path in SHARED:
         volume = f" path: {path}\n"
         if daemonset.count(volume) != 1:
-            raise UserError(f"Cilium's chart mounts {path} {daemonset.count(volume)} times; expected once", "correct SHARED")
+            raise UserError(
+                f"Cilium's chart mounts {path} {daemonset.count(volume)} times; expected once",
+                "correct SHARED",
+            )
         daemonset = daemonset.replace(volume, f" path: {OWN}/{Path(path).name}\n")
     return daemonset
 

@@ -49,5 +49,10 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.CONFIGURATION,
     needs=("zone", "vps_name_server"),
     start=start,
-    gate=Gate(observe=query_secondary_soa, until=bool, expected="the VPS serves the short-refresh DNS zone", timeouts="workload"),
+    gate=Gate(
+        observe=query_secondary_soa,
+        until=bool,
+        expected="the VPS serves the short-refresh DNS zone",
+        timeouts="workload",
+    ),
 )
