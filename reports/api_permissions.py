@@ -10,10 +10,9 @@ EVERY_SECRET = "clusterspec-every-secret"  # noqa: S105 - the name of a role
 ROLES = {
     READ: "Reads objects, but no Secret.",
     CHANGE: "Creates and changes objects, and impersonates users.",
-    EVERY_SECRET: "Optional, not bound by default: reads all objects, including every Secret.",
-    "clusterspec-exec": "Optional, not bound by default: runs commands in pods. In a privileged pod, that is root on its "
-    "node.",
-    "clusterspec-proxy": "Optional, not bound by default: sends requests to kubelets and pods through the API server.",
+    EVERY_SECRET: "Optional, so not bound: reads all objects, also every Secret.",
+    "clusterspec-exec": "Optional, so not bound: runs commands in pods. In a privileged pod, that is root on its node.",
+    "clusterspec-proxy": "Optional, so not bound: sends requests to kubelets and pods through the API server.",
 }
 """The description of each ClusterRole. ``SECRETS`` is not listed because it is a namespaced Role."""
 EVERY_KIND = "list *.*"

@@ -36,7 +36,7 @@ HEADINGS = {
     "inline_volumes": "this data outside PVCs is lost too, if the destroy removes its node or its server:",
     "backups": "their backups, which only help if they are stored outside this cluster:",
     "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
-    "restore_needs": "a restore needs the following, and destroying the cluster REMOVES them; keep a copy or a fallback:",
+    "restore_needs": "a restore needs the following, and the rebuild REMOVES them; keep a copy or a fallback:",
     "procedure": "the procedure:",
     "obstacles": "based on the repository's files, the rebuild is LIKELY TO FAIL after the destroy:",
 }
