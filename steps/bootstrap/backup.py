@@ -54,7 +54,7 @@ def user_has_pushed(
 def _push_commit(attempt: Attempt, new_repository: NewRepository) -> Pushed:
     outcome = attempt.returns()
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        assert isinstance(outcome, SignedIn), f"Gitea does not sign the user in: {outcome}"
+        assert isinstance(outcome, SignedIn), f"the login to Gitea failed: {outcome}"
     repository = new_repository(attempt.visitor, attempt.party.host)
     return Pushed(outcome.name, repository.url, repository.push(1))
 

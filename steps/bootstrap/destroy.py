@@ -147,7 +147,7 @@ def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
     with blaming(
         NONE_EXISTS,
         Ref("ConfigMap", NAMESPACE, "kube-root-ca.crt"),
-        "Read the log of the controller manager, which creates it.",
+        "Read the log of kube-controller-manager, which creates this ConfigMap.",
     ):
         assert names != [], f"the new cluster has no ConfigMaps in the {NAMESPACE} namespace"
     with blaming(DESTROY_INCOMPLETE, CLUSTER):
@@ -181,6 +181,6 @@ def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait, inve
         eventually(
             lambda: _read_unsealed_secrets(rebuilt, inventory),
             lambda secrets: secrets == before.opened,
-            expected="every SealedSecret has a Secret with the values of the old cluster",
+            expected="every SealedSecret has a Secret with the same values as in the old cluster",
             timeouts="sealed_secret",
         )

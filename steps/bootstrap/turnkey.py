@@ -83,7 +83,7 @@ def wait_for_deployed_objects(api: Api, inventory: Planned, eventually: Wait) ->
         eventually(
             lambda: settling.observe(api),
             lambda workloads: workloads.objects > 0 and not workloads.pending,
-            expected="every workload has its pods",
+            expected="every workload has all its pods ready",
             timeouts="workload",
         )
 
@@ -95,7 +95,7 @@ def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
         eventually(
             lambda: settling.observe(api, f"{gitops.namespace}/{gitops.kustomization}", helm=gitops.helm),
             lambda progress: not progress.pending,
-            expected="all that Flux applies is Ready, and every workload has its pods",
+            expected="every resource that Flux applies is Ready, and every workload has all its pods ready",
             timeouts="workload",
         )
 

@@ -202,7 +202,7 @@ def certificates_are_ready(
         return eventually(
             lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
             lambda resources: not _find_unissued(resources, issuers),
-            expected="every Certificate is Ready, from an existing issuer",
+            expected="every Certificate is Ready and refers to an existing issuer",
             # A first issuance may be under way.
             timeouts="certificate_issued",
             abort_if=lambda resources: (
@@ -331,7 +331,7 @@ def wildcard_is_served(
                 workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots
             ),
             lambda handshake: is_verified(handshake) and getattr(handshake, "sans", ()) == (wildcard,),
-            expected=f"{website.host} has the certificate for {wildcard}",
+            expected=f"{website.host} presents the certificate for {wildcard}",
             timeouts="website_answers",
             vantage=workstation.name,
         )

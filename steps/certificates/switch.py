@@ -65,7 +65,7 @@ def _wait_for_account(
             copy.api, copy.scratch.namespace, environment.directory, copy.planned
         ),
         nothing_found,
-        expected=f"a copy of {copy.planned} has an account at {environment.host}",
+        expected=f"a test copy of ClusterIssuer {copy.planned} has an ACME account at {environment.host}",
         timeouts="secret_synced",
     )
 
@@ -119,7 +119,7 @@ def website_has_other_chain(
         eventually(
             lambda: tls.handshake(workstation, str(inventory.vips.ingress), PORT, site.host, other.roots),
             is_verified,
-            expected=f"{site.host} has a certificate of {other.host}",
+            expected=f"{site.host} presents a certificate issued by {other.host}",
             timeouts=within_issuance,
             vantage=workstation.name,
         )

@@ -165,7 +165,7 @@ def _find_lame_servers(
         for name, addresses in servers.items()
     }
     return {
-        name: "; ".join(map(str, answers)) or "no glue at the parent"
+        name: "; ".join(map(str, answers)) or "no glue record in the parent zone"
         for name, answers in responses.items()
         if not answers or not all(map(_is_authoritative, answers))
     }

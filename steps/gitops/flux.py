@@ -46,7 +46,7 @@ from clusterspec.steps.wiring import JudgedObjects, SayUnsupported, Unhealthy, W
 scenarios("gitops/flux.feature")
 
 _LONG_AGO = datetime.min.replace(tzinfo=UTC)
-_NO_CUSTOM_RESOURCE = "Flux applies no further custom resource with a condition"
+_NO_CUSTOM_RESOURCE = "Flux applies no other custom resource that has a status condition"
 
 
 @then(parsers.re(rf"every (?P<kind>{'|'.join(KINDS)}) of Flux is Ready and not suspended"))
@@ -198,7 +198,7 @@ def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -
 @then("no Alert has failed within the last hour")
 def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: SayUnsupported) -> None:
     some("notification-controller", probe.serves_alerts(flux.api))
-    alerts = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Alert")
+    alerts = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Flux Alert")
     with blaming(FLUX_ALERT_NOT_SENT, subjects.first("Alert", (alert for alert in alerts if alert.failed))):
         assert (failures := [str(alert) for alert in alerts if alert.failed]) == [], (
             f"Flux Alerts were not delivered: {format_value(failures)}"

@@ -78,7 +78,7 @@ class SignedIn:
         uri = self.as_client.described.url("jwks_uri")
         key_set = keys.keys(self.as_client.internet, uri, self.as_client.roots)
         with blaming(PROVIDER_ENDPOINT_FAILS, self.as_client.provider):
-            assert isinstance(key_set, Keys), f"the provider publishes no keys: {key_set}"
+            assert isinstance(key_set, Keys), f"the identity provider publishes no keys: {key_set}"
         return key_set
 
 

@@ -54,7 +54,7 @@ class StartedLogin:
         """The authorization request."""
         with blaming(LOGIN_NOT_STARTED, self.party.ref):
             assert isinstance(self.answer, Start), (
-                f"{self.party.name} does not redirect to a provider: {self.answer}"
+                f"{self.party.name} does not redirect to an identity provider: {self.answer}"
             )
         return self.answer
 
@@ -104,7 +104,7 @@ def provider_shows_login_page(begun: StartedLogin, inventory: Planned, record: R
     page = codes.open_authorization(begun.visitor, inventory.identity.kind, begun.start.location)
     record("the provider's page", page, begun.party.internet)
     with blaming(LOGIN_PAGE_NOT_SHOWN, begun.party.client_ref):
-        assert isinstance(page, LoginPage), f"the provider shows no login page: {page}"
+        assert isinstance(page, LoginPage), f"the identity provider shows no login page: {page}"
 
 
 @when(parsers.parse("two anonymous clients start a login to {name:w}"), target_fixture="both")

@@ -48,7 +48,7 @@ class Client:
     def exchange(self) -> SignedIn | Refusal | NetworkFailure:
         """Exchange the login token for a session."""
         with blaming(LOGIN_NOT_COMPLETED, self.party.ref):
-            assert isinstance(self.answer, str), f"the client has no login token: {self.answer}"
+            assert isinstance(self.answer, str), f"the Matrix client has no login token: {self.answer}"
         return api.exchange(self.party.visitor(), self.party.host, self.answer)
 
 
@@ -101,7 +101,7 @@ def client_has_login_token(client: Client) -> None:
     # Not compared in the assertion itself: a failure would show the token.
     has_token = isinstance(client.answer, str) and bool(client.answer)
     with blaming(LOGIN_NOT_COMPLETED, client.party.ref):
-        assert has_token, "the client has no login token"
+        assert has_token, "the Matrix client has no login token"
 
 
 @then("Matrix exchanges it for a session of the user")

@@ -112,7 +112,7 @@ def that_pod_answers(eventually: Wait, call: Call, greeters: Greeters) -> None:
         eventually(
             call,
             lambda answer: answer in greeters.greetings(),
-            expected=f"the pod {', '.join(map(str, greeters.greetings()))} answers",
+            expected=f"the pod {', '.join(map(str, greeters.greetings()))} responds",
             timeouts="service_answers",
         )
 

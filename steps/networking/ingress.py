@@ -59,7 +59,7 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
         eventually(
             lambda: controller_pods(api, inventory),
             lambda pods: is_spread_as_planned(pods, inventory),
-            expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on a different node",
+            expected=f"{inventory.ingress.replicas} ingress controller pods are ready, each on a different node",
             timeouts="pod_ready",
         )
 

@@ -155,7 +155,7 @@ def next_has_none(
                 event.reason for event in kubernetes.events(api, scratch.namespace) if NEXT in event.subject
             ],
             lambda reasons: reason in reasons,
-            expected=f"the Service {NEXT} has an event {reason}",
+            expected=f"the Service {NEXT} has an Event with the reason {reason}",
             timeouts="address_assigned",
         )
         assert (addresses := load_balancers.addresses(NEXT)) == (), (

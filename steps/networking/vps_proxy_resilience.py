@@ -97,7 +97,7 @@ def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> No
         eventually(
             lambda: controller_pods(api, inventory),
             lambda pods: is_spread_as_planned(pods, inventory),
-            expected=f"{inventory.ingress.replicas} ready pods of the ingress controller, each on a different node",
+            expected=f"{inventory.ingress.replicas} ingress controller pods are ready, each on a different node",
             timeouts="workload",
         )
 

@@ -81,7 +81,7 @@ def etcd_is_healthy(
         eventually(
             lambda: etcd.read_states(workstation, inventory, etcd_certificates),
             etcd.is_healthy,
-            expected="a healthy voting member of etcd on every control-plane node, and one leader",
+            expected="etcd has one leader, and a healthy voting member on every control-plane node",
             timeouts="etcd",
             vantage=workstation.name,
         )

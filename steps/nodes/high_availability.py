@@ -109,7 +109,7 @@ def control_plane_is_whole_again(
         eventually(
             lambda: etcd.read_states(workstation, inventory, etcd_certificates),
             etcd.is_healthy,
-            expected="a healthy voting member of etcd on every control-plane node, and one leader",
+            expected="etcd has one leader, and a healthy voting member on every control-plane node",
             timeouts="etcd",
             vantage=workstation.name,
         )

@@ -101,7 +101,7 @@ def first_runs(
                 {name for name, pod in pods_by_node.items() if pod.ready}
                 == {machine.name for machine in inventory.nodes}
             ),
-            expected=f"a ready pod with {sysctl} on every node",
+            expected=f"a test pod that sets {sysctl} is ready on every node",
             timeouts="pod_ready",
         )
     _require_value(pods, in_pod, sysctl, value)

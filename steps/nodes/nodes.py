@@ -84,7 +84,7 @@ def _require_stable_readiness(holds: Wait, api: Api, inventory: Planned, snapsho
                 if node.name in required_nodes and not node.ready
             ],
             nothing_found,
-            expected=f"{', '.join(required_nodes)} are Ready the whole time",
+            expected=f"{', '.join(required_nodes)} stay Ready",
             timeouts="stays_ready",
         )
 

@@ -59,7 +59,7 @@ CLOCK_DIFFERS = Rule(
 NODE_SERVICE_DOWN = Rule(
     "NodeServiceDown",
     summary="A system service on a node is not running or is unhealthy.",
-    remediation="Read the log of that service on the node.",
+    remediation="Read the log of the failing service on the node.",
 )
 NODE_ADDRESS_DIFFERS = Rule(
     "NodeAddressDiffers",

@@ -139,7 +139,7 @@ def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requir
     _require_rules(requires, monitoring, rules.WARNING)
     settles(
         lambda: dispatch.find_muted_warnings(monitoring.metrics(), monitoring.alerts(), time.time()),
-        "no warning is muted for the whole week",
+        "no warning alert is muted for the whole week",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
@@ -172,7 +172,7 @@ def notifications_are_steady(
         "notifications are sent at their usual rate",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
-    requires(past.has_baseline, "there are too few earlier readings to compare with")
+    requires(past.has_baseline, "there are too few earlier readings to determine the usual notification rate")
 
 
 def _require_notification_metrics(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:

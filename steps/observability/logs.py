@@ -155,7 +155,7 @@ def lines_are_steady(
         "log lines arrive at their usual rate",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
-    requires(past.has_baseline, "there are too few earlier readings to compare with")
+    requires(past.has_baseline, "there are too few earlier readings to determine the usual log rate")
 
 
 @then(

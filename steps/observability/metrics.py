@@ -46,7 +46,7 @@ def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tupl
     jobs, nodes = node_jobs, monitoring.nodes
     settles(
         lambda: prometheus.check_node_targets(monitoring.metrics(), nodes, jobs),
-        f"{', '.join(jobs)} are up on {', '.join(nodes)}",
+        f"the scrape jobs {', '.join(jobs)} are up on {', '.join(nodes)}",
     )
 
 
@@ -80,7 +80,7 @@ def series_are_steady(
         lambda: flows.check_series(monitoring.metrics(), past, shipping.list_running_pods(api), time.time()),
         "the number of series is within its usual range",
     )
-    requires(past.has_baseline, "there are too few earlier readings to compare with")
+    requires(past.has_baseline, "there are too few earlier readings to determine the usual number of series")
 
 
 @then("every target of Prometheus is up")

@@ -55,6 +55,6 @@ def pods_have_metrics(eventually: Wait, api: Api, greeters: Greeters) -> None:
         eventually(
             lambda: usage.list_pod_usage(api, greeters.namespace),
             lambda samples: {sample.name for sample in samples if sample.memory_bytes > 0} >= pod_names,
-            expected=f"memory use of {', '.join(sorted(pod_names))}",
+            expected=f"the Metrics API reports memory usage for {', '.join(sorted(pod_names))}",
             timeouts="metrics",
         )

@@ -56,7 +56,7 @@ def written(operator: Operator, empty_folder: Path) -> Repository:
 @given("a copy of the repository with its hooks", target_fixture="copy")
 def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path) -> ScratchCheckout:
     kustomization = existing(
-        "Kustomization of Flux with a folder of the repository",
+        "Flux Kustomization whose path is a folder in the repository",
         hooks.find_template_kustomization(written),
         REPOSITORY,
     )
@@ -67,7 +67,7 @@ def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path)
 @given("they accept a commit of two Kustomizations, each with a ConfigMap of its own")
 def harmless_commit(copy: ScratchCheckout, record: Recorder) -> None:
     if not (commit := record("the harmless commit", copy.add_two(), FROM)).accepted:
-        raise CannotObserve("what the hooks refuse", FROM, f"even a harmless commit is {commit}")
+        raise CannotObserve("which commits the Git hooks reject", FROM, f"even a harmless commit is {commit}")
 
 
 @when("a commit gives both ConfigMaps the same name", target_fixture="commit")
@@ -86,7 +86,7 @@ def commit_is_refused(commit: Commit) -> None:
 @given("the Terraform blocks of the repository that create a key for the tailnet", target_fixture="makers")
 def blocks_with_keys(written: Repository, record: Recorder) -> Blocks:
     blocks = record("the blocks that create a key", automation.key_blocks(written), FROM)
-    return existing("block that creates a key for the tailnet", blocks, REPOSITORY)
+    return existing("Terraform block that creates a tailnet key", blocks, REPOSITORY)
 
 
 @given("the tailnet has keys", target_fixture="keys_before")

@@ -204,7 +204,7 @@ def database_follows(eventually: Wait, database: Database, passwords: list[Passw
 
 
 def _describe_acceptance(accepted: Iterable[bool]) -> str:
-    names = ("the password that Vault has", "the one that it had before")
+    names = ("the current password from Vault", "the previous password")
     verbs = ("accepts" if is_accepted else "refuses" for is_accepted in accepted)
     return "the database " + ", and ".join(f"{verb} {name}" for verb, name in zip(verbs, names, strict=False))
 

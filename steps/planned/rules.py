@@ -56,7 +56,7 @@ IMAGE_NOT_CACHED = Rule(
 WRITES_NOT_SHARED = Rule(
     "WritesNotShared",
     summary="Pods on two nodes mount one volume, and do not see each other's files.",
-    remediation="Check that the volumes of this class are on a file system that all nodes mount.",
+    remediation="Check that the volumes of this StorageClass are on a file system that all nodes mount.",
 )
 NOT_SANDBOXED = Rule(
     "NotSandboxed",

@@ -79,7 +79,7 @@ def has_file(
         eventually(
             lambda: shared_folders.state(shared_folder.folder),
             lambda sync_problem: not sync_problem,
-            expected="Syncthing has the laptop's file",
+            expected="Syncthing has received the test file from the simulated laptop",
             timeouts="pod_ready",
         )
 
@@ -99,7 +99,7 @@ def knows_folder(
         eventually(
             lambda: shared_folders.state(shared_folder.folder),
             lambda sync_problem: not sync_problem,
-            expected="the next pod has the laptop's file",
+            expected="the replacement Syncthing pod has the test file",
             timeouts="volume_mounted",
         )
 
@@ -113,6 +113,6 @@ def another_gets_it(
         eventually(
             second_laptop.text,
             lambda text: text == shared_folder.text,
-            expected="another laptop has the same file",
+            expected="a second simulated laptop has received the test file",
             timeouts="pod_ready",
         )

@@ -27,7 +27,7 @@ from clusterspec.text import age
 
 scenarios("platform/backups.feature")
 
-_NOT_ON_A_NODE = "its snapshots cannot be inspected: they are not on a node-local PersistentVolume"
+_NOT_ON_A_NODE = "the CronJob's snapshots cannot be inspected: they are not on a node-local PersistentVolume"
 
 
 class Name(NamedTuple):

@@ -45,6 +45,6 @@ def require_canary(canary_data: Callable[[str], CanaryData], eventually: Wait, a
         eventually(
             data.describe_loss,
             lambda loss: loss is None,
-            expected=f"{application} still has the canary",
+            expected=f"{application} still has the canary data",
             timeouts=_READ_TIMEOUTS,
         )

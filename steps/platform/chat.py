@@ -55,7 +55,7 @@ def _sign_in_client(party: Party, person: Person, sign_in: SignIn, record: Recor
     if isinstance(login, NetworkFailure):  # a successful login contains a token, so it is not recorded
         record(f"the login at {party.host}", login, party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
-        assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
+        assert isinstance(login, Login), f"the login to {party.name} failed: {login}"
     return Client(Session("matrix", party.host, party.internet, party.roots, login.headers), login.user)
 
 
@@ -74,7 +74,7 @@ def alias_resolves(chat: Chat, record: Recorder) -> None:
     with blaming(CONTENT_DIFFERS, chat.server):
         room_id = record("the room of the alias", chat.guest.resolve(chat.room.alias))
         assert room_id == chat.room.id, (
-            f"the alias resolves to room {format_value(room_id)}; expected {format_value(chat.room.id)}"
+            f"the room alias resolves to room {format_value(room_id)}; expected {format_value(chat.room.id)}"
         )
 
 

@@ -60,7 +60,7 @@ def _sign_in_new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
     attempt = sign_in(party, people.make())
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         assert isinstance(outcome := attempt.returns(), SignedIn), (
-            f"{party.name} does not sign the user in: {outcome}"
+            f"the login to {party.name} failed: {outcome}"
         )
     return attempt.visitor
 

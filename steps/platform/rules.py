@@ -13,13 +13,13 @@ SNAPSHOT_JOB_OVERDUE = Rule(
 SNAPSHOT_OUTDATED = Rule(
     "SnapshotOutdated",
     summary="The snapshot CronJob succeeds, but the backup folder contains no recent, non-empty snapshot.",
-    remediation="Read its script and the log of its last Job: check where it writes the snapshot, and which files "
+    remediation="Read the CronJob's script and the log of its last Job: check where it writes the snapshot, and which files "
     "its retention deletes.",
 )
 SNAPSHOT_NOT_TAKEN = Rule(
     "SnapshotNotTaken",
     summary="A Job that takes a snapshot for a scenario does not succeed in time, or leaves no file.",
-    remediation="Read the log and the Events of that Job, and check the volume into which it writes.",
+    remediation="Read the log and the Events of the snapshot Job, and check the volume into which it writes.",
 )
 SNAPSHOT_NOT_RESTORED = Rule(
     "SnapshotNotRestored",

@@ -75,4 +75,4 @@ def pool_levels(
     )
     longhorn_levels = map(pools.measure_longhorn_disks, judged_objects().of("Node.longhorn.io").values())
     usage = [*chain(*lvm_levels.values()), *chain(*longhorn_levels)]
-    return usage or unsupported("no node has a thin pool of LVM or a disk of Longhorn")
+    return usage or unsupported("no node has an LVM thin pool or a Longhorn disk")

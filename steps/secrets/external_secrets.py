@@ -70,7 +70,7 @@ def external_secrets_are_synced(api: Api, eventually: Wait, some: Some) -> None:
         eventually(
             lambda: _list_platform_secrets(api),
             lambda resources: bool(resources) and not any(map(_is_behind, resources)),
-            expected="at least one ExternalSecret exists, all are Ready, and none is overdue",
+            expected="at least one ExternalSecret exists, all are Ready, and none is overdue for a refresh",
             timeouts="secret_synced",
         )
 
@@ -92,7 +92,7 @@ def targets_exist(api: Api, record: Recorder) -> Targets:
     ):
         assert (
             missing := [name for name, target in record("the Secrets", targets).items() if target is None]
-        ) == [], f"the Secrets of ExternalSecrets do not exist: {format_value(missing)}"
+        ) == [], f"the target Secrets of ExternalSecrets do not exist: {format_value(missing)}"
     return targets
 
 

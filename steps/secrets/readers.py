@@ -29,7 +29,7 @@ def _open_session(party: Party, person: Person, sign_in: SignIn) -> Session:
     attempt = sign_in(party, person)
     login = api.login(attempt.visitor, attempt.callback.url)
     with blaming(VAULT_LOGIN_FAILS, subjects.host(party.host)):
-        assert isinstance(login, Login), f"{party.name} does not sign the user in: {login}"
+        assert isinstance(login, Login), f"the login to {party.name} failed: {login}"
     return Session("vault", party.host, party.internet, party.roots, login.headers)
 
 

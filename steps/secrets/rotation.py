@@ -187,6 +187,6 @@ def other_pods_stay(deployments: Deployments, other_pods: tuple[Pod, ...], holds
         holds(
             lambda: _get_names(deployments.ready(OTHER)),
             lambda names: names == _get_names(other_pods),
-            expected="the other Deployment has the same pods as before",
+            expected="the unrelated Deployment has the same pods as before",
             timeouts="stays_ready",
         )

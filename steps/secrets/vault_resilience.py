@@ -226,7 +226,7 @@ def unseals_itself(
                 and isinstance(state[1], Member)
                 and state[1].unsealed
             ),
-            expected=f"a new pod {disturbed.pod.name}, Ready and unsealed",
+            expected=f"pod {disturbed.pod.name} is recreated, Ready and unsealed",
             timeouts="vault",
         )
 

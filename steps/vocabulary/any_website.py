@@ -245,7 +245,7 @@ def url_requires_login(
             lambda page: (
                 isinstance(page, Page) and page.barrier.kind == "login" and _ends_at_provider(page, provider)
             ),
-            expected=f"{url} asks for a login{f' at {provider}' if provider else ''}",
+            expected=f"{url} requires a login{f' at {provider}' if provider else ''}",
             timeouts=sentence.timeouts(within, _DEFAULT_TIMEOUT),
             vantage=vantage.name,
         )

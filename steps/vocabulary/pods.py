@@ -65,7 +65,7 @@ class StartGreeters:
             ready_pods = self._eventually(
                 lambda: kubernetes.pods(self._api, self._scratch.namespace, f"app={name}"),
                 lambda pods: {pod.node for pod in pods if pod.ready} == set(nodes),
-                expected=f"a ready pod on {', '.join(sorted(nodes))}",
+                expected=f"a test pod is ready on {', '.join(sorted(nodes))}",
                 timeouts="pod_ready",
             )
         return Greeters(self._scratch.namespace, name, {pod.node: pod for pod in ready_pods})

@@ -51,7 +51,7 @@ def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
         for store in external_secrets.stores(api)
         if (store.kind, store.provider, store.mount) == expected
     ]
-    advice = "Create a ClusterSecretStore for this engine, or correct the engine's name in the inventory."
+    advice = "Create a ClusterSecretStore for this Vault secrets engine, or correct the engine's name in the inventory."
     with blaming(NONE_EXISTS, Ref("ClusterSecretStore", "", ""), advice):
         assert stores, f"no ClusterSecretStore reads Vault's engine {scratch_kv.mount}/"
     return stores[0]

@@ -138,7 +138,7 @@ def sign_user_out(
 
 def _click_sign_out(browser_sessions: BrowserSessions, session: BrowserSession) -> None:
     page = session.window.page
-    advice = 'there is none; click its menu first, or use `signs out at "URL"`'
+    advice = 'no sign-out control was found; click its menu first, or use `signs out at "URL"`'
     browser_sessions.wait_until(
         session, "the page has a sign-out control", lambda _: "" if logout.find_sign_out(page) else advice
     )

@@ -264,7 +264,7 @@ class BrowserSessions:
             return (
                 ""
                 if matches
-                else f"there is none; {page_checks.describe_controls(screen, buttons=kind != 'field')}"
+                else f"no such element was found; {page_checks.describe_controls(screen, buttons=kind != 'field')}"
             )
 
         self.wait_until(session, f"the page has one {kind} {name!r}", explain_problem)

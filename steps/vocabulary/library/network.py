@@ -117,7 +117,7 @@ def _validate_port_step(arguments: Arguments) -> None:
             parse(arguments[group])
     has_control = bool(arguments["open_port"] or arguments["allowed_source"])
     if arguments["state"] == "open" and has_control:
-        raise ValueError("`but …` only follows `is blocked`")
+        raise ValueError("`but …` is only valid after `is blocked`")
     if arguments["state"] == "blocked" and not has_control:
         raise ValueError(
             "a host that is down would look blocked too; add `but port NUMBER is open` or `but open from …`"

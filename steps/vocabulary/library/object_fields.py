@@ -108,7 +108,7 @@ def check_field(
             value = search_field(expression, manifest)
         except (JMESPathTypeError, TypeError):  # The error would quote the value.
             return Evaluation(
-                is_met=False, description="a field in the expression is missing or has another type"
+                is_met=False, description="a field in the expression is missing or has an unexpected type"
             )
         is_hidden = (
             _is_secret(kind) or is_secret_name(save_as or "") or _selects_secret(expression, manifest, value)

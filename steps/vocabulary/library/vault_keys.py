@@ -56,7 +56,7 @@ def check_vault_keys(
         if present_keys is None or isinstance(present_keys, NetworkFailure):
             return Evaluation(is_met=False, description=str(present_keys or "the secret does not exist"))
         missing = ", ".join(key for key in required_keys if key not in present_keys)
-        description = f"it has {', '.join(present_keys) or 'no value'}"
+        description = f"the secret has {', '.join(present_keys) or 'no value'}"
         return Evaluation(
             not missing, f"{description}; missing or empty: {missing}" if missing else description
         )
