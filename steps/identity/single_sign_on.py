@@ -207,7 +207,9 @@ def account_matches(session: Session) -> None:
     with blaming(ACCOUNT_DIFFERS, party.ref):
         account = _get_account_fields(party.account(person), party)
         assert account == _build_expected_fields(session), describe_mismatch(
-            f"the user's account in {party.name} has unexpected values", account, _build_expected_fields(session)
+            f"the user's account in {party.name} has unexpected values",
+            account,
+            _build_expected_fields(session),
         )
 
 

@@ -110,7 +110,8 @@ UNPLANNED_HOST_PUBLIC = Rule(
 PLANNED_LOGIN_MISSING = Rule(
     "PlannedLoginMissing",
     summary="A path that requires a login according to the inventory is served to anonymous clients.",
-    remediation="Protect the path in its Ingress or its application; if it is meant to be public, declare it public under "
+    remediation="Protect the path in its Ingress or its application; if it is meant to be public, declare it "
+    "public under "
     "`logins` in the inventory.",
 )
 VPS_ROUTE_DIFFERS = Rule(

@@ -113,7 +113,9 @@ def every_node_answers(machines: Machines) -> None:
 def _check_reachable(node: Node, version: str | Unanswered) -> Iterator[Finding]:
     if isinstance(version, Unanswered):
         yield Finding.of(
-            API_UNREACHABLE, _get_node_ref(node), f"the Talos API does not respond at {node.address}: {version}"
+            API_UNREACHABLE,
+            _get_node_ref(node),
+            f"the Talos API does not respond at {node.address}: {version}",
         )
 
 

@@ -65,7 +65,9 @@ def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> N
     address = inventory.address_of("vps")
     outcome = record("the API of the VPS' name server", tcp.connect(internet, address, API_PORT), internet)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
-        assert not isinstance(outcome, Connected), f"the name server's API is reachable from the internet: {outcome}"
+        assert not isinstance(outcome, Connected), (
+            f"the name server's API is reachable from the internet: {outcome}"
+        )
 
 
 @when("an Ingress is created in the zone that is written at the VPS", target_fixture="new_name")

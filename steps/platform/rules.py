@@ -13,7 +13,8 @@ SNAPSHOT_JOB_OVERDUE = Rule(
 SNAPSHOT_OUTDATED = Rule(
     "SnapshotOutdated",
     summary="The snapshot CronJob succeeds, but the backup folder contains no recent, non-empty snapshot.",
-    remediation="Read the CronJob's script and the log of its last Job: check where it writes the snapshot, and which files "
+    remediation="Read the CronJob's script and the log of its last Job: check where it writes the snapshot, and "
+    "which files "
     "its retention deletes.",
 )
 SNAPSHOT_NOT_TAKEN = Rule(

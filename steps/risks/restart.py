@@ -197,7 +197,9 @@ def keys_unseal(
 ) -> None:
     sealed = _read_sealed_sample(administered_vault)
     if not record(f"the keys that the {sealed.kind} seal needs", sealed.threshold):
-        unsupported(f"the unseal keys cannot be checked: Vault's {sealed.kind} seal needs none, or Vault has no Raft storage")
+        unsupported(
+            f"the unseal keys cannot be checked: Vault's {sealed.kind} seal needs none, or Vault has no Raft storage"
+        )
     no_findings(
         unaccepted(_check_unseal_keys(api, sealed, administered_vault.namespace, inventory.vault.unseal_keys))
     )

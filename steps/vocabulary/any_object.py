@@ -65,7 +65,9 @@ def _are_all_available(workloads: tuple[Workload, ...]) -> bool:
 def validate_reference(kinds: Sequence[Served], ref: Ref) -> None:
     """Raise ValueError if several kinds match a reference, or if its namespace does not fit the kind."""
     if kinds[1:]:
-        raise ValueError(f"the kind is ambiguous; write {' or '.join(f'{served.kind}.{served.group}' for served in kinds)}")
+        raise ValueError(
+            f"the kind is ambiguous; write {' or '.join(f'{served.kind}.{served.group}' for served in kinds)}"
+        )
     if kinds[0].namespaced != bool(ref.namespace):
         raise ValueError(
             f'write the name of a {ref.kind} as "{"NAMESPACE/" * kinds[0].namespaced}{ref.name}"'

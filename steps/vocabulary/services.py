@@ -27,6 +27,8 @@ def namespaces_of(inventory: Planned, unsupported: SayUnsupported) -> Namespaces
         by_service = {
             name: inventory.services[name].namespace for name in services if name in inventory.services
         }
-        return by_service or unsupported(f"the inventory lists none of these under [services]: {', '.join(services)}")
+        return by_service or unsupported(
+            f"the inventory lists none of these under [services]: {', '.join(services)}"
+        )
 
     return namespaces
