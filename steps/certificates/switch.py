@@ -65,7 +65,7 @@ def _wait_for_account(
             copy.api, copy.scratch.namespace, environment.directory, copy.planned
         ),
         nothing_found,
-        expected=f"a test copy of ClusterIssuer {copy.planned} has an ACME account at {environment.host}",
+        expected=f"a test copy of {copy.planned} has an ACME account at {environment.host}",
         timeouts="secret_synced",
     )
 

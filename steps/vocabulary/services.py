@@ -28,7 +28,7 @@ def namespaces_of(inventory: Planned, unsupported: SayUnsupported) -> Namespaces
             name: inventory.services[name].namespace for name in services if name in inventory.services
         }
         return by_service or unsupported(
-            f"the inventory lists none of these under [services]: {', '.join(services)}"
+            f"the inventory has no [services] entry for any of: {', '.join(services)}"
         )
 
     return namespaces
