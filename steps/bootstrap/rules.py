@@ -58,8 +58,8 @@ TEST_OBJECT_NOT_CREATED = Rule(
 SEALED_SECRET_NOT_OPENED = Rule(
     "SealedSecretNotOpened",
     summary="A SealedSecret has no Secret, or its Secret has different values after a rebuild.",
-    remediation="Read the log of the Sealed Secrets controller, and check that it was given the key pair of layer "
-    "00.",
+    remediation="Read the log of the Sealed Secrets controller, and check that it was given the persistent sealing "
+    "key pair (Terraform layer 00).",
 )
 DATA_NOT_REBUILT = Rule(
     "DataNotRebuilt",
