@@ -82,7 +82,9 @@ def findings(case: Case) -> tuple[Finding, ...]:
     """Check one test object in isolation and return its findings."""
     last = max(_find_timestamps([case.item["metadata"], case.item.get("status")]), default=datetime.now(UTC))
     # One object of a kind does not show that there is no other.
-    return health.findings(health.of_objects([case.item], taken=last + _LATER, complete={}))
+    return health.list_confirmed_findings(
+        health.snapshot_from_objects([case.item], taken=last + _LATER, complete={})
+    )
 
 
 def colour(found: Sequence[Finding]) -> str:

@@ -24,7 +24,7 @@ from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.provider import NAME_VARIABLE, LabProvider
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import kubelet, nodes
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.provisioning.target import Target
 
 ROOT = Path(__file__).parents[1]
@@ -85,7 +85,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 def build_temporary_lab() -> Generator[tuple[LabProvider, Target]]:
     """Build the whole lab from scratch, and remove it afterwards."""
     os.environ[NAME_VARIABLE] = f"bench-{CHECKOUT}"
-    provider = LabProvider(load(INVENTORY), Options(build="bench", listener=Console()))
+    provider = LabProvider(load(INVENTORY), ProviderOptions(build="bench", listener=Console()))
     provider.destroy()
     try:
         yield provider, provider.build()
@@ -102,7 +102,7 @@ def _time_single_node(inventory: Inventory) -> float:
     )
     plan = topology.from_inventory(single_node)
     smaller = replace(plan, hosts=tuple(host for host in plan.hosts if host.role not in OUTSIDE))
-    sweep.sweep(ALONE)
+    sweep.remove_lab(ALONE)
     try:
         lab = Lab(ALONE, single_node, smaller, artifacts.ensure())
         lab.state.mkdir(parents=True, mode=0o700)
@@ -110,7 +110,7 @@ def _time_single_node(inventory: Inventory) -> float:
         converge(_list_minimal_units(), lab, build="alone", listener=Console())
         return time.perf_counter() - start_time
     finally:
-        sweep.sweep(ALONE)
+        sweep.remove_lab(ALONE)
 
 
 def _list_minimal_units() -> Iterable[Unit[Lab]]:

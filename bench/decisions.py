@@ -14,7 +14,7 @@ from unittest import mock
 
 from bench.builds import ROOT
 from clusterspec.repository.read import read
-from clusterspec.repository.reading.programs import Rendered, Runner
+from clusterspec.repository.reading.programs import ProgramRunner, RenderOutput
 
 
 def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
@@ -44,9 +44,9 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 
 def _render(root: Path) -> None:
     """Run the renders of a check with Go's defaults and without origins. In the checkout, Kustomize would fetch."""
-    run, environment = Runner.run, Runner._environment  # noqa: SLF001
+    run, environment = ProgramRunner.run, ProgramRunner._environment  # noqa: SLF001
 
-    def bare(runner: Runner, program: str, arguments: Sequence[str]) -> Rendered:
+    def bare(runner: ProgramRunner, program: str, arguments: Sequence[str]) -> RenderOutput:
         if program == "kustomize":
             wrapper_file = Path(arguments[-1], "kustomization.yaml")
             kept = {
@@ -57,10 +57,10 @@ def _render(root: Path) -> None:
             wrapper_file.write_text(json.dumps(kept))
         return run(runner, program, arguments)
 
-    def usual(runner: Runner) -> dict[str, str]:
+    def usual(runner: ProgramRunner) -> dict[str, str]:
         return {name: value for name, value in environment(runner).items() if name != "GOMAXPROCS"}
 
-    with mock.patch.multiple(Runner, run=bare, _environment=usual):
+    with mock.patch.multiple(ProgramRunner, run=bare, _environment=usual):
         read(root)
 
 

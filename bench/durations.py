@@ -17,7 +17,7 @@ from pathlib import Path
 from clusterspec import paths
 from clusterspec.provisioning.lab.artifacts import build_display, cache
 from clusterspec.provisioning.terminal import reference
-from clusterspec.provisioning.terminal.reference import Artifact, Machine, Reference
+from clusterspec.provisioning.terminal.reference import Artifact, MachineSpeed, ReferenceTimings
 from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
 
@@ -27,8 +27,8 @@ _STARTUP_SECONDS = 20.0
 
 
 def update_reference(
-    before: Reference, run: Run, built: Mapping[str, Artifact], machine: Machine
-) -> Reference:
+    before: ReferenceTimings, run: Run, built: Mapping[str, Artifact], machine: MachineSpeed
+) -> ReferenceTimings:
     """Return the reference durations, updated from a run that built the lab from scratch."""
 
     def second(stamp: str) -> float:
@@ -69,7 +69,7 @@ def update_reference(
     )
 
 
-def format_reference(known: Reference) -> str:
+def format_reference(known: ReferenceTimings) -> str:
     """Format the reference as JSON with one entry per line, for readable diffs."""
 
     def table(value: object) -> str:
@@ -85,7 +85,11 @@ def main(arguments: Sequence[str] | None = None) -> int:
     """Renew the file; return 1 if the run is not suitable."""
     parser = argparse.ArgumentParser(prog="python -m bench.durations", description=__doc__)
     parser.add_argument(
-        "run", nargs="?", type=Path, default=paths.runs(), help="the run's directory (default: the newest)"
+        "run",
+        nargs="?",
+        type=Path,
+        default=paths.default_runs_dir(),
+        help="the run's directory (default: the newest)",
     )
     try:
         run = store.load(store.find(parser.parse_args(arguments).run))
@@ -110,7 +114,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         if file.exists()
         else {}
     )
-    updated = update_reference(reference.load(), run, built, reference.this_machine())
+    updated = update_reference(reference.load(), run, built, reference.benchmark_machine())
     reference.FILE.write_text(format_reference(updated), encoding="utf-8")
     sys.stdout.write(
         f"{reference.FILE}: {len(updated.units)} units and {len(updated.scenarios)} scenarios, after {run.id}; "

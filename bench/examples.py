@@ -25,13 +25,13 @@ from clusterspec.faults import target_access
 from clusterspec.inventory import load
 from clusterspec.provisioning import credential_files
 from clusterspec.provisioning.identity.administration import Person
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import baseline
-from clusterspec.resources.accounts import MAIL, Accounts
+from clusterspec.resources.accounts import EMAIL_DOMAIN, Accounts
 
 EXAMPLES = Path(__file__).parents[1] / "examples"
 
@@ -43,8 +43,8 @@ class ExampleSuite:
         self.folder = folder.resolve()
         self.inventory = self.folder / suites.INVENTORY
         self._lab_inventory = lab_inventory.resolve()
-        self._target = provider_for(load(lab_inventory), Options()).attach()
-        self._lab = target_access.lab(self._target)
+        self._target = provider_for(load(lab_inventory), ProviderOptions()).attach()
+        self._lab = target_access.require_lab(self._target)
         self._password_file, self._token_file = self.folder / "alice.password", self.folder / "matrix.token"
         # Every run removes abandoned users that have the usual test prefix.
         self._user_prefix = f"example-{hashlib.sha256(bytes(self.folder)).hexdigest()[:6]}-"
@@ -58,16 +58,20 @@ class ExampleSuite:
         # Synapse never reuses the name of a removed account.
         username = self._user_prefix + secrets.token_hex(3)
         user = Person(
-            username, f"{username}@{MAIL}", "Alice", "Example", Secret("alice", secrets.token_urlsafe())
+            username,
+            f"{username}@{EMAIL_DOMAIN}",
+            "Alice",
+            "Example",
+            Secret("alice", secrets.token_urlsafe()),
         )
         group = identity_provider.settings(self._lab).allowed_group
-        identity_provider.administration(self._lab).create_person(user, [group] if group else [])
+        identity_provider.connect_as_admin(self._lab).create_person(user, [group] if group else [])
         _write_private_file(self._password_file, user.password.reveal())
         self._write_inventory(username, self._create_matrix_room(user))
 
     def remove_accounts(self) -> None:
         """Remove this folder's users from the applications and the identity provider. Raises OSError."""
-        keycloak = identity_provider.administration(self._lab)
+        keycloak = identity_provider.connect_as_admin(self._lab)
         usernames = keycloak.people(self._user_prefix)
         with ExitStack() as cleanup:
             if failures := self._open_accounts(cleanup).remove(usernames):
@@ -79,7 +83,7 @@ class ExampleSuite:
 
     def _open_accounts(self, cleanup: ExitStack) -> Accounts:
         inventory = self._target.inventory
-        get_file = partial(credential_files.file, inventory, target_access.api(self._target))
+        get_file = partial(credential_files.provide_file, inventory, target_access.connect_api(self._target))
         workstation = self._target.vantages["workstation"]
         return Accounts(inventory, workstation, inventory.public_roots, lambda name: get_file(name, cleanup))
 
@@ -124,9 +128,9 @@ class ExampleSuite:
             if credential.get("environment") in sources:
                 credential.update(sources[credential.pop("environment")])
         self.inventory.write_text(tomli_w.dumps(tables))
-        accepted_settings = baseline.file_of(self.inventory)
+        accepted_settings = baseline.locate_baseline(self.inventory)
         accepted_settings.unlink(missing_ok=True)
-        accepted_settings.symlink_to(baseline.file_of(self._lab_inventory))
+        accepted_settings.symlink_to(baseline.locate_baseline(self._lab_inventory))
 
 
 def _write_private_file(file: Path, text: str) -> None:
@@ -140,7 +144,7 @@ def main() -> None:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--inventory", type=Path, default=HOME / lab_name() / suites.INVENTORY)
+    parser.add_argument("--inventory", type=Path, default=LABS_DIR / lab_name() / suites.INVENTORY)
     parser.add_argument("--remove", action="store_true")
     args = parser.parse_args()
     if not args.inventory.is_file():

@@ -21,7 +21,7 @@ from playwright.sync_api import sync_playwright
 
 from bench.builds import ROOT
 from clusterspec import text
-from clusterspec.probes.browser.session import FLAGS
+from clusterspec.probes.browser.session import CHROMIUM_FLAGS
 from clusterspec.reports import fleet, history, results, store
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.past import PastRun
@@ -53,7 +53,7 @@ def _measure_fleet(out: Path, recorded: Path, run: Run, clusters: int, nights: i
         index.refresh()
         merged = time.perf_counter()
         for folder in folders:
-            last = history.summary(folder)
+            last = history.load_summary(folder)
             for back in range(1, nights):
                 index.add(_simulate_earlier_run(last, back, rng))
         indexed = time.perf_counter()
@@ -85,13 +85,17 @@ def _simulate_run(out: Path, recorded: Path, number: int) -> Path:
     causes = [incident.slug for incident in run.incidents[:_CAUSES]]
     scenarios = tuple(_fail_randomly(scenario, causes, rng) for scenario in run.scenarios)
     simulated = replace(
-        run, id=name, cluster=f"cluster-{number:04}", started=text.timestamp(start_time), scenarios=scenarios
+        run,
+        id=name,
+        cluster=f"cluster-{number:04}",
+        started=text.format_timestamp(start_time),
+        scenarios=scenarios,
     )
     return _write_results(store.run_folder(out, name), simulated)
 
 
 def _write_results(folder: Path, run: Run) -> Path:
-    document = json.dumps(results.results(run, evaluate_run(run)), ensure_ascii=False)
+    document = json.dumps(results.build_document(run, evaluate_run(run)), ensure_ascii=False)
     atomic.write(folder / store.RESULTS_FILE, document.encode("utf-8", "backslashreplace"))
     return folder
 
@@ -105,11 +109,11 @@ def _fail_randomly(scenario: Scenario, causes: list[str], rng: random.Random) ->
 
 def _simulate_earlier_run(last: PastRun, back: int, rng: random.Random) -> PastRun:
     """Simulate the same cluster's run from `back` days earlier."""
-    moment = (text.moment(last.started) or datetime.now(UTC)) - timedelta(days=back)
+    moment = (text.parse_utc_time(last.started) or datetime.now(UTC)) - timedelta(days=back)
     return replace(
         last,
         id=f"{moment:%Y%m%dT%H%M%SZ}-{last.id[-6:]}",
-        started=text.timestamp(moment),
+        started=text.format_timestamp(moment),
         verdict=Verdict.FAIL if rng.random() < _FAILURE_RATE * len(last.verdicts) else Verdict.PASS,
     )
 
@@ -118,7 +122,9 @@ def _time_page_load(page: Path) -> float:
     """Seconds from the request until the page is drawn, in a browser that runs already."""
     with (
         sync_playwright() as playwright,
-        playwright.chromium.launch(executable_path=shutil.which("chromium"), args=list(FLAGS)) as browser,
+        playwright.chromium.launch(
+            executable_path=shutil.which("chromium"), args=list(CHROMIUM_FLAGS)
+        ) as browser,
     ):
         window = browser.new_page()
         start_time = time.perf_counter()

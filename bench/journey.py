@@ -21,14 +21,14 @@ from pathlib import Path
 from clusterspec import suites
 from clusterspec.inventory import load
 from clusterspec.probes.browser.session import host_of
-from clusterspec.probes.browser.socks import Relay
+from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.web import http
 from clusterspec.provisioning import credential_files
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.provisioning.target import Target
 from clusterspec.resources.people import create_user_factory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 _FEATURE = """\
 @conformance
@@ -84,7 +84,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Run both versions of the journey against a running lab, with a temporary user and repository."""
     if args.inventory is None or args.baseline_python is None:
         raise OSError("this benchmark needs --inventory and --baseline-python")
-    target = provider_for(load(args.inventory), Options()).attach()
+    target = provider_for(load(args.inventory), ProviderOptions()).attach()
     inventory, workstation = target.inventory, target.vantages["workstation"]
     if inventory.identity is None:
         raise OSError("the inventory has no [identity]")
@@ -92,10 +92,16 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     with tempfile.TemporaryDirectory(prefix="clusterspec-bench-") as folder, ExitStack() as cleanup:
 
         def get_credential(name: str) -> Path:
-            return credential_files.file(inventory, Api(target.kubeconfig, workstation), name, cleanup)
+            return credential_files.provide_file(
+                inventory, Api(target.kubeconfig, workstation), name, cleanup
+            )
 
         users = create_user_factory(
-            inventory, workstation, get_credential, Run("bench", "journey"), partial(print, file=sys.stderr)
+            inventory,
+            workstation,
+            get_credential,
+            RunIdentity("bench", "journey"),
+            partial(print, file=sys.stderr),
         )
         cleanup.callback(users.remove)
         user = users.make()
@@ -107,7 +113,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
             "username": user.username,
             "provider": host_of(inventory.identity.issuer),
             "chromium": shutil.which("chromium-headless-shell") or shutil.which("chromium"),
-            "proxy": cleanup.enter_context(closing(Relay(workstation))).server,
+            "proxy": cleanup.enter_context(closing(SocksRelay(workstation))).server,
         }
         suite, plain = Path(folder, "suite"), Path(folder, "plain")
         for path, text in {
@@ -121,7 +127,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
         environment = {**os.environ, "ALICE_PASSWORD": user.password.reveal()}
         for round_number in range(1 + args.runs):
             gherkin = _time_command(
-                [*suites.python(), "-m", "clusterspec", "run", "issues"], suite, environment
+                [*suites.get_python_command(), "-m", "clusterspec", "run", "issues"], suite, environment
             )
             baseline = _time_command(
                 [str(args.baseline_python.absolute()), "-m", "pytest", "--tb=line"], plain, environment

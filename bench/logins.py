@@ -23,10 +23,10 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.provisioning import credential_files
 from clusterspec.provisioning.events import PhaseEvent, read
 from clusterspec.provisioning.lab.units import discovery
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.provisioning.target import Target
 from clusterspec.resources.people import create_user_factory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 LOGINS = 20
 """Sign-ins of the same user at each application, after the first one."""
@@ -38,7 +38,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Sign a new user in at each application of a running lab, again and again."""
     if args.inventory is None:
         raise OSError("--inventory is missing")
-    target = provider_for(load(args.inventory), Options()).attach()
+    target = provider_for(load(args.inventory), ProviderOptions()).attach()
     timings: dict[str, float] = {}
     for party in target.inventory.relying_parties:
         first, *others = sign_ins(target, party, 1 + LOGINS)
@@ -53,7 +53,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 def first(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Sign in at a lab, and add that time to the phases of the lab's bootstrap from nothing."""
     if args.inventory is not None:
-        target = provider_for(load(args.inventory), Options()).attach()
+        target = provider_for(load(args.inventory), ProviderOptions()).attach()
         yield _time_first_login(target, args.inventory.parent)
     else:
         with builds.build_temporary_lab() as (provider, target):
@@ -84,7 +84,7 @@ def sign_ins(target: Target, party: str, number: int) -> Sequence[float]:
     api = Api(target.kubeconfig, target.vantages["workstation"])
     with tempfile.TemporaryDirectory(prefix="clusterspec-bench-") as profile, ExitStack() as stack:
         file = partial(_credential, target, api, stack)
-        test_users = create_user_factory(inventory, internet, file, Run("bench", party), _report)
+        test_users = create_user_factory(inventory, internet, file, RunIdentity("bench", party), _report)
         try:
             user = test_users.make()
             with Browser(Path(profile), inventory.public_roots) as browser:
@@ -104,7 +104,7 @@ def sign_ins(target: Target, party: str, number: int) -> Sequence[float]:
 
 
 def _credential(target: Target, api: Api, stack: ExitStack, name: str) -> Path:
-    return credential_files.file(target.inventory, api, name, stack)
+    return credential_files.provide_file(target.inventory, api, name, stack)
 
 
 def _report(text: str) -> None:

@@ -16,9 +16,9 @@ from clusterspec.probes.observability import deliveries, logs, servers, shipping
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.workloads.workload_images import image_of
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.resources.namespaces import Namespaces, Scratch
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from clusterspec.steps.vocabulary.monitoring import Monitoring
 
 BURST = 10_000
@@ -29,11 +29,11 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Time an alert for a failing pod, a log line from every node, and a burst of log lines."""
     if args.inventory is None:
         raise OSError("--inventory is missing")
-    target = provider_for(load(args.inventory), Options()).attach()
+    target = provider_for(load(args.inventory), ProviderOptions()).attach()
     inventory, api = Planned.of(target.inventory), Api(target.kubeconfig, target.vantages["workstation"])
     monitoring = Monitoring(api, inventory, lambda name: paths.PACKAGE / name)
     image = image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
-    namespaces = Namespaces(api, Run(secrets.token_hex(3)), paths.PACKAGE / "steps/manifests")
+    namespaces = Namespaces(api, RunIdentity(secrets.token_hex(3)), paths.PACKAGE / "steps/manifests")
     for _ in range(args.runs):
         try:
             fired, resolved = _time_alert(monitoring, namespaces.make(), image)
@@ -55,7 +55,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 def _wait_until_clear(poll: Callable[[], Iterable[Finding]]) -> float:
     """Poll until there are no findings, and return the Unix time."""
     eventually(
-        lambda: servers.findings(poll),
+        lambda: servers.collect_findings(poll),
         lambda findings: not findings,
         expected="no finding",
         timeouts=_TIMEOUTS,
@@ -89,9 +89,9 @@ def _time_log_delivery(
     """Return the longest ingestion delay in seconds, and the number of lost lines."""
     table, pods = monitoring.inventory.logs, {node: f"printer-{node}" for node in nodes}
     labels = Labels(table.namespace_label, table.pod_label, table.node_label)
-    pipeline = Pipeline(monitoring.api, logs.store(table.kind, monitoring.logs()), labels)
+    pipeline = Pipeline(monitoring.api, logs.make_log_store(table.kind, monitoring.logs()), labels)
     printed, delays = Printed(scratch.namespace, pods, time.time(), {}), dict[tuple[str, str], float]()
-    scratch.apply("printers.yaml", pods=pods, image=image, command=shipping.prints_numbered(count))
+    scratch.apply("printers.yaml", pods=pods, image=image, command=shipping.numbered_lines_command(count))
 
     def missing() -> int:
         stored_lines, now = pipeline.lines(printed, time.time()), time.time()

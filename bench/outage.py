@@ -8,7 +8,7 @@ from clusterspec.faults import hosts
 from clusterspec.faults.health import HEALTHY
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.waiting import SYSTEM, Timeouts, eventually
+from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts, eventually
 from clusterspec.provisioning.target import Target
 
 EVERY = 0.05
@@ -26,13 +26,13 @@ def measure(target: Target) -> float:
     answers: list[tuple[float, float, bool]] = []
 
     def probe_api() -> None:
-        start_time = SYSTEM.now()
+        start_time = SYSTEM_CLOCK.now()
         try:
             reply = api.request("GET", "/readyz", what="the API at its VIP")
             answered = not isinstance(reply, NetworkFailure) and reply.status == _OK
         except CannotObserve:
             answered = False
-        answers.append((start_time, SYSTEM.now(), answered))
+        answers.append((start_time, SYSTEM_CLOCK.now(), answered))
 
     holder = hosts.find_vip_holder(target)
     try:
@@ -43,7 +43,7 @@ def measure(target: Target) -> float:
                     pool.submit(target.power.off, holder)
                 if number > BEFORE + CALM and all(answered for *_, answered in answers[-CALM:]):
                     break
-                SYSTEM.sleep(EVERY)
+                SYSTEM_CLOCK.sleep(EVERY)
     finally:
         target.power.on(holder)
     recovery_timeout = Timeouts(within=240.0, every=1.0, hold=3.0)

@@ -50,7 +50,7 @@ def _capture_check_output(folder: Path) -> str:
     """Return what the check prints on a terminal."""
     environment = {**os.environ, "COLUMNS": str(_COLUMNS), "TERM": "xterm", "TZ": "UTC", "NO_COLOR": ""}
     terminal, child_terminal = pty.openpty()
-    command = [*suites.python(), "-m", "clusterspec", *_CHECK_ARGS]
+    command = [*suites.get_python_command(), "-m", "clusterspec", *_CHECK_ARGS]
     with subprocess.Popen(command, cwd=folder, env=environment, stdout=child_terminal) as check:
         os.close(child_terminal)
         output = b""
@@ -91,7 +91,9 @@ def _is_green_on_the_lab(run: Path) -> bool:
 def main() -> None:
     """Replace the pictures in docs/."""
     parser = argparse.ArgumentParser(prog="python -m bench.pictures", description=__doc__)
-    parser.add_argument("run", nargs="?", type=Path, default=paths.runs(), help="the folder of the lab's run")
+    parser.add_argument(
+        "run", nargs="?", type=Path, default=paths.default_runs_dir(), help="the folder of the lab's run"
+    )
     run: Path = parser.parse_args().run
     if not _is_green_on_the_lab(run):
         sys.exit(f"error: {run} has no green run on the lab\n  to do: make bootstrap")

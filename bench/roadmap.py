@@ -22,8 +22,8 @@ from clusterspec.provisioning.lab.images import definitions
 from clusterspec.reports import store, whole_roadmap
 from clusterspec.reports.model import Run, Scenario, Step, Verdict
 from clusterspec.reports.pins import PLANNED, RUN
-from clusterspec.reports.substitutes import Basis
-from clusterspec.reports.whole_roadmap import CombinedRoadmap, Source
+from clusterspec.reports.substitutes import EvidenceKind
+from clusterspec.reports.whole_roadmap import CombinedRoadmap, SourceRun
 from clusterspec.runner import scenarios
 from clusterspec.runner.roadmap import resolve_selectors
 
@@ -33,14 +33,14 @@ ADDED_SCENARIOS: dict[str, tuple[str, ...]] = {
     "backlog": (),
 }
 """The scenarios that pass only on each variant, besides those in its `built` key."""
-_PUBLISHED = (Basis.NAMED, Basis.OTHER, Basis.IMITATION)
+_PUBLISHED = (EvidenceKind.NAMED, EvidenceKind.OTHER, EvidenceKind.IMITATION)
 
 
-def predict_runs() -> Iterator[Source]:
+def predict_runs() -> Iterator[SourceRun]:
     """Yield the expected run of ``make bootstrap``, then that of each variant's end-to-end test."""
     names = scenarios.load_tags_by_name(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
     lab_pins = pins.parse(paths.LAB_INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
-    shipped = resolve_selectors(roadmap.read(roadmap.SHIPPED), names)
+    shipped = resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), names)
     for variant, added in {"": (), **ADDED_SCENARIOS}.items():
         chosen = [variant] if variant else []
         patterns = (*added, *(pattern for item in variants.load(chosen) for pattern in item.built))
@@ -50,7 +50,9 @@ def predict_runs() -> Iterator[Source]:
             name: pin.expected for name, pin in lab_pins.items() if pin.profile not in skipped_profiles
         }
         expected |= {
-            str(name): RUN for name in names if any(suites.selects(pattern, name) for pattern in patterns)
+            str(name): RUN
+            for name in names
+            if any(suites.matches_selector(pattern, name) for pattern in patterns)
         }
         images = definitions.load(variants=chosen)
         place = f"variant `{variant}`" if variant else "default lab"
@@ -63,7 +65,7 @@ def predict_runs() -> Iterator[Source]:
             scenarios=tuple(_predict_scenario(name, result) for name, result in expected.items()),
             roadmap=shipped,
         )
-        yield Source(f"{place}, expected", stand_ins.complete_run(run, chosen), Path())
+        yield SourceRun(f"{place}, expected", stand_ins.classify_substitutes(run, chosen), Path())
 
 
 def _predict_scenario(name: str, expected: str) -> Scenario:
@@ -74,7 +76,7 @@ def _predict_scenario(name: str, expected: str) -> Scenario:
     )
 
 
-def check_repository() -> Source:
+def check_repository() -> SourceRun:
     """Run the repository checks on the lab's repository."""
     with tempfile.TemporaryDirectory() as folder:
         options = ("-m", "decision", f"--repository={paths.PLATFORM}", f"--run-dir={folder}")
@@ -84,8 +86,8 @@ def check_repository() -> Source:
         )
         if process.returncode:
             sys.exit(f"The repository checks failed:\n{process.stdout}{process.stderr}")
-        (run_folder,) = store.folders(Path(folder))
-        return Source("repository checks on `platform/`, run", store.load(run_folder), Path())
+        (run_folder,) = store.list_run_folders(Path(folder))
+        return SourceRun("repository checks on `platform/`, run", store.load(run_folder), Path())
 
 
 def merge_cumulatively() -> dict[str, CombinedRoadmap]:

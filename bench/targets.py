@@ -24,7 +24,7 @@ from pathlib import Path
 
 from clusterspec import paths
 from clusterspec.reports import store
-from clusterspec.runner.terminal import DETAILS
+from clusterspec.runner.terminal import PROGRESS_LOG_NAME
 
 PARTS = {"run": ("artifacts", "run"), "cold": ("setup", "run"), "test": ("setup-test", "test")}
 """The target that prepares a part, and the one that is timed."""
@@ -82,7 +82,7 @@ def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> float:
 
 def read_first_report_time(checkout: Path) -> float | None:
     """Return the Unix time at which the newest run's report first showed bootstrap and smoke results."""
-    details = store.folders(paths.runs(checkout))[0] / DETAILS
+    details = store.list_run_folders(paths.default_runs_dir(checkout))[0] / PROGRESS_LOG_NAME
     match = _DECIDED.search(details.read_text(encoding="utf-8"))
     return datetime.fromisoformat(match[1]).timestamp() if match else None
 

@@ -25,7 +25,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http, ingresses
 from clusterspec.probes.web.http import Response
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.provisioning.target import Target
 
 NAMES, PER_INGRESS, WORKERS = 1_000, 100, 16
@@ -37,7 +37,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     """Check all hosts alternately with the suite's probes and with the exporter."""
     if args.inventory is None:
         raise OSError("--inventory is missing")
-    target = provider_for(load(args.inventory), Options()).attach()
+    target = provider_for(load(args.inventory), ProviderOptions()).attach()
     internet, inventory = target.vantages["internet"], target.inventory
     roots, resolver = inventory.public_roots, str(inventory.node.resolvers[0])
 
@@ -106,7 +106,7 @@ def _publish_hosts(target: Target, hosts: Sequence[str]) -> Generator[None]:
     """Publish the names by Ingresses with the existing wildcard certificate."""
     api = Api(target.kubeconfig, target.vantages["workstation"])
     namespace = target.inventory.services["test-app"].namespace
-    site = next(ingress for ingress in ingresses.ingresses(api) if ingress.namespace == namespace)
+    site = next(ingress for ingress in ingresses.list_ingresses(api) if ingress.namespace == namespace)
     path = f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses"
     backend = (api.get("the test site", f"{path}/{site.name}") or {})["spec"]["rules"][0]["http"]
     parts = {f"bench-{start}": hosts[start : start + PER_INGRESS] for start in range(0, NAMES, PER_INGRESS)}

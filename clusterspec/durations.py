@@ -7,7 +7,7 @@ from collections.abc import Collection
 from datetime import timedelta
 from decimal import Decimal
 
-UNITS = {
+SECONDS_PER_UNIT = {
     "ms": Decimal("0.001"),
     "s": 1,
     "m": 60,
@@ -23,7 +23,7 @@ _USER_UNITS = (*_GO_UNITS, "d", "w")
 """The units that users may write. "M" is excluded because a user may mean minutes by it."""
 # In "15d or 512MiB", the M does not mean months.
 _NUMBER_WITH_UNIT = re.compile(
-    rf"([0-9]{{1,64}}(?:\.[0-9]{{1,64}})?|\.[0-9]{{1,64}})(?!Mi?B)({'|'.join(UNITS)})"
+    rf"([0-9]{{1,64}}(?:\.[0-9]{{1,64}})?|\.[0-9]{{1,64}})(?!Mi?B)({'|'.join(SECONDS_PER_UNIT)})"
 )
 _FULL_DURATION = re.compile(rf"(?:{_NUMBER_WITH_UNIT.pattern}){{1,{len(_USER_UNITS)}}}")
 
@@ -33,7 +33,9 @@ def parse(duration: object, units: Collection[str] = _USER_UNITS) -> float | Non
     if not isinstance(duration, str) or not _FULL_DURATION.fullmatch(duration):
         return None
     return (
-        seconds(duration) if all(unit in units for _, unit in _NUMBER_WITH_UNIT.findall(duration)) else None
+        extract_seconds(duration)
+        if all(unit in units for _, unit in _NUMBER_WITH_UNIT.findall(duration))
+        else None
     )
 
 
@@ -42,13 +44,16 @@ def parse_go(duration: object) -> float | None:
     return parse(duration, _GO_UNITS)
 
 
-def seconds(text: object) -> float:
+def extract_seconds(text: object) -> float:
     """Return the duration found anywhere in a text, in seconds, or 0 if there is none."""
     return float(
-        sum(Decimal(number) * UNITS[unit] for number, unit in _NUMBER_WITH_UNIT.findall(str(text or "")))
+        sum(
+            Decimal(number) * SECONDS_PER_UNIT[unit]
+            for number, unit in _NUMBER_WITH_UNIT.findall(str(text or ""))
+        )
     )
 
 
-def duration(text: object) -> timedelta:
+def extract_timedelta(text: object) -> timedelta:
     """Return the duration found anywhere in a text as a timedelta."""
-    return timedelta(seconds=seconds(text))
+    return timedelta(seconds=extract_seconds(text))

@@ -30,7 +30,7 @@ def require(extra: str) -> None:
         raise Missing(hint)
 
 
-def explain(error: ImportError) -> str:
+def explain_import_error(error: ImportError) -> str:
     """Return the installation hint for an error caused by a missing extra, or "" for any other error."""
     if isinstance(error, Missing):
         return str(error)

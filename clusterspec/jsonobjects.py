@@ -1,7 +1,7 @@
 """Access to nested JSON objects whose fields may be missing or null.
 
-`part` returns a nested object and `parts` a nested list; both assume that existing values have the right type.
-`table` and `tables` also tolerate values of the wrong type.
+`get_mapping` returns a nested object and `get_list` a nested list; both assume that existing values have the right
+type. `mapping_or_empty` and `filter_mappings` also tolerate values of the wrong type.
 """
 
 from __future__ import annotations
@@ -12,13 +12,13 @@ from types import UnionType
 from typing import Any, cast
 
 JsonObject = dict[str, Any]
-Shape = type | UnionType | list[Any] | dict[Any, Any]
+JsonShape = type | UnionType | list[Any] | dict[Any, Any]
 """The expected structure of a JSON value.
 
 A shape is a type; `[item]` for a list; `{"key": shape, …}` for an object, where a missing key counts as None; or
 `{str: shape}` for a non-empty object with arbitrary keys.
 """
-ANY: Shape = object
+ANY_SHAPE: JsonShape = object
 
 
 def parse_json_object(data: bytes) -> JsonObject | None:
@@ -38,7 +38,7 @@ def require_object_list(value: object) -> list[JsonObject]:
     return cast("list[JsonObject]", items)
 
 
-def require_shape(value: object, shape: Shape) -> Any:
+def require_shape(value: object, shape: JsonShape) -> Any:
     """Return the value if it has this shape.
 
     Otherwise raise ValueError with the path of the mismatch, but without the value, which may be secret.
@@ -48,7 +48,7 @@ def require_shape(value: object, shape: Shape) -> Any:
     return value
 
 
-def _find_mismatches(value: Any, shape: Shape, path: str) -> Iterator[str]:
+def _find_mismatches(value: Any, shape: JsonShape, path: str) -> Iterator[str]:
     expected_type = list if isinstance(shape, list) else dict if isinstance(shape, dict) else shape
     if not isinstance(value, expected_type):
         actual_type = "missing" if value is None else type(value).__name__
@@ -68,26 +68,26 @@ def _find_mismatches(value: Any, shape: Shape, path: str) -> Iterator[str]:
             yield from _find_mismatches(mapping.get(key), child_shape, f"{path}[{key!r}]")
 
 
-def part(item: JsonObject, *keys: str) -> JsonObject:
+def get_mapping(item: JsonObject, *keys: str) -> JsonObject:
     """Return the nested object at this key path, or {} if a key is missing or null."""
     for key in keys:
         item = item.get(key) or {}
     return item
 
 
-def parts(item: JsonObject, *keys: str) -> list[JsonObject]:
+def get_list(item: JsonObject, *keys: str) -> list[JsonObject]:
     """Return the nested list at this key path, or [] if a key is missing or null."""
-    return part(item, *keys[:-1]).get(keys[-1]) or []
+    return get_mapping(item, *keys[:-1]).get(keys[-1]) or []
 
 
-def tables(value: object) -> list[JsonObject]:
+def filter_mappings(value: object) -> list[JsonObject]:
     """Return the objects in a list and ignore anything else, since custom resources may hold any type."""
     entries = cast("list[Any]", value) if isinstance(value, list) else []
     return [cast("JsonObject", entry) for entry in entries if isinstance(entry, dict)]
 
 
-def table(value: object, *keys: str) -> JsonObject:
-    """Like `part`, but tolerate values of the wrong type, which custom resources may have."""
+def mapping_or_empty(value: object, *keys: str) -> JsonObject:
+    """Like `get_mapping`, but tolerate values of the wrong type, which custom resources may have."""
     for key in keys:
         value = cast("JsonObject", value).get(key) if isinstance(value, dict) else None
     return cast("JsonObject", value) if isinstance(value, dict) else {}

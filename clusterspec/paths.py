@@ -21,13 +21,13 @@ PLATFORM = ROOT / "platform"
 INVENTORIES = ROOT / "inventories"
 LAB_INVENTORY = INVENTORIES / "lab.toml"
 DEPLOY = ROOT / "deploy"
-EXAMPLE = PACKAGE / "example.json.gz"
+EXAMPLE_SNAPSHOT = PACKAGE / "example.json.gz"
 """An example snapshot of a test cluster with three faults. `python -m bench.corpus.example` regenerates it."""
-COMMIT = PACKAGE / "commit.txt"
+COMMIT_FILE = PACKAGE / "commit.txt"
 """The file into which a build (`hatch_build.py`) or `git archive` writes the commit."""
 
 
-def runs(root: Path = ROOT) -> Path:
+def default_runs_dir(root: Path = ROOT) -> Path:
     """Return the default folder of saved runs, `reports/out` under `root`.
 
     If `root` is the installed package, which is read-only, the current directory is used instead.
@@ -58,7 +58,7 @@ def commit() -> str:
     """Return the abbreviated commit SHA, with ".dirty" if files were changed, or "" if it is unknown."""
     if CHECKOUT and (CHECKOUT / ".git").exists():
         return _describe_checkout(CHECKOUT)
-    recorded_commit = COMMIT.read_text(encoding="utf-8").strip()
+    recorded_commit = COMMIT_FILE.read_text(encoding="utf-8").strip()
     # The nightly container image contains a checkout without its .git directory.
     return (
         os.environ.get("CLUSTERSPEC_VERSION", "")

@@ -18,7 +18,7 @@ from clusterspec.compat import imports
 from clusterspec.compat import table as former
 
 
-def modules(*folders: str) -> tuple[str, ...]:
+def list_modules(*folders: str) -> tuple[str, ...]:
     """Return the importable names of the modules in these package folders, in registration order."""
     names = [
         f"clusterspec.{folder.replace('/', '.')}.{file.stem}"
@@ -29,9 +29,9 @@ def modules(*folders: str) -> tuple[str, ...]:
     return tuple(sorted(names, key=lambda name: former.stored(name).rpartition(".")[2]))
 
 
-MACHINERY = modules("fixtures", "runner")
+CORE_PLUGINS = list_modules("fixtures", "runner")
 """The modules of the core plugins: the fixtures and the scenario runner."""
-SHARED_STEPS = modules("steps/vocabulary", "steps/vocabulary/library")
+SHARED_STEPS = list_modules("steps/vocabulary", "steps/vocabulary/library")
 
 
 def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) -> None:
@@ -53,5 +53,5 @@ def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
     # Shared steps import each other, so their assertions must be rewritten before the first import.
     pytest.register_assert_rewrite("clusterspec.steps")
     imports.install()
-    register(pluginmanager, (*MACHINERY, *SHARED_STEPS, "clusterspec.compat.fixtures"))
+    register(pluginmanager, (*CORE_PLUGINS, *SHARED_STEPS, "clusterspec.compat.fixtures"))
     register(pluginmanager, ("clusterspec.compat.replaced_steps",))

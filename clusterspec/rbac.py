@@ -3,7 +3,7 @@
 `deploy/rbac/` holds each scenario's permissions (`recorded.ini`) and the manifests generated from them.
 
 A profile is a set of scenarios, selected by how much they may change the cluster. A permission (called a "right" in
-the API) is a string such as "list pods"; `Right.of` parses it.
+the API) is a string such as "list pods"; `Permission.of` parses it.
 """
 
 from __future__ import annotations
@@ -17,23 +17,23 @@ import yaml
 
 from clusterspec import paths
 from clusterspec.reports.api_permissions import (
-    CHANGE,
-    EVERY_KIND,
-    READ,
+    CHANGE_ROLE,
+    LIST_ALL_PERMISSION,
+    READ_ROLE,
     ROLES,
-    SECRETS,
-    Right,
-    beyond_reading,
+    SECRETS_ROLE,
+    Permission,
+    list_beyond_readonly,
 )
 from clusterspec.reports.model import Run, Verdict
 
 FOLDER = paths.DEPLOY / "rbac"
-RECORDED = "recorded.ini"
+RECORDED_FILE = "recorded.ini"
 PROFILES = ("readonly", "conformance", "disruptive")
-"""The profiles with a manifest in `FOLDER`. `readonly` needs only the `READ` and `SECRETS` roles."""
-ATTACHING = "attaching"
+"""The profiles with a manifest in `FOLDER`. `readonly` needs only the `READ_ROLE` and `SECRETS_ROLE` roles."""
+STARTUP_SECTION = "attaching"
 """The section for the permissions that every run needs before its first scenario."""
-ACCOUNT = "clusterspec"
+SERVICE_ACCOUNT = "clusterspec"
 """The name of both the ServiceAccount and its namespace."""
 _PUBLIC_PATHS = ("/api", "/healthz", "/livez", "/readyz", "/version")
 """The path prefixes that Kubernetes' default roles allow every user to request."""
@@ -43,14 +43,14 @@ _FILE_HEADER = (
 )
 _RBAC = "rbac.authorization.k8s.io"
 
-Recorded = Mapping[str, Mapping[str, tuple[str, ...]]]
+RecordedPermissions = Mapping[str, Mapping[str, tuple[str, ...]]]
 """Recorded permissions by profile and scenario. A scenario outline counts as one scenario."""
 
 
-def collect_run_permissions(run: Run) -> Recorded:
+def collect_run_permissions(run: Run) -> RecordedPermissions:
     """Collect the permissions used by passing scenarios, and by read-only ones with nothing to check."""
     by_profile = (
-        {ATTACHING: {"run": _minimize_permissions(run.rights)}}
+        {STARTUP_SECTION: {"run": _minimize_permissions(run.rights)}}
         if run.rights
         else dict[str, dict[str, set[str]]]()
     )
@@ -74,21 +74,21 @@ def _minimize_permissions(rights: Iterable[str]) -> set[str]:
     """Drop the permissions that every user has.
 
     A scenario that discovers all API groups (`get /apis`) lists whatever kinds the cluster has, so its individual
-    list permissions are replaced by `EVERY_KIND`.
+    list permissions are replaced by `LIST_ALL_PERMISSION`.
     """
     permissions = {
         permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC_PATHS)
     }
     return (
-        {permission for permission in permissions if permission[:5] != "list "} | {EVERY_KIND}
+        {permission for permission in permissions if permission[:5] != "list "} | {LIST_ALL_PERMISSION}
         if "get /apis" in rights
         else permissions
     )
 
 
-def load_recorded_permissions() -> Recorded:
+def load_recorded_permissions() -> RecordedPermissions:
     """Load the permissions stored in `FOLDER`, which are empty until a run has been recorded."""
-    file = FOLDER / RECORDED
+    file = FOLDER / RECORDED_FILE
     return parse_permissions(file.read_text(encoding="utf-8")) if file.exists() else {}
 
 
@@ -99,13 +99,15 @@ def save(run: Run) -> None:
         section: {**stored.get(section, {}), **current.get(section, {})} for section in (*stored, *current)
     }
     FOLDER.mkdir(parents=True, exist_ok=True)
-    (FOLDER / RECORDED).write_text(format_permissions(recorded), encoding="utf-8")
+    (FOLDER / RECORDED_FILE).write_text(format_permissions(recorded), encoding="utf-8")
     for profile in PROFILES:
-        text = manifest(get_profile_permissions(recorded, profile), secrets(run.settings))
+        text = render_manifest(
+            get_profile_permissions(recorded, profile), locate_credential_secrets(run.settings)
+        )
         (FOLDER / f"{profile}.yaml").write_text(text, encoding="utf-8")
 
 
-def parse_permissions(text: str) -> Recorded:
+def parse_permissions(text: str) -> RecordedPermissions:
     """Parse the contents of `recorded.ini`."""
     file = _create_parser()
     file.read_string(text)
@@ -115,7 +117,7 @@ def parse_permissions(text: str) -> Recorded:
     }
 
 
-def format_permissions(recorded: Recorded) -> str:
+def format_permissions(recorded: RecordedPermissions) -> str:
     """Format permissions for `recorded.ini`, one line per scenario."""
     file, text = _create_parser(), StringIO()
     file.read_dict(
@@ -135,11 +137,13 @@ def _create_parser() -> ConfigParser:
 def only_reads(rights: Iterable[str], tags: Iterable[str] = ()) -> bool:
     """Whether the permissions fit the `readonly` role: only reads, and no `…-admin` credential."""
     needed = tuple(rights)
-    uses_admin_credential = any(Right.of(permission).credential.endswith("-admin") for permission in needed)
-    return not uses_admin_credential and not beyond_reading(needed, tags)
+    uses_admin_credential = any(
+        Permission.of(permission).credential.endswith("-admin") for permission in needed
+    )
+    return not uses_admin_credential and not list_beyond_readonly(needed, tags)
 
 
-def get_profile_permissions(recorded: Recorded, profile: str) -> frozenset[str]:
+def get_profile_permissions(recorded: RecordedPermissions, profile: str) -> frozenset[str]:
     """Return all permissions that the scenarios of a profile need."""
     scenarios = recorded.get("conformance" if profile == "readonly" else profile, {})
     # No tags are passed, so the optional permissions of health scenarios are not granted.
@@ -147,11 +151,13 @@ def get_profile_permissions(recorded: Recorded, profile: str) -> frozenset[str]:
         permissions for permissions in scenarios.values() if profile != "readonly" or only_reads(permissions)
     ]
     return frozenset(
-        permission for rights in (*selected, *recorded.get(ATTACHING, {}).values()) for permission in rights
+        permission
+        for rights in (*selected, *recorded.get(STARTUP_SECTION, {}).values())
+        for permission in rights
     )
 
 
-def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
+def locate_credential_secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
     """Return the namespace and name of each credential's Secret, given a saved run's flattened inventory."""
     start, end = "credentials.", ".kubernetes_secret.name"
     return {
@@ -164,17 +170,17 @@ def secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:
     }
 
 
-def manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str:
+def render_manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str:
     """Render a ServiceAccount with minimal roles for the permissions in `rights`, as YAML.
 
-    `known` maps each credential to the namespace and name of its Secret, as returned by `secrets`.
+    `known` maps each credential to the namespace and name of its Secret, as returned by `locate_credential_secrets`.
     """
-    by_role: dict[str, list[Right]] = {}
+    by_role: dict[str, list[Permission]] = {}
     for permission in sorted(rights):
-        by_role.setdefault(Right.of(permission).role, []).append(Right.of(permission))
+        by_role.setdefault(Permission.of(permission).role, []).append(Permission.of(permission))
     text = [
-        _render_object("v1", "Namespace", ACCOUNT),
-        _render_object("v1", "ServiceAccount", ACCOUNT, ACCOUNT),
+        _render_object("v1", "Namespace", SERVICE_ACCOUNT),
+        _render_object("v1", "ServiceAccount", SERVICE_ACCOUNT, SERVICE_ACCOUNT),
     ]
     for role, description in ROLES.items():
         if role in by_role:
@@ -182,27 +188,27 @@ def manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]]) -> str
                 "# "
                 f"{description}\n{_render_object(_RBAC, 'ClusterRole', role, rules=list(_build_rules(by_role[role])))}"
             )
-            text += [_render_binding(role)] if role in {READ, CHANGE} else []
+            text += [_render_binding(role)] if role in {READ_ROLE, CHANGE_ROLE} else []
     secrets_by_namespace: dict[str, set[str]] = {}
-    for permission in by_role.get(SECRETS, ()):
+    for permission in by_role.get(SECRETS_ROLE, ()):
         if permission.credential in known:
             namespace, name = known[permission.credential]
             secrets_by_namespace.setdefault(namespace, set()).add(name)
     for namespace, names in sorted(secrets_by_namespace.items()):
         rule = {"apiGroups": [""], "resources": ["secrets"], "resourceNames": sorted(names), "verbs": ["get"]}
         text += [
-            _render_object(_RBAC, "Role", SECRETS, namespace, rules=[rule]),
-            _render_binding(SECRETS, namespace),
+            _render_object(_RBAC, "Role", SECRETS_ROLE, namespace, rules=[rule]),
+            _render_binding(SECRETS_ROLE, namespace),
         ]
     return "---\n".join(text)
 
 
-def _build_rules(rights: Iterable[Right]) -> Iterator[dict[str, list[str]]]:
+def _build_rules(rights: Iterable[Permission]) -> Iterator[dict[str, list[str]]]:
     verbs: dict[tuple[str, str], set[str]] = {}
     for permission in rights:
         verbs.setdefault((permission.group, permission.resource), set()).add(permission.verb)
         # The shared steps in users' features get objects by name, which reveals nothing that a list does not.
-        if permission.verb == "list" and permission.role == READ:
+        if permission.verb == "list" and permission.role == READ_ROLE:
             verbs[permission.group, permission.resource].add("get")
     grouped: dict[tuple[str, bool, tuple[str, ...]], list[str]] = {}
     for (group, resource), resource_verbs in sorted(verbs.items()):
@@ -222,7 +228,7 @@ def _render_binding(role: str, namespace: str = "") -> str:
         role,
         namespace,
         roleRef={"apiGroup": _RBAC, "kind": kind, "name": role},
-        subjects=[{"kind": "ServiceAccount", "name": ACCOUNT, "namespace": ACCOUNT}],
+        subjects=[{"kind": "ServiceAccount", "name": SERVICE_ACCOUNT, "namespace": SERVICE_ACCOUNT}],
     )
 
 

@@ -23,7 +23,7 @@ INVENTORY = "inventory.toml"
 PLUGIN = "clusterspec.plugin"
 NO_CACHE = ("-p", "no:cacheprovider")
 """Options without which pytest would leave a cache in the working folder."""
-ID = re.compile(r"@id:([a-z0-9-]+)")
+ID_TAG_PATTERN = re.compile(r"@id:([a-z0-9-]+)")
 _OUR_PROJECT = re.compile(r'^name = "clusterspec"$', re.MULTILINE)
 _VOLUME_DATA = re.compile(r"\.\.(data|\d{4}_[\d_.]+)")
 """The kubelet stores a ConfigMap's files in a folder with such a name, and links to them from the mount point."""
@@ -68,7 +68,7 @@ class Suite:
         return self.features / module.relative_to(self.steps).with_suffix(".feature")
 
 
-class Name(Protocol):
+class ScenarioName(Protocol):
     """The name of a scenario, as in ``diagnosis.scenario``."""
 
     @property
@@ -120,7 +120,7 @@ def resolve_path(path: Path) -> Path:
     return Path(*(part for part in path.resolve().parts if not _VOLUME_DATA.fullmatch(part)))
 
 
-def selects(word: str, name: Name) -> bool:
+def matches_selector(word: str, name: ScenarioName) -> bool:
     """Whether the command-line argument ``word`` selects a scenario by id, example row, feature or category.
 
     A former scenario id also selects its successors, the scenarios that have replaced it.
@@ -129,26 +129,26 @@ def selects(word: str, name: Name) -> bool:
     return any(map(name.matches, (word, *successors(word)))) or f"{name.feature}/".startswith(f"{prefix}/")
 
 
-def names() -> list[str]:
+def list_selectors() -> list[str]:
     """The ids and categories of all scenarios, for completion."""
     words: set[str] = set()
     for suite in find_suites(None, None):
         for file in list_files(suite.features):
             words |= {
                 file.relative_to(suite.features).with_suffix("").parts[0],
-                *ID.findall(_read_text(file)),
+                *ID_TAG_PATTERN.findall(_read_text(file)),
             }
     return sorted(words)
 
 
-def features_of(word: str, suite: Suite) -> list[Path]:
+def find_feature_files(word: str, suite: Suite) -> list[Path]:
     """Find the feature files that a command-line argument selects, without parsing them as Gherkin."""
     prefix, ids = word.strip("/"), {name.partition("[")[0] for name in (word, *successors(word))}
     return [
         file
         for file in list_files(suite.features)
         if f"{file.relative_to(suite.features).with_suffix('').as_posix()}/".startswith(f"{prefix}/")
-        or ids.intersection(ID.findall(_read_text(file)))
+        or ids.intersection(ID_TAG_PATTERN.findall(_read_text(file)))
     ]
 
 
@@ -165,10 +165,10 @@ def pytest_options() -> list[str]:
 
 def pytest_command() -> list[str]:
     """Return the command prefix that runs the suites in a subprocess, from any directory."""
-    return [*python(), "-m", "pytest", *pytest_options(), *NO_CACHE]
+    return [*get_python_command(), "-m", "pytest", *pytest_options(), *NO_CACHE]
 
 
-def python() -> list[str]:
+def get_python_command() -> list[str]:
     """Return the command prefix that runs Python with this package, ignoring the working directory."""
     if paths.CHECKOUT is None:
         return [sys.executable, "-P"]

@@ -37,7 +37,7 @@ _MINUTE = 60.0
 _HOUR = 3600.0
 
 
-def clean(text: str) -> str:
+def sanitize_text(text: str) -> str:
     r"""The text without colour codes, with unsafe characters escaped: ``\\x00``, ``\\u202e``.
 
     The result can be encoded as UTF-8 and is valid in XML 1.0, HTML and JSON.
@@ -133,13 +133,13 @@ def shorten_around_error(message: str, limit: int) -> str:
     return f"{beginning} … {first_line(message[start:], limit - len(beginning))}"
 
 
-def sentence(text: str) -> str:
+def ensure_full_stop(text: str) -> str:
     """The stripped text, with a full stop if it has no closing punctuation."""
     text = text.strip()
     return text if not text or text[-1] in ".!?…" else f"{text}."
 
 
-def slug(text: str, limit: int = 60) -> str:
+def make_slug(text: str, limit: int = 60) -> str:
     """A name for anchors and files: ``a-z0-9-``, unique by a short hash of the text."""
     words = _NOT_SLUG.sub("-", text.lower()).strip("-")[:limit].strip("-")
     return f"{words or 'x'}-{hashlib.sha256(text.encode('utf-8', 'backslashreplace')).hexdigest()[:8]}"
@@ -157,7 +157,7 @@ def join_with_and(items: list[str], limit: int = 6) -> str:
     return items[0] if len(items) == 1 else f"{', '.join(items[:-1])} and {items[-1]}" if items else "none"
 
 
-def duration(seconds: float) -> str:
+def format_duration(seconds: float) -> str:
     """Format seconds as ``85 ms``, ``4.2 s``, ``2 min 05 s`` or ``1 h 02 min``."""
     if seconds < 0.0005:  # noqa: PLR2004 - rounds to nothing
         return "0 s"
@@ -171,7 +171,7 @@ def duration(seconds: float) -> str:
     return f"{whole_seconds // 3600} h {whole_seconds % 3600 // 60:02d} min"
 
 
-def age(since: datetime, now: datetime) -> str:
+def format_age(since: datetime, now: datetime) -> str:
     """Format an age as ``90 min``, ``5 h`` or ``3 days``. A future time gives ``0 min``."""
     elapsed = max(now - since, timedelta())
     if elapsed < timedelta(hours=2):
@@ -179,7 +179,7 @@ def age(since: datetime, now: datetime) -> str:
     return f"{elapsed // timedelta(hours=1)} h" if elapsed < timedelta(days=2) else f"{elapsed.days} days"
 
 
-def size(count: float) -> str:
+def format_size(count: float) -> str:
     """Bytes in binary units: ``3.1 GiB``."""
     for unit in ("bytes", "KiB", "MiB", "GiB"):
         if abs(count) < 1024:  # noqa: PLR2004 - the step between binary units
@@ -188,12 +188,12 @@ def size(count: float) -> str:
     return f"{count:.1f} TiB"
 
 
-def timestamp(moment: datetime) -> str:
+def format_timestamp(moment: datetime) -> str:
     """ISO 8601 in UTC with milliseconds: ``2025-12-10T21:04:11.250Z``."""
     return moment.astimezone(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def moment(stamp: str) -> datetime | None:
+def parse_utc_time(stamp: str) -> datetime | None:
     """Parse an ISO 8601 timestamp into UTC. Return None if it is invalid."""
     try:
         parsed_time = datetime.fromisoformat(stamp)
@@ -204,7 +204,7 @@ def moment(stamp: str) -> datetime | None:
 
 def format_display_time(stamp: str) -> str:
     """For display: ``2025-12-10 21:04:11 UTC``; the stamp itself if it cannot be parsed."""
-    parsed_time = moment(stamp)
+    parsed_time = parse_utc_time(stamp)
     return parsed_time.strftime("%Y-%m-%d %H:%M:%S UTC") if parsed_time else stamp
 
 

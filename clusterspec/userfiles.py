@@ -44,7 +44,7 @@ class Unreadable(ValueError):
     """
 
 
-def text(path: Path, *, limit: int = MAX_FILE_BYTES) -> str:
+def read_text(path: Path, *, limit: int = MAX_FILE_BYTES) -> str:
     """Read and decode a text file of at most ``limit`` bytes.
 
     Raises:
@@ -86,9 +86,9 @@ def _detect_encoding(content: bytes) -> str:
             return "utf-8"
 
 
-def toml(path: Path, *, limit: int = MAX_FILE_BYTES) -> dict[str, Any]:
-    """Parse a TOML file. Raises like `text`, and Unreadable if it is invalid or nested too deeply."""
-    source = text(path, limit=limit)
+def read_toml(path: Path, *, limit: int = MAX_FILE_BYTES) -> dict[str, Any]:
+    """Parse a TOML file. Raises like `read_text`, and Unreadable if it is invalid or nested too deeply."""
+    source = read_text(path, limit=limit)
     # The parser's time and memory are quadratic in the number of parts of a key.
     if any(
         fragment.count(".") >= MAX_NESTING_DEPTH

@@ -15,8 +15,8 @@ DEFAULT = paths.LAB_INVENTORY
 def main(arguments: list[str] | None = None) -> int:
     """Run one command; return 0 on success, 1 after an error that the user can correct."""
     parser = argparse.ArgumentParser(prog="python -m provisioning", description=__doc__)
-    parser.set_defaults(interrupted=lab.INTERRUPTED)
-    parsing.add(
+    parser.set_defaults(interrupted=lab.INTERRUPT_HINT)
+    parsing.add_shared_option(
         parser, "--inventory", default=DEFAULT, help="inventory of the lab (default: inventories/lab.toml)"
     )
     commands = parser.add_subparsers(required=True, metavar="COMMAND")

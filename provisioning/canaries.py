@@ -18,9 +18,9 @@ from typing import Any
 
 from pydantic import TypeAdapter
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.cluster import rights
-from clusterspec.probes.cluster.kubeapi import RUN, Api, refusal
+from clusterspec.probes.cluster.kubeapi import RUN_ID_LABEL, Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.settings.recorded import CANARY_PREFIX
 from clusterspec.state.formats import Document, Format, Newer, Unreadable
@@ -29,7 +29,7 @@ FORMAT = Format("canary record", indented=True, private=True)
 _CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 _DATA_KEY = "record.json"
 # The run label keeps the records out of the comparison of two bootstraps.
-_LABELS = {"app.kubernetes.io/managed-by": "clusterspec", RUN: "canaries"}
+_LABELS = {"app.kubernetes.io/managed-by": "clusterspec", RUN_ID_LABEL: "canaries"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +75,7 @@ def _format_record_name(scenario: str) -> str:
 
 def _parse_config_map(config_map: JsonObject) -> CanaryRecord:
     source = Path(f"ConfigMap default/{config_map['metadata']['name']}")
-    embedded = replace(FORMAT, load=lambda _source: json.loads(part(config_map, "data")[_DATA_KEY]))
+    embedded = replace(FORMAT, load=lambda _source: json.loads(get_mapping(config_map, "data")[_DATA_KEY]))
     return embedded.read(source, decode_record)
 
 
@@ -109,8 +109,8 @@ class CanaryStore:
 
         None means that neither copy exists. Raises Unreadable if no copy is intact, or Newer.
         """
-        rights.need(*rights.list_request_permissions("POST", _CONFIG_MAPS, {}))
-        rights.need(*rights.list_request_permissions("PATCH", f"{_CONFIG_MAPS}/record", {}))
+        rights.record_permissions(*rights.list_request_permissions("POST", _CONFIG_MAPS, {}))
+        rights.record_permissions(*rights.list_request_permissions("PATCH", f"{_CONFIG_MAPS}/record", {}))
         copies: list[CanaryRecord | Unreadable | None] = []
         for read_copy in (lambda: read_cluster_record(self.api, self.scenario), self._read_local_record):
             try:
@@ -176,12 +176,14 @@ class CanaryStore:
         if isinstance(reply, NetworkFailure):
             raise CannotObserve(what, self.api.vantage.name, str(reply))
         if reply.status not in {HTTPStatus.OK, HTTPStatus.CREATED}:
-            raise CannotObserve(what, self.api.vantage.name, refusal(reply))
+            raise CannotObserve(what, self.api.vantage.name, format_api_error(reply))
         return True
 
 
 def copy_records(api: Api, state_folder: Path, cluster_identity: str) -> None:
     """Copy the cluster's readable records to this machine before a destroy. Raises CannotObserve."""
-    for config_map in api.list("the canary records", _CONFIG_MAPS, labelSelector=f"{RUN}={_LABELS[RUN]}"):
+    for config_map in api.list(
+        "the canary records", _CONFIG_MAPS, labelSelector=f"{RUN_ID_LABEL}={_LABELS[RUN_ID_LABEL]}"
+    ):
         with contextlib.suppress(Unreadable):
             CanaryStore(api, state_folder, cluster_identity, _parse_config_map(config_map).scenario).load()

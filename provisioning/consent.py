@@ -15,7 +15,7 @@ from typing import Literal
 from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.kubeconfig import name_of
+from clusterspec.provisioning.kubeconfig import describe_kubeconfig_path
 from clusterspec.provisioning.target import Target
 
 OPTION = "--confirm-target"
@@ -90,7 +90,8 @@ def require_consent(
     if actual_identity != pinned or actual_identity != target.identity:
         raise Refusal(
             (
-                f"{name_of(target.kubeconfig)} now leads to the cluster {actual_identity}, but consent was "
+                f"{describe_kubeconfig_path(target.kubeconfig)} now leads to the cluster "
+                f"{actual_identity}, but consent was "
                 f"given for {pinned}"
             ),
             "correct the kubeconfig; after a rebuild, update cluster.identity",

@@ -23,19 +23,27 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.probes.deadlines import HOST_OVERLOADED, Overload
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import (
-    REPEAT,
-    SYSTEM,
+    PROGRESS_INTERVAL_SECONDS,
+    SYSTEM_CLOCK,
     Clock,
     NeverHappened,
     NeverObserved,
     Timeouts,
     eventually,
 )
-from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, Wait
+from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.gates import Gate
-from clusterspec.provisioning.graph import Layer, PlanError, Unit, nothing, order, plan, sorter
+from clusterspec.provisioning.graph import (
+    Layer,
+    PlanError,
+    Unit,
+    do_nothing,
+    make_sorter,
+    plan_batches,
+    unit_sort_key,
+)
 
-PARALLEL = 16
+MAX_PARALLEL_UNITS = 16
 """The maximum number of units in progress. Units mostly wait, so this exceeds the number of CPUs."""
 
 PROCESS_CHECK_SECONDS = 2.0
@@ -73,12 +81,12 @@ class Context(Protocol):
 
 C = TypeVar("C", bound=Context)
 T = TypeVar("T")
-Lacking = Callable[[Sequence[str]], Sequence[str]]
+FindMissingArtifacts = Callable[[Sequence[str]], Sequence[str]]
 """A callback that waits briefly for artifacts and returns the missing ones. It raises if one cannot be built."""
 
 
 def no_missing_artifacts(_artifacts: Sequence[str]) -> tuple[()]:
-    """The `Lacking` callback for a build whose artifacts already exist."""
+    """The `FindMissingArtifacts` callback for a build whose artifacts already exist."""
     return ()
 
 
@@ -149,9 +157,9 @@ def converge(
     *,
     build: str = "build",
     listener: Listener | None = None,
-    clock: Clock = SYSTEM,
-    parallel: int = PARALLEL,
-    lacking: Lacking = no_missing_artifacts,
+    clock: Clock = SYSTEM_CLOCK,
+    parallel: int = MAX_PARALLEL_UNITS,
+    lacking: FindMissingArtifacts = no_missing_artifacts,
 ) -> None:
     """Bring all units up. After a failure, wait for the units in progress and raise the first error.
 
@@ -165,7 +173,7 @@ def converge(
 
     """
     units = tuple(units)
-    plan(units)
+    plan_batches(units)
     _check_timeouts(units, context.inventory.patience)
     _Build(units, context, build, listener or NullListener(), clock, lacking=lacking).run(parallel)
 
@@ -203,7 +211,7 @@ class _Build:
         listener: Listener,
         clock: Clock,
         *,
-        lacking: Lacking,
+        lacking: FindMissingArtifacts,
     ) -> None:
         self.units = {unit.name: unit for unit in units}
         self.context = context
@@ -223,12 +231,14 @@ class _Build:
         self.failed_optional: set[str] = set()
 
     def run(self, parallel: int) -> None:
-        unit_sorter = sorter(self.units.values())
+        unit_sorter = make_sorter(self.units.values())
         unit_sorter.prepare()
         ready: list[Unit[Any]] = []
         try:
             while unit_sorter.is_active() and not self.failures:
-                ready = sorted([*ready, *(self.units[name] for name in unit_sorter.get_ready())], key=order)
+                ready = sorted(
+                    [*ready, *(self.units[name] for name in unit_sorter.get_ready())], key=unit_sort_key
+                )
                 while ready and len(self.running) < parallel:
                     self._launch(ready.pop(0))
                 self._collect_result(unit_sorter.done)
@@ -309,12 +319,14 @@ class _Build:
             expected, elapsed = "its artifacts are built", self.clock.now() - begin
             seen = f"{', '.join(missing) or 'none'} missing"
             with self.listener_lock:
-                self.listener.waiting(Wait(str(unit.layer), unit.name, expected, seen, elapsed, math.inf))
+                self.listener.waiting(
+                    WaitEvent(str(unit.layer), unit.name, expected, seen, elapsed, math.inf)
+                )
 
         while missing := self._list_missing_artifacts(unit):
             if self.stopping.is_set():
                 raise _Abandoned
-            if last_reported_at is None or self.clock.now() - last_reported_at >= REPEAT:
+            if last_reported_at is None or self.clock.now() - last_reported_at >= PROGRESS_INTERVAL_SECONDS:
                 last_reported_at = self.clock.now()
                 report(missing)
         if last_reported_at is None:
@@ -359,10 +371,12 @@ class _Build:
 
         def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
             with self.listener_lock:
-                self.listener.waiting(Wait(str(unit.layer), unit.name, expected, observed, elapsed, within))
+                self.listener.waiting(
+                    WaitEvent(str(unit.layer), unit.name, expected, observed, elapsed, within)
+                )
 
         timeouts = self.context.inventory.patience[gate.timeouts]
-        if timeouts.hold and unit.start is nothing:
+        if timeouts.hold and unit.start is do_nothing:
             # Skip the hold time if the unit changes nothing and its gate is already satisfied.
             with contextlib.suppress(CannotObserve):
                 if gate.until(self._call_unless_stopping(unit, observe)):

@@ -15,7 +15,7 @@ from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning import credentials
 
 
-def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
+def provide_file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
     """Return the path of a file that contains the inventory's credential `name`.
 
     A credential that comes from an environment variable, a command or a Kubernetes Secret is written to an
@@ -28,12 +28,12 @@ def file(inventory: Inventory, api: Api, name: str, stack: ExitStack) -> Path:
     """
     configured_file = inventory.credentials[name].file
     try:
-        secret = credentials.secret(inventory, name, partial(credentials.read_secret, api))
+        secret = credentials.load_secret_value(inventory, name, partial(credentials.read_secret, api))
     except UserError as problem:
         subject = f"anything that needs the credential {name}"
         raise CannotObserve(subject, api.vantage.name, str(problem)) from problem
     if configured_file:
         return configured_file
-    memory_file = memory.File(name, printed.content(secret.reveal()))
+    memory_file = memory.File(name, printed.to_file_content(secret.reveal()))
     stack.callback(memory_file.close)
     return memory_file.path

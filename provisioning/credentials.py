@@ -17,21 +17,21 @@ from clusterspec import userfiles
 from clusterspec.inventory import Credential, Inventory
 from clusterspec.inventory.nightly import UNNAMED
 from clusterspec.inventory.problem import Refusal, UserError
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import labs
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning import vantages
-from clusterspec.provisioning.kubeconfig import VARIABLE, Kubeconfig, files, find, register_secrets
+from clusterspec.provisioning.kubeconfig import VARIABLE, Kubeconfig, find, find_files, register_secrets
 from clusterspec.provisioning.secret import Secret
 
 ReadSecret = Callable[[str, str], Mapping[str, str]]
 """Returns the decoded keys of a Kubernetes Secret, by namespace and name."""
 
 
-def secret(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
+def load_secret_value(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
     """Return the value of the credential `name`. `read_secret` is called only for a Kubernetes Secret.
 
     Raises:
@@ -54,10 +54,10 @@ def read_secret(api: Api, namespace: str, name: str) -> dict[str, str]:
     manifest = (
         api.get(f"the Secret {namespace}/{name}", f"/api/v1/namespaces/{namespace}/secrets/{name}") or {}
     )
-    return {key: b64decode(value).decode() for key, value in part(manifest, "data").items()}
+    return {key: b64decode(value).decode() for key, value in get_mapping(manifest, "data").items()}
 
 
-def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
+def load_kube_context(inventory: Inventory, *, server: str = "") -> Kubeconfig:
     """Return the kubeconfig context of the inventory's cluster. For `server`, see `kubeconfig.find`.
 
     Raises:
@@ -81,9 +81,9 @@ def access(inventory: Inventory, *, server: str = "") -> Kubeconfig:
 
 
 def refuse_outside_its_lab(inventory: Inventory) -> None:
-    """Apply the safety checks of `access` but ignore its other errors, for commands that work without the API."""
+    """Apply the safety checks of `load_kube_context` but ignore its other errors, for commands that need no API."""
     try:
-        access(inventory)
+        load_kube_context(inventory)
     except Refusal:
         raise
     except UserError:
@@ -102,7 +102,7 @@ def kubeconfig(inventory: Inventory) -> Path:
     """
     paths = _find_kubeconfig_files(inventory)
     if paths[1:] or inventory.cluster.context or inventory.cluster.kubeconfig is None:
-        return access(inventory).path
+        return load_kube_context(inventory).path
     register_secrets(paths[0])
     return paths[0]
 
@@ -115,7 +115,7 @@ def apply_kubeconfig_overrides(
     if not file:
         return _with_name(replace(inventory, cluster=cluster))
     name = cluster.kubeconfig or "kubeconfig"
-    override = Credential(file=Path(os.pathsep.join(map(str, files(file)))))
+    override = Credential(file=Path(os.pathsep.join(map(str, find_files(file)))))
     credentials = {**inventory.credentials, name: override}
     return _with_name(replace(inventory, cluster=replace(cluster, kubeconfig=name), credentials=credentials))
 
@@ -133,16 +133,16 @@ def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
     name = inventory.cluster.kubeconfig
     if name is None:
         if inventory.cluster.context or inventory.cluster.provider != "lab":
-            return files()
+            return find_files()
         raise UserError(
             "the inventory does not specify a kubeconfig",
             "set cluster.kubeconfig to a name from [credentials]",
         )
     credential = _get_credential(inventory, name)
     if credential.environment == VARIABLE and inventory.cluster.context:
-        return files()
+        return find_files()
     if credential.environment is not None:
-        return files(_read_variable(credential.environment, name), f"${credential.environment}")
+        return find_files(_read_variable(credential.environment, name), f"${credential.environment}")
     if credential.command is not None:
         return (memory.get_cached_file(name, _run_credential_command(credential.command, name).encode()),)
     if credential.file is None:
@@ -150,7 +150,7 @@ def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
             "the kubeconfig is stored in the cluster that it gives access to, so it cannot be read",
             f"use file, environment or command in credentials.{name}",
         )
-    return files(credential.file, f"credentials.{name}")
+    return find_files(credential.file, f"credentials.{name}")
 
 
 def _get_credential(inventory: Inventory, name: str) -> Credential:
@@ -171,7 +171,7 @@ def _read_variable(variable: str, name: str) -> str:
 
 def _run_credential_command(command: Sequence[str], name: str) -> str:
     try:
-        return printed.text(name, command)
+        return printed.capture_text(name, command)
     except CannotObserve as error:
         raise UserError(
             f"the credential '{name}' cannot be read: {error.because}",
@@ -196,7 +196,7 @@ def _read_value(credential: Credential, name: str, read_secret: ReadSecret) -> s
     if credential.file is None:
         raise UserError(f"the credential '{name}' has no source", f"add one to credentials.{name}")
     try:
-        return userfiles.text(credential.file).rstrip("\n")
+        return userfiles.read_text(credential.file).rstrip("\n")
     except (OSError, userfiles.Unreadable) as error:
         raise UserError(
             f"the credential '{name}' cannot be read: {error}", "correct the path or the permissions"

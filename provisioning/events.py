@@ -19,7 +19,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Protocol, TextIO
 
-from clusterspec.inventory.problem import refusing_unreadable
+from clusterspec.inventory.problem import reject_unreadable_files
 from clusterspec.probes.describe import describe
 from clusterspec.state.formats import Format
 
@@ -57,7 +57,7 @@ class PhaseEvent:
 
 
 @dataclass(frozen=True, slots=True)
-class Wait:
+class WaitEvent:
     """A progress event of a unit that is waiting for artifacts, or for more than two seconds for its gate.
 
     Attributes:
@@ -84,7 +84,7 @@ class Wait:
 class Listener(Protocol):
     """Receives the events of a build. ``converge`` never calls a listener from two threads at once."""
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         """A gate is still waiting: called after each changed observation, and every few seconds."""
         ...
 
@@ -96,7 +96,7 @@ class Listener(Protocol):
 class NullListener:
     """Ignores the events."""
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         """Ignore the wait."""
 
     def finished(self, event: PhaseEvent) -> None:
@@ -109,7 +109,7 @@ class ListenerGroup:
 
     listeners: Sequence[Listener]
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         """Forward a wait to all listeners."""
         for listener in self.listeners:
             listener.waiting(wait)
@@ -133,7 +133,7 @@ class PhaseLog(NullListener):
             file.write(json.dumps(FORMAT.add_version(dataclasses.asdict(event))) + "\n")
 
 
-class Pauses(NullListener):
+class ArtifactWaitTimer(NullListener):
     """Measures the time in which a build did nothing but wait for artifacts."""
 
     def __init__(self, now: Callable[[], float] = time.time) -> None:
@@ -141,7 +141,7 @@ class Pauses(NullListener):
         self._waits: dict[str, tuple[float, float]] = {}
         self._work: list[tuple[float, float]] = []
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         """Record the period in which a unit waits for artifacts."""
         if wait.is_for_artifacts:
             now = self._now()
@@ -172,7 +172,7 @@ class Console(NullListener):
     def __init__(self, stream: TextIO = sys.stderr) -> None:
         self.stream = stream
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         """Print the expected and the current state."""
         seen = " ".join(describe(wait.observed, 120).split())
         limit = "" if wait.is_for_artifacts else f"of {wait.within:g} s "
@@ -195,7 +195,7 @@ def read(path: Path) -> tuple[PhaseEvent, ...]:
     if not path.exists():
         return ()
     complete = path.read_text(encoding="utf-8").rpartition("\n")[0]
-    with refusing_unreadable():
+    with reject_unreadable_files():
         lines = [FORMAT.current(json.loads(line), path) for line in complete.splitlines()]
     events = (PhaseEvent(**line) for line in lines)
     return tuple(dataclasses.replace(event, outcome=Outcome(event.outcome)) for event in events)

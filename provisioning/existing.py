@@ -21,7 +21,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.kubeconfig import Kubeconfig
 from clusterspec.provisioning.power import CommandPower
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.provisioning.target import Target
 
 
@@ -32,7 +32,7 @@ class WrongCluster(Refusal):
 class ExistingProvider:
     """Connects to a cluster with the kubeconfig and the vantage points that the inventory declares."""
 
-    def __init__(self, inventory: Inventory, options: Options | None = None) -> None:
+    def __init__(self, inventory: Inventory, options: ProviderOptions | None = None) -> None:
         self._described = inventory
         self._verified_identity = options.identity if options else ""
         self._inherited_kubeconfig = options.kubeconfig if options else None
@@ -83,7 +83,7 @@ class ExistingProvider:
         self._refuse("destroy")
 
     def _find_context(self) -> Kubeconfig:
-        return credentials.access(self.inventory)
+        return credentials.load_kube_context(self.inventory)
 
     def _access(self) -> tuple[Kubeconfig, str]:
         """Return the kubeconfig context, and its cluster identity if another process has verified it."""

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from operator import not_
 from typing import Any, Generic, TypeVar
 
-from clusterspec.probes.waiting import never
+from clusterspec.probes.waiting import never_give_up
 
 C = TypeVar("C")
 
@@ -34,7 +34,7 @@ class Gate(Generic[C]):
     expected: str
     until: Callable[[Any], bool] = not_
     timeouts: str = ""
-    abort_if: Callable[[Any], str | None] = never
+    abort_if: Callable[[Any], str | None] = never_give_up
 
     def holds(self, context: C) -> bool:
         """Return whether the condition is met now. Raises CannotObserve."""

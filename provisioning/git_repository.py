@@ -30,7 +30,7 @@ _COMMIT_ARGUMENTS = (
 )
 
 
-def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
+def prepare_remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
     """Return the repository's URL and credentials. Temporary credential files exist until `stack` is closed.
 
     If `pushes` is true and the inventory has a push credential, that credential is used. An HTTP repository
@@ -49,12 +49,15 @@ def remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = F
     push_credential = PUSH if pushes and PUSH in inventory.credentials else ""
     if TOKEN in inventory.credentials or (KEY not in inventory.credentials and url.startswith("http")):
         token, hosts = (
-            credential_files.file(inventory, api, name, stack) if name in inventory.credentials else None
+            credential_files.provide_file(inventory, api, name, stack)
+            if name in inventory.credentials
+            else None
             for name in (push_credential or TOKEN, KNOWN_HOSTS)
         )
         return Remote(url, token=token, known_hosts=hosts)
     key, hosts = (
-        credential_files.file(inventory, api, name, stack) for name in (push_credential or KEY, KNOWN_HOSTS)
+        credential_files.provide_file(inventory, api, name, stack)
+        for name in (push_credential or KEY, KNOWN_HOSTS)
     )
     return Remote(url, key=key, known_hosts=hosts)
 
@@ -87,7 +90,9 @@ def read(vantage: Vantage, remote: Remote, branch: str, folder: str) -> dict[str
         }
 
 
-def edit(vantage: Vantage, remote: Remote, branch: str, path: str, change: Callable[[str], str]) -> None:
+def commit_file_change(
+    vantage: Vantage, remote: Remote, branch: str, path: str, change: Callable[[str], str]
+) -> None:
     """Append a commit that changes one file to a branch. Raises CannotObserve."""
     with _clone(vantage, remote, branch) as clone:
         file = Path(clone, path).resolve()
@@ -115,7 +120,7 @@ def _clone(vantage: Vantage, remote: Remote, branch: str) -> Generator[str]:
 
 def remove(vantage: Vantage, remote: Remote, branch: str) -> None:
     """Delete a branch on the server; a missing one is ignored. Raises CannotObserve."""
-    if git.branches(vantage, remote, branch):
+    if git.read_branch_heads(vantage, remote, branch):
         # git can only push from inside a repository, and the container image has none.
         with tempfile.TemporaryDirectory(prefix="clusterspec-") as folder:
             _run_git(vantage, remote, "-C", folder, "init", "--quiet")
@@ -123,7 +128,7 @@ def remove(vantage: Vantage, remote: Remote, branch: str) -> None:
 
 
 def _find_repository_url(api: Api, namespace: str, name: str) -> str:
-    if repository := flux.repository(api, namespace, name):
+    if repository := flux.get_git_repository(api, namespace, name):
         return repository.url
     subject, reason = "the platform's Git repository", f"there is no GitRepository {namespace}/{name}"
     raise CannotObserve(subject, api.vantage.name, reason)

@@ -36,7 +36,7 @@ class Layer(Enum):
         return self.value < other.value
 
 
-def nothing(_context: object) -> None:
+def do_nothing(_context: object) -> None:
     """Do nothing. This is the default `Unit.start`, for a unit that only waits for its gate."""
 
 
@@ -63,7 +63,7 @@ class Unit(Generic[C]):
     layer: Layer
     needs: tuple[str, ...] = ()
     on: str = ANYWHERE
-    start: Callable[[C], str | None] = nothing
+    start: Callable[[C], str | None] = do_nothing
     gate: Gate[C] | None = None
     artifacts: tuple[str, ...] = ()
     optional: bool = False
@@ -82,7 +82,7 @@ class PlanError(UserError):
         return "\n".join([f"{self.says}:", *(f"  {problem}" for problem in self.problems)])
 
 
-def plan(units: Iterable[Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
+def plan_batches(units: Iterable[Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
     """Group the units into deterministic batches, each of which depends only on earlier batches.
 
     Raises:
@@ -118,18 +118,18 @@ def _describe_unit(unit: Unit[Any]) -> str:
     return f"unit '{unit.name}' (layer {unit.layer})"
 
 
-def sorter(units: Iterable[Unit[Any]]) -> TopologicalSorter[str]:
+def make_sorter(units: Iterable[Unit[Any]]) -> TopologicalSorter[str]:
     """A topological sorter of the units' names, not yet prepared."""
     return TopologicalSorter({unit.name: unit.needs for unit in units})
 
 
-def order(unit: Unit[Any]) -> tuple[str, str]:
+def unit_sort_key(unit: Unit[Any]) -> tuple[str, str]:
     """The sort key of units that can start at the same time."""
     return unit.layer.value, unit.name
 
 
 def _build_batches(by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
-    unit_sorter = sorter(by_name.values())
+    unit_sorter = make_sorter(by_name.values())
     try:
         unit_sorter.prepare()
     except CycleError as error:
@@ -139,7 +139,7 @@ def _build_batches(by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...],
     batches: list[tuple[Unit[C], ...]] = []
     while unit_sorter.is_active():
         ready = unit_sorter.get_ready()
-        batches.append(tuple(sorted((by_name[name] for name in ready), key=order)))
+        batches.append(tuple(sorted((by_name[name] for name in ready), key=unit_sort_key)))
         unit_sorter.done(*ready)
     return tuple(batches)
 
@@ -149,7 +149,7 @@ def format_plan(units: Iterable[Unit[Any]]) -> str:
 
     Units of the same batch can start at the same time.
     """
-    numbered = [(number, unit) for number, batch in enumerate(plan(units), 1) for unit in batch]
+    numbered = [(number, unit) for number, batch in enumerate(plan_batches(units), 1) for unit in batch]
     if not numbered:
         return "no units"
     width = max(len(unit.name) for _, unit in numbered)

@@ -11,20 +11,20 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeconfig
-from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig, name_of
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig, MergedKubeconfigs, describe_kubeconfig_path
 from clusterspec.probes.cluster.kubefiles import Unusable
 
 __all__ = [
     "Kubeconfig",
     "adopt_context",
     "cluster_name",
-    "files",
+    "describe_kubeconfig_path",
     "find",
+    "find_files",
     "load_context",
-    "name_of",
     "register_secrets",
 ]
 VARIABLE = "KUBECONFIG"
@@ -41,7 +41,7 @@ def find(
     """Return a kubeconfig context. Its `path` keeps pointing to that cluster even if the files change.
 
     Args:
-        file: The kubeconfig file or files; None for kubectl's default. See `files`.
+        file: The kubeconfig file or files; None for kubectl's default. See `find_files`.
         context: The name of the context; None for the current context.
         server: An API server URL, used only without `context`. If the current context points to a different
             server, the last context with this URL is chosen, if there is one.
@@ -51,7 +51,7 @@ def find(
 
     """
     with _convert_to_user_error():
-        contexts = Contexts(files(file) if isinstance(file, Path | str | None) else file)
+        contexts = MergedKubeconfigs(find_files(file) if isinstance(file, Path | str | None) else file)
         _register_secrets(contexts.users.values(), contexts.clusters.values())
         matching_names = contexts.find_by_server(server) if server and not context else []
         return contexts.select_context(
@@ -59,7 +59,7 @@ def find(
         )
 
 
-def files(given: Path | str | None = None, source: str = "--kubeconfig") -> tuple[Path, ...]:
+def find_files(given: Path | str | None = None, source: str = "--kubeconfig") -> tuple[Path, ...]:
     """Return the kubeconfig files that exist. As in kubectl, missing files in a list are ignored.
 
     Args:
@@ -124,7 +124,7 @@ def register_secrets(path: Path) -> None:
             context = kubeconfig.load_context(path)
             _register_secrets([context.user], [context.cluster])
         else:
-            contexts = Contexts((path,))
+            contexts = MergedKubeconfigs((path,))
             _register_secrets(contexts.users.values(), contexts.clusters.values())
 
 
@@ -147,23 +147,23 @@ def _register_secrets(users: Iterable[JsonObject], clusters: Iterable[JsonObject
         with contextlib.suppress(AttributeError, KeyError, OSError, TypeError, ValueError):
             for name, value in _find_secrets(user):
                 if value.strip():
-                    sent.announce(f"the kubeconfig's {name}", value.strip())
+                    sent.announce_secret(f"the kubeconfig's {name}", value.strip())
     for cluster in clusters:
         with contextlib.suppress(ValueError):
             if password := urlsplit(str(cluster.get("proxy-url"))).password:
-                sent.announce("the password of the kubeconfig's proxy", unquote(password))
+                sent.announce_secret("the password of the kubeconfig's proxy", unquote(password))
 
 
 def _find_secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
-    for name, value in (*user.items(), *part(user, "auth-provider", "config").items()):
+    for name, value in (*user.items(), *get_mapping(user, "auth-provider", "config").items()):
         if name in _SECRET_FILE_KEYS and Path(value).is_file():
             yield name, Path(value).read_text(encoding="utf-8", errors="replace")
         elif value and _SECRET_KEY.search(name):
             yield name, str(value)
             if name.endswith("-data"):
                 yield name, b64decode(value).decode(errors="replace")
-    for variable in parts(user, "exec", "env"):
+    for variable in get_list(user, "exec", "env"):
         if _SECRET_VARIABLE.search(variable["name"]):
             yield variable["name"], str(variable["value"])
-    for option in _SECRET_OPTION.finditer(" ".join(map(str, parts(user, "exec", "args")))):
+    for option in _SECRET_OPTION.finditer(" ".join(map(str, get_list(user, "exec", "args")))):
         yield "option", option[1]

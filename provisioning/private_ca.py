@@ -28,5 +28,5 @@ def trust_ca(ca_file: Path | None, setting: str = "cluster.ca_file") -> Generato
             bundle = stack.enter_context(bundles.merge_with_system_cas(ca_file))
         except (OSError, ValueError) as error:
             raise UserError(f"{setting} {ca_file}: {getattr(error, 'strerror', None) or error}", "") from None
-        stack.enter_context(authorities.trusting(bundle))
+        stack.enter_context(authorities.use_ca_file(bundle))
         yield bundle

@@ -19,11 +19,11 @@ from clusterspec.provisioning.events import Listener, NullListener
 from clusterspec.provisioning.lab import variants
 from clusterspec.provisioning.target import Target
 
-__all__ = ["Options", "Provider", "Residue", "UserError", "provider_for"]
+__all__ = ["LeftoverResources", "Provider", "ProviderOptions", "UserError", "provider_for"]
 
 
 @dataclass(frozen=True, slots=True)
-class Options:
+class ProviderOptions:
     """The user's options for one run.
 
     Attributes:
@@ -48,7 +48,7 @@ class Options:
 
 
 @dataclass(frozen=True, slots=True)
-class Residue:
+class LeftoverResources:
     """Descriptions of the resources that remain after a destroy."""
 
     things: tuple[str, ...]
@@ -95,14 +95,14 @@ _PROVIDERS: Mapping[str, str] = {
 }
 
 
-def provider_for(inventory: Inventory, options: Options) -> Provider:
+def provider_for(inventory: Inventory, options: ProviderOptions) -> Provider:
     """Return the provider that the inventory names; nothing is checked yet.
 
     Raises:
         UserError: the inventory is for building a standalone lab variant, and cannot be used for a test run.
 
     """
-    if variant := variants.standalone(inventory.cluster.variants):
+    if variant := variants.find_standalone(inventory.cluster.variants):
         raise UserError(
             f"the variant {variant.name} has no inventory for a run: `clusterspec init` drafts one",
             f"build the variant with `clusterspec lab up --variant={variant.name}`, which prints the next commands",

@@ -13,7 +13,7 @@ from typing import Any
 from urllib.parse import quote, urlsplit
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import Shape, require_shape
+from clusterspec.jsonobjects import JsonShape, require_shape
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -112,7 +112,7 @@ class Proxmox:
             )
         return status == "running"
 
-    def _request(self, method: str, path: str, shape: Shape) -> Any:
+    def _request(self, method: str, path: str, shape: JsonShape) -> Any:
         url = f"{self.url.rstrip('/')}/api2/json/nodes/{quote(self.host, safe='')}/{path}"
         headers = {"Authorization": f"PVEAPIToken={self.token.reveal()}"}
         response = http.request(_LOCAL_MACHINE, method, url, verify=self.roots or True, headers=headers)

@@ -29,7 +29,7 @@ class Secret:
         self.name = name
         self.__value = value
         _instances.append(weakref.ref(self, _instances.remove))
-        sent.announce(name, value)
+        sent.announce_secret(name, value)
 
     @property
     def fingerprint(self) -> str:
@@ -76,7 +76,7 @@ def notify_of_secrets(listener: sent.Listener) -> Generator[None]:
         sent.LISTENERS.remove(listener)
 
 
-def redacted(text: str, secrets: Iterable[Secret]) -> str:
+def redact_secrets(text: str, secrets: Iterable[Secret]) -> str:
     """``text`` with every occurrence of a secret's value replaced by its repr, longest value first."""
     for secret in sorted(secrets, key=lambda candidate: -len(candidate.reveal())):
         if secret.reveal():

@@ -10,17 +10,17 @@ from functools import cache
 from pathlib import Path
 
 from clusterspec.inventory import Inventory, Planned
-from clusterspec.inventory.tailnet import API_KEY, AUTHORITY
+from clusterspec.inventory.tailnet import HEADSCALE_API_CREDENTIAL, HEADSCALE_CA_CREDENTIAL
 from clusterspec.kube.ports import API_PORT
 from clusterspec.probes.tailnet.client import Client
 from clusterspec.probes.tailnet.headscale import Headscale
 from clusterspec.probes.tailnet.rules import Plan
-from clusterspec.probes.tailnet.survey import Place, Survey
+from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning.secret import Secret
 
 
-def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]) -> Survey:
+def create_tailnet_probe(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]) -> Survey:
     """Return the expected tailnet layout, with clients that query Headscale and Tailscale from the VPS.
 
     Args:
@@ -45,9 +45,9 @@ def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]
     # Read the key lazily, because queries to the VPS's Tailscale client do not need it.
     @cache
     def read_api_key() -> Secret:
-        return Secret(API_KEY, credential(API_KEY).read_text().strip())
+        return Secret(HEADSCALE_API_CREDENTIAL, credential(HEADSCALE_API_CREDENTIAL).read_text().strip())
 
-    ca_file = credential(AUTHORITY) if AUTHORITY in planned.credentials else None
+    ca_file = credential(HEADSCALE_CA_CREDENTIAL) if HEADSCALE_CA_CREDENTIAL in planned.credentials else None
     return Survey(
         plan,
         Headscale(vps, tailnet.control, lambda: read_api_key().reveal(), ca_file),
@@ -55,7 +55,7 @@ def survey(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]
     )
 
 
-def vips(inventory: Inventory) -> tuple[Place, ...]:
+def list_vip_endpoints(inventory: Inventory) -> tuple[TcpEndpoint, ...]:
     """Return the (address, port) pairs of the Kubernetes API, ingress and DNS VIPs.
 
     Raises:

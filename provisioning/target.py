@@ -11,7 +11,7 @@ from clusterspec.inventory import Strict
 from clusterspec.probes.vantage import Vantage
 
 
-class Power(Protocol):
+class PowerControl(Protocol):
     """Switches machines off without a shutdown, as a power cut does.
 
     Every method takes the name of a host and is idempotent.
@@ -34,7 +34,7 @@ class Power(Protocol):
         ...
 
 
-class Processes(Protocol):
+class ProcessControl(Protocol):
     """Stops and pauses single services of a host. Every method is idempotent."""
 
     def pause(self, node: str, service: str) -> None:
@@ -81,5 +81,5 @@ class Target:
     identity: str
     vantages: Mapping[str, Vantage]
     capabilities: frozenset[str] = frozenset()
-    power: Power | None = None
-    processes: Processes | None = None
+    power: PowerControl | None = None
+    processes: ProcessControl | None = None

@@ -96,7 +96,7 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
 
     ``pod`` is a pod's name or another target of `kubectl exec`, such as ``daemonset/NAME``.
     """
-    rights.need_exec(namespace)
+    rights.record_exec_permissions(namespace)
     contacts.record_exec(namespace, pod)
     container_args = ("-c", container) if container else ()
     kubectl = (

@@ -13,11 +13,11 @@ from clusterspec.cli import parsing, report
 from clusterspec.cli import saved_runs as commands
 from clusterspec.cli.output import Status, run_handler
 from clusterspec.reports import store
-from clusterspec.runner.causes import assign_causes, known_causes, with_causes
+from clusterspec.runner.causes import assign_causes, known_causes, reanalyze_causes
 
-__all__ = ["OUT", "assign_causes", "known_causes", "main", "with_causes"]
+__all__ = ["OUT", "assign_causes", "known_causes", "main", "reanalyze_causes"]
 
-OUT = paths.runs()
+OUT = paths.default_runs_dir()
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -38,7 +38,7 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument(
         "run",
         nargs="?",
-        type=parsing.path,
+        type=parsing.parse_path,
         default=OUT,
         help="a run's folder, its run.json, or a folder of runs",
     )

@@ -5,23 +5,23 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-READ, SECRETS, CHANGE = "clusterspec-read", "clusterspec-secrets", "clusterspec-change"
-EVERY_SECRET = "clusterspec-every-secret"  # noqa: S105 - the name of a role
+READ_ROLE, SECRETS_ROLE, CHANGE_ROLE = "clusterspec-read", "clusterspec-secrets", "clusterspec-change"
+EVERY_SECRET_ROLE = "clusterspec-every-secret"  # noqa: S105 - the name of a role
 ROLES = {
-    READ: "Reads objects, but no Secret.",
-    CHANGE: "Creates and changes objects, and impersonates users.",
-    EVERY_SECRET: "Optional, so not bound: reads all objects, also every Secret.",
+    READ_ROLE: "Reads objects, but no Secret.",
+    CHANGE_ROLE: "Creates and changes objects, and impersonates users.",
+    EVERY_SECRET_ROLE: "Optional, so not bound: reads all objects, also every Secret.",
     "clusterspec-exec": "Optional, so not bound: runs commands in pods. In a privileged pod, that is root on its node.",
     "clusterspec-proxy": "Optional, so not bound: sends requests to kubelets and pods through the API server.",
 }
 """The description of each ClusterRole. ``SECRETS`` is not listed because it is a namespaced Role."""
-EVERY_KIND = "list *.*"
+LIST_ALL_PERMISSION = "list *.*"
 """In `deploy/rbac`, stands for all list permissions of a scenario that uses API discovery."""
 _READ_VERBS = frozenset({"get", "list", "watch"})
 
 
 @dataclass(frozen=True, slots=True)
-class Right:
+class Permission:
     """One RBAC permission.
 
     ``resource`` is a resource such as "pods/exec", or a non-resource URL. ``credential`` is the inventory's name for
@@ -34,7 +34,7 @@ class Right:
     credential: str = ""
 
     @classmethod
-    def of(cls, text: str) -> Right:
+    def of(cls, text: str) -> Permission:
         """Parse a permission from a run record, such as ``get deployments.apps in *``."""
         verb, _, rest = text.partition(" ")
         name, _, scope = rest.partition(" in ")
@@ -51,25 +51,25 @@ class Right:
         if f"clusterspec-{subresource}" in ROLES:
             return f"clusterspec-{subresource}"
         if self.verb not in _READ_VERBS:
-            return CHANGE
+            return CHANGE_ROLE
         if self.resource in {"secrets", "*"}:
-            return SECRETS if self.credential else EVERY_SECRET
-        return READ
+            return SECRETS_ROLE if self.credential else EVERY_SECRET_ROLE
+        return READ_ROLE
 
 
-def optional(tags: Iterable[str]) -> frozenset[str]:
+def get_optional_permissions(tags: Iterable[str]) -> frozenset[str]:
     """Return the permissions that a scenario with these tags (without "@") can do without.
 
     A `health` or `next-node` scenario tries to list every kind, but checks only the kinds that its role allows.
     """
-    return frozenset() if {"health", "next-node"}.isdisjoint(tags) else frozenset({EVERY_KIND})
+    return frozenset() if {"health", "next-node"}.isdisjoint(tags) else frozenset({LIST_ALL_PERMISSION})
 
 
-def beyond_reading(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
+def list_beyond_readonly(rights: Iterable[str], tags: Iterable[str] = ()) -> list[str]:
     """Return the permissions that a scenario requires and the `readonly` profile does not grant."""
-    not_required = optional(tags)
+    not_required = get_optional_permissions(tags)
     return [
         permission
         for permission in rights
-        if permission not in not_required and Right.of(permission).role not in {READ, SECRETS}
+        if permission not in not_required and Permission.of(permission).role not in {READ_ROLE, SECRETS_ROLE}
     ]

@@ -22,11 +22,11 @@ from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import PastRun
 from clusterspec.state import atomic
 
-VERDICTS, FINGERPRINTS, EVIDENCE = 400, 100, 20
+RUNS_WITH_VERDICTS, RUNS_WITH_FINGERPRINTS, RUNS_WITH_EVIDENCE = 400, 100, 20
 _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
-def prune_runs(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE) -> None:
+def prune_runs(out: Path, *, verdicts: int = RUNS_WITH_VERDICTS, evidence: int = RUNS_WITH_EVIDENCE) -> None:
     """Delete the files that are past retention. Files that cannot be deleted are retried next time.
 
     Args:
@@ -39,7 +39,7 @@ def prune_runs(out: Path, *, verdicts: int = VERDICTS, evidence: int = EVIDENCE)
         out, lambda index: [index.runs(*cluster_and_target) for cluster_and_target in index.places()]
     ):
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence)
-        recent = {run.id for run in runs[:FINGERPRINTS]}
+        recent = {run.id for run in runs[:RUNS_WITH_FINGERPRINTS]}
         for run_id in to_delete:
             shutil.rmtree(out / "runs" / run_id, ignore_errors=True)
         for run_id in to_reduce:
@@ -53,16 +53,16 @@ def _find_expired(runs: Sequence[PastRun], verdicts: int, evidence: int) -> tupl
     """Return the ids of runs to delete, and of runs to reduce to their verdicts. ``runs`` is newest first."""
     last_of_day: dict[str, str] = {}
     for run in runs:
-        last_of_day.setdefault(store.day(run.id), run.id)
+        last_of_day.setdefault(store.get_run_day(run.id), run.id)
     retained_ids = {*(run.id for run in runs[:verdicts]), *[*last_of_day.values()][:verdicts]}
     retained = [run for run in runs if run.id in retained_ids]
-    keep_in_full = turning_points(reversed(retained))
+    keep_in_full = find_regression_boundaries(reversed(retained))
     return [run.id for run in runs if run.id not in retained_ids], [
         run.id for run in retained[evidence:] if run.id not in keep_in_full
     ]
 
 
-def turning_points(runs: Iterable[PastRun]) -> set[str]:
+def find_regression_boundaries(runs: Iterable[PastRun]) -> set[str]:
     """Return the ids of the runs in which a scenario started failing, or last passed before that.
 
     ``runs`` must be oldest first. Interrupted runs and runs with an injected fault are ignored.
@@ -90,7 +90,7 @@ def _keep_verdicts(folder: Path, also_keep: Sequence[str]) -> None:
     ):
         return
     if not history.has_current_results(folder):
-        results = json.dumps(history.document(folder), indent=1, ensure_ascii=False)
+        results = json.dumps(history.load_results(folder), indent=1, ensure_ascii=False)
         atomic.write(folder / store.RESULTS_FILE, results.encode("utf-8", "backslashreplace"))
     for path in others:
         if path.is_dir():
@@ -109,7 +109,7 @@ def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]
     new: list[str] = []
     known: list[str] = []
     for folder in _find_run_folders(places):
-        document = history.document(folder)
+        document = history.load_results(folder)
         name = str(document.get("run_id"))
         try:
             target = store.run_folder(out, name)
@@ -118,7 +118,7 @@ def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]
         if name in new or name in known:
             continue
         if target in store.list_saved_runs(out):
-            if history.document(target).get("cluster") != document.get("cluster"):
+            if history.load_results(target).get("cluster") != document.get("cluster"):
                 raise store.UnreadableRun(f"{folder} has the same id as a run of another cluster, {target}.")
             known.append(name)
             continue

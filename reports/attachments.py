@@ -13,7 +13,7 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
 from clusterspec.reports.model import Attachment, Scenario
 
-INLINE = 2 * 1024
+INLINE_LIMIT = 2 * 1024
 """Maximum length, in characters, of a text that is stored inside ``run.json``."""
 TEXT_LIMIT = 256 * 1024
 BINARY_LIMIT = 4 * 1024 * 1024
@@ -34,7 +34,7 @@ _SUFFIXES = {
 }
 
 
-class Evidence:
+class AttachmentWriter:
     """Writes attachments below one run's folder.
 
     Several processes can write to the same run at once, if the evidence of one scenario comes from one process.
@@ -71,15 +71,15 @@ class Evidence:
         notes = [] if valid else ["The attachment is not valid UTF-8; invalid bytes are written as \\xff."]
         notes += [truncation_note] if truncation_note else []
         attachment = replace(attachment, note=" ".join(notes))
-        if len(stored_text) <= INLINE:
+        if len(stored_text) <= INLINE_LIMIT:
             return replace(attachment, text=stored_text)
         return self._write(attachment, scenario_id, stored_text.encode("utf-8", "backslashreplace"))
 
     def _keep_bytes(self, attachment: Attachment, scenario_id: str, content: bytes) -> Attachment:
         if len(content) > BINARY_LIMIT:
-            limit = text.size(BINARY_LIMIT)
+            limit = text.format_size(BINARY_LIMIT)
             return replace(
-                attachment, note=f"Not kept: {text.size(len(content))} exceeds the limit of {limit}."
+                attachment, note=f"Not kept: {text.format_size(len(content))} exceeds the limit of {limit}."
             )
         try:
             content = redact_content(content, attachment.media_type, self._redactor)
@@ -96,9 +96,9 @@ class Evidence:
     def _write(self, attachment: Attachment, scenario_id: str, content: bytes) -> Attachment:
         total_bytes = self._bytes_by_scenario.get(scenario_id, 0) + len(content)
         if total_bytes > SCENARIO_LIMIT:
-            limit = text.size(SCENARIO_LIMIT)
+            limit = text.format_size(SCENARIO_LIMIT)
             return replace(attachment, note=f"Not kept: the evidence of this scenario has reached {limit}.")
-        path = Path("evidence") / text.slug(scenario_id) / self._file_name(attachment)
+        path = Path("evidence") / text.make_slug(scenario_id) / self._file_name(attachment)
         try:
             store.write(self._folder / path, content, self._redactor, lambda: [scenario_id])
         except store.SecretFound as leak:
@@ -120,9 +120,7 @@ class Evidence:
             if suffix
             else _SUFFIXES.get(attachment.media_type, ".txt" if is_text(attachment.media_type) else "")
         )
-        return (
-            f"{next(self._number):03d}-{text.slug(attachment.name.removesuffix(ending), 40)}{ending.lower()}"
-        )
+        return f"{next(self._number):03d}-{text.make_slug(attachment.name.removesuffix(ending), 40)}{ending.lower()}"
 
 
 def redact_content(content: bytes, media_type: str, redactor: Redactor) -> bytes:
@@ -143,7 +141,7 @@ def is_text(media_type: str) -> bool:
     return _TEXT_TYPES.fullmatch(media_type.partition(";")[0].strip().lower()) is not None
 
 
-def content(folder: Path, attachment: Attachment) -> bytes | None:
+def read_content(folder: Path, attachment: Attachment) -> bytes | None:
     """The content of an attachment; None if it was withheld, is gone, or lies outside the run's folder."""
     if not attachment.path:
         return attachment.text.encode("utf-8", "backslashreplace") if attachment.text else None

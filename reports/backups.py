@@ -10,16 +10,16 @@ from typing import Any
 
 from clusterspec.reports.model import Run, Verdict
 
-OBSERVATION = "the claims and databases, with their backups"
+TABLE_OBSERVATION = "the claims and databases, with their backups"
 """Name of the observation whose fact is a JSON list of `health.backups.table.Row`."""
-PROVEN = "the restore is proven"
+RESTORE_PASSED_OBSERVATION = "the restore is proven"
 """Name of a passed restore test's observation.
 
 Its fact has ``seconds`` and ``data``, a list of entries like "PersistentVolumeClaim wiki/data".
 """
 
 
-def rows(run: Run) -> list[dict[str, Any]]:
+def build_rows(run: Run) -> list[dict[str, Any]]:
     """Return the table rows, failing ones first. The list is empty if the backup scenario did not run.
 
     Restore tests of this run are included, even if they passed after the rows were recorded.
@@ -29,7 +29,7 @@ def rows(run: Run) -> list[dict[str, Any]]:
         observation.fact
         for step in steps
         for observation in step.observations
-        if observation.what == OBSERVATION
+        if observation.what == TABLE_OBSERVATION
     )
     recorded_rows: list[dict[str, Any]] = next(facts, None) or []
     restores = {
@@ -37,7 +37,7 @@ def rows(run: Run) -> list[dict[str, Any]]:
         for scenario in run.scenarios
         if scenario.verdict is Verdict.PASS
         for observation in scenario.observations
-        if observation.what == PROVEN
+        if observation.what == RESTORE_PASSED_OBSERVATION
         for data in observation.fact["data"]
     }
     updated_rows = (

@@ -12,7 +12,7 @@ from typing import Any
 
 from clusterspec.reports import folding
 from clusterspec.reports.console import shorten_message
-from clusterspec.reports.digest import Digest, Entry
+from clusterspec.reports.digest import Digest, DigestEntry
 
 SCHEMA_FILE = Path(__file__).with_name("brief.schema.json")
 VERSION = 1
@@ -21,7 +21,7 @@ _MAX_GAPS = 8
 _MAX_REASON_LENGTH = 160
 
 
-def document(run_digest: Digest) -> dict[str, Any]:
+def build_document(run_digest: Digest) -> dict[str, Any]:
     """Return the digest as JSON values. Entries omit keys whose values are empty or false."""
     gaps = run_digest.not_judged[:_MAX_GAPS]
     omitted_count = sum(gap.count for gap in run_digest.not_judged[_MAX_GAPS:])
@@ -30,7 +30,7 @@ def document(run_digest: Digest) -> dict[str, Any]:
         "cluster": run_digest.place,
         "verdict": run_digest.colour,
         "headline": run_digest.headline,
-        **({"reasons": reasons} if (reasons := folding.counts(run_digest.problems)) else {}),
+        **({"reasons": reasons} if (reasons := folding.count_by_reason(run_digest.problems)) else {}),
         "problems": [_encode_entry(entry) for entry in run_digest.problems],
         "undecided": [
             *map(_encode_entry, run_digest.unobserved),
@@ -47,7 +47,7 @@ def document(run_digest: Digest) -> dict[str, Any]:
     }
 
 
-def _encode_entry(entry: Entry) -> dict[str, Any]:
+def _encode_entry(entry: DigestEntry) -> dict[str, Any]:
     cause = entry.cause
     observations = entry.observations if cause.suspect else entry.observations[:_MAX_LIST_ITEMS]
     fields = {

@@ -12,14 +12,14 @@ from typing import cast
 
 from clusterspec.findings import catalogue
 from clusterspec.findings.finding import Evidence, Finding
-from clusterspec.findings.path import WORKLOADS, Link, Symptom
+from clusterspec.findings.path import WORKLOAD_KINDS, Link, Symptom
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Cause, Hop
 
 _DETAIL_OF_A_WORKLOAD = re.compile(r"(0|[1-9][0-9]*) ready(?:; (.+))?")  # 0 ready; CrashLoopBackOff
 
 
-def cause_of(finding: Finding, accepted: str = "") -> Cause:
+def finding_to_cause(finding: Finding, accepted: str = "") -> Cause:
     """Convert a finding to its stored form. ``accepted`` is the reason and expiry of its acceptance, if any."""
     rule = finding.rule.reason if finding.rule else finding.reason
     return Cause(
@@ -32,7 +32,7 @@ def cause_of(finding: Finding, accepted: str = "") -> Cause:
         slug=finding.slug,
         change=finding.change,
         affects=tuple(map(str, finding.affects)),
-        path=tuple(map(hop_of, finding.path)),
+        path=tuple(map(link_to_hop, finding.path)),
         warning=finding.warning,
         latent=finding.latent,
         since=finding.since,
@@ -44,7 +44,7 @@ def cause_of(finding: Finding, accepted: str = "") -> Cause:
     )
 
 
-def finding_of(cause: Cause) -> Finding:
+def cause_to_finding(cause: Cause) -> Finding:
     """Convert a stored cause back to a finding."""
     return Finding(
         Ref.read(cause.object),
@@ -52,7 +52,7 @@ def finding_of(cause: Cause) -> Finding:
         cause.message,
         cause.remediation,
         tuple(Evidence("", quote) for quote in cause.evidence),
-        rule=catalogue.rule_of(cause.rule or cause.reason),
+        rule=catalogue.find_rule(cause.rule or cause.reason),
         level="warning" if cause.warning else "problem",
         suspect=cause.suspect,
         latent=cause.latent,
@@ -61,13 +61,13 @@ def finding_of(cause: Cause) -> Finding:
         effects=cause.effects,
         slug=cause.slug,
         change=cause.change,
-        path=tuple(map(link_of, cause.path)),
+        path=tuple(map(hop_to_link, cause.path)),
         symptom=cast("Symptom", cause.symptom),
         hosts=cause.hosts,
     )
 
 
-def hop_of(link: Link) -> Hop:
+def link_to_hop(link: Link) -> Hop:
     """Convert a link of a dependency path to its stored form."""
     if link.ready is None:
         return Hop(str(link.subject), link.state, str(link.note))
@@ -75,17 +75,17 @@ def hop_of(link: Link) -> Hop:
     return Hop(str(link.subject), link.state, detail, link.ready, link.note)
 
 
-def link_of(hop: Hop) -> Link:
+def hop_to_link(hop: Hop) -> Link:
     """Convert a stored hop back to a link of a dependency path."""
     subject = Ref.read(hop.name)
     if hop.ready is not None:
         return Link(subject, hop.state, hop.reason, hop.ready)
     # Earlier releases stored the number of ready pods only as part of the `detail` text.
-    if subject.kind in WORKLOADS and (detail := _DETAIL_OF_A_WORKLOAD.fullmatch(hop.detail)):
+    if subject.kind in WORKLOAD_KINDS and (detail := _DETAIL_OF_A_WORKLOAD.fullmatch(hop.detail)):
         return Link(subject, hop.state, detail[2] or "", int(detail[1]))
     return Link(subject, hop.state, hop.detail)
 
 
-def headline(finding: Finding) -> str:
+def format_headline(finding: Finding) -> str:
     """Return a finding in one line, as a report prints it."""
-    return cause_of(finding).headline
+    return finding_to_cause(finding).headline

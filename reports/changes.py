@@ -59,7 +59,7 @@ def compare(
     """Compare a run's verdicts (by scenario id) and findings with its history, newest first."""
     runs = tuple(reversed(history))
     recovered = find_flipped(history[0].verdicts, verdicts, green=True) if history else ()
-    baseline = last_green(history)
+    baseline = find_last_passing_run(history)
     previous = next((past for past in history if past.finished), None)
     findings = (
         compare_runs(previous.findings, current_findings, previous.verdicts, verdicts)
@@ -90,7 +90,7 @@ def compare_run_findings(then: PastRun, now: PastRun) -> FindingComparison[RunFi
     return compare_runs(then.findings, now.findings, then.verdicts, now.verdicts)
 
 
-def last_green(history: Sequence[PastRun]) -> PastRun | None:
+def find_last_passing_run(history: Sequence[PastRun]) -> PastRun | None:
     """The newest full run that was green; the history is newest first."""
     return next((past for past in history if past.green and not past.selection), None)
 

@@ -22,7 +22,7 @@ TITLES = {
 _LAST = "planned"
 
 
-def key(chapter: str) -> str:
+def normalize_name(chapter: str) -> str:
     """Normalise a category name to lower case with hyphens."""
     return chapter.strip().lower().replace(" ", "-") or "other"
 

@@ -14,9 +14,9 @@ from clusterspec.reports import chapters, results, timeline, trends
 from clusterspec.reports.model import RED, Run, Scenario, Verdict
 from clusterspec.reports.past import PastRun
 
-SHOWN = 90
+MAX_RUNS = 90
 """Maximum number of runs in a chart."""
-NARROWEST = 30
+MIN_WIDTH = 30
 """Minimum chart width, in runs. A shorter history is right-aligned."""
 HEIGHT = 10
 """Height of a strip. Failed runs fill it and passed runs are lower, so they differ without colour."""
@@ -35,7 +35,7 @@ _SEVERITY = (
 
 
 @dataclass(frozen=True, slots=True)
-class Strip:
+class VerdictStrip:
     """A row of coloured bars that shows one verdict per run, oldest first.
 
     Attributes:
@@ -52,9 +52,9 @@ class Strip:
     runs: int
 
 
-def strip(verdicts: Sequence[Verdict | None]) -> Strip:
+def strip(verdicts: Sequence[Verdict | None]) -> VerdictStrip:
     """Draw verdicts as a strip. None leaves a gap, and consecutive equal verdicts share one line."""
-    width = max(NARROWEST, len(verdicts))
+    width = max(MIN_WIDTH, len(verdicts))
     paths: dict[Verdict, str] = {}
     x = width - len(verdicts)
     for verdict, group in groupby(verdicts):
@@ -63,7 +63,7 @@ def strip(verdicts: Sequence[Verdict | None]) -> Strip:
             middle = (_BAR_TOP_BY_VERDICT.get(verdict, _NEUTRAL_BAR_TOP) + HEIGHT) / 2
             paths[verdict] = f"{paths.get(verdict, '')}M{x} {middle:g}h{length}"
         x += length
-    return Strip(
+    return VerdictStrip(
         width,
         tuple((verdict.value, path) for verdict, path in paths.items()),
         sum(run_verdict in RED for run_verdict in verdicts),
@@ -71,9 +71,9 @@ def strip(verdicts: Sequence[Verdict | None]) -> Strip:
     )
 
 
-def draw_category_strips(runs: Sequence[PastRun]) -> dict[str, Strip]:
+def draw_category_strips(runs: Sequence[PastRun]) -> dict[str, VerdictStrip]:
     """Return a strip for each category, showing its most severe verdict in each run, oldest first."""
-    worst_per_run = [find_worst_verdicts(past) for past in runs[-SHOWN:]]
+    worst_per_run = [find_worst_verdicts(past) for past in runs[-MAX_RUNS:]]
     return {
         category: strip([run.get(category) for run in worst_per_run])
         for category in dict.fromkeys(chain(*worst_per_run))
@@ -84,7 +84,7 @@ def find_worst_verdicts(run: PastRun) -> dict[str, Verdict]:
     """Return the most severe verdict of each category in a run."""
     by_category: dict[str, Verdict] = {}
     for name, verdict in run.verdicts.items():
-        chapter = chapters.key(run.chapters[name])
+        chapter = chapters.normalize_name(run.chapters[name])
         by_category[chapter] = min(by_category.get(chapter, verdict), verdict, key=_SEVERITY.index)
     return by_category
 
@@ -101,13 +101,13 @@ class ScenarioHistory:
 
     """
 
-    strip: Strip
-    tendency: trends.Tendency
+    strip: VerdictStrip
+    tendency: trends.FailureTrend
     reds: int
     since: str
 
 
-def stories(runs: Sequence[PastRun]) -> dict[str, ScenarioHistory]:
+def build_scenario_histories(runs: Sequence[PastRun]) -> dict[str, ScenarioHistory]:
     """Return the history of each scenario in the latest run, by scenario id.
 
     ``runs`` is oldest first. The result is empty if there is only one run.
@@ -117,11 +117,11 @@ def stories(runs: Sequence[PastRun]) -> dict[str, ScenarioHistory]:
 
 
 def _build_scenario_history(name: str, now: PastRun, history: Sequence[PastRun]) -> ScenarioHistory:
-    recent_runs = (*history[1 - SHOWN :], now)
-    reds = [now, *trends.streak(name, history[::-1])] if now.verdicts[name] in RED else []
+    recent_runs = (*history[1 - MAX_RUNS :], now)
+    reds = [now, *trends.list_failure_streak(name, history[::-1])] if now.verdicts[name] in RED else []
     return ScenarioHistory(
         strip=strip([past.verdicts.get(name) for past in recent_runs]),
-        tendency=trends.tendency_of(name, recent_runs),
+        tendency=trends.classify_scenario_trend(name, recent_runs),
         reds=len(reds),
         since=reds[-1].started if reds else "",
     )
@@ -146,12 +146,12 @@ class Chart:
     slower: bool
 
 
-HIGH = 30
+LINE_CHART_HEIGHT = 30
 _MAX_LIMIT_RATIO = 3.0
 """A limit above this multiple of the longest duration is not drawn, because it would flatten the line."""
 
 
-def chart(
+def draw_line_chart(
     title: str, durations: Sequence[float | None], limit: float = 0.0, scenario: Scenario | None = None
 ) -> Chart:
     """Draw a line chart of durations in seconds, oldest first.
@@ -162,11 +162,11 @@ def chart(
     median, latest = statistics.median(known), known[-1]
     shows_limit = bool(limit) and limit <= max(known) * _MAX_LIMIT_RATIO
     top = max(*known, limit if shows_limit else 0.0, 0.001) * 1.05
-    width = max(NARROWEST, len(durations))
+    width = max(MIN_WIDTH, len(durations))
     path, has_previous_point = "", False
     for x, seconds in enumerate(durations, width - len(durations)):
         if seconds is not None:
-            path += f"{'L' if has_previous_point else 'M'}{x + 0.5:g} {HIGH * (1 - seconds / top):.3g}"
+            path += f"{'L' if has_previous_point else 'M'}{x + 0.5:g} {LINE_CHART_HEIGHT * (1 - seconds / top):.3g}"
         has_previous_point = seconds is not None
     return Chart(
         title=title,
@@ -174,29 +174,29 @@ def chart(
         seconds=latest,
         usually=median,
         limit=limit,
-        limit_at=HIGH * (1 - limit / top) if shows_limit else None,
+        limit_at=LINE_CHART_HEIGHT * (1 - limit / top) if shows_limit else None,
         path=path,
         width=width,
         slower=trends.is_slower(median, latest),
     )
 
 
-def durations(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]]:
+def draw_duration_charts(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]]:
     """Return titled groups of charts for the slowest parts of ``run``, which is the last of ``runs``."""
 
     def chart_measurement(
         name: str, title: str, limit: float = 0.0, scenario: Scenario | None = None
     ) -> Chart:
-        return chart(title, [past.measured.get(name) for past in runs], limit, scenario)
+        return draw_line_chart(title, [past.measured.get(name) for past in runs], limit, scenario)
 
-    builds = timeline.builds(run.phases)
+    builds = timeline.lay_out_builds(run.phases)
     first_build_phases = sorted(
         (phase for phase in run.phases if builds and phase.build == builds[0].name),
         key=lambda phase: -phase.seconds,
     )
     passed = [scenario for scenario in run.scenarios if scenario.verdict is Verdict.PASS]
     slowest = sorted(passed, key=lambda scenario: -scenario.seconds)[:_MAX_CHARTS]
-    waits = [(scenario, *measure) for scenario in passed for measure in results.measures(scenario)]
+    waits = [(scenario, *measure) for scenario in passed for measure in results.iter_wait_times(scenario)]
     waits_with_timeout = sorted((wait for wait in waits if wait[3]), key=lambda wait: -wait[2] / wait[3])
     waits_without_timeout = sorted((wait for wait in waits if not wait[3]), key=lambda wait: -wait[2])
     groups = [
@@ -213,7 +213,9 @@ def durations(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]
         (
             "Slowest scenarios",
             [
-                chart(scenario.name, [run.durations.get(scenario.id) for run in runs], scenario=scenario)
+                draw_line_chart(
+                    scenario.name, [run.durations.get(scenario.id) for run in runs], scenario=scenario
+                )
                 for scenario in slowest
             ],
         ),

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from clusterspec.reports import backups, folding, pages
-from clusterspec.reports.digest import Digest, digest
+from clusterspec.reports.digest import Digest, build_digest
 from clusterspec.reports.model import Application, Run
 from clusterspec.reports.run_evaluation import RunEvaluation
 
@@ -38,8 +38,8 @@ class _Namespace:
 
 def render(run: Run, judged: RunEvaluation) -> str:
     """Return the HTML page for a run and its evaluation (``judged``)."""
-    run_digest = digest(run, judged)
-    return pages.template("check.html").render(
+    run_digest = build_digest(run, judged)
+    return pages.load_template("check.html").render(
         run=run,
         judged=judged,
         digest=run_digest,
@@ -48,8 +48,8 @@ def render(run: Run, judged: RunEvaluation) -> str:
         looks=defaultdict(lambda: "unsupported", _VERDICT_STYLES),
         states=_count_states(run.applications),
         groups=_group_by_namespace(run.applications),
-        data=backups.rows(run),
-        style=pages.style("shared", "style", "causes", "digest"),
+        data=backups.build_rows(run),
+        style=pages.load_styles("shared", "style", "causes", "digest"),
     )
 
 
@@ -57,7 +57,7 @@ def _build_anchors(run_digest: Digest) -> dict[tuple[str, str], str]:
     return {
         (entry.cause.object, entry.cause.reason): f"{section}-{number}"
         for section, entries in (("warnings", run_digest.warnings), ("problems", run_digest.problems))
-        for number, entry in enumerate(folding.sample_by_reason(entries, pages.MOST_ENTRIES), start=1)
+        for number, entry in enumerate(folding.sample_by_reason(entries, pages.MAX_ENTRIES), start=1)
     }
 
 

@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from pydantic import TypeAdapter, ValidationError
 
 from clusterspec.reports.model import SCHEMA, Run
-from clusterspec.state.formats import KEY, Format, Unreadable
+from clusterspec.state.formats import VERSION_KEY, Format, Unreadable
 
 T = TypeVar("T")
 FORMAT = Format("run", SCHEMA)
@@ -64,9 +64,9 @@ def from_json(kind: type[T], data: object) -> T:
 def _require_version(document: str | bytes) -> None:
     """Raise Malformed if the run has a newer schema, which explains more than a field error would."""
     try:
-        version = json.loads(document)[KEY]
+        version = json.loads(document)[VERSION_KEY]
         if type(version) is int:
-            FORMAT.current({KEY: version})
+            FORMAT.current({VERSION_KEY: version})
     except Unreadable as error:
         raise Malformed(f"the run{str(error).removeprefix('it')}") from None
     except (ValueError, LookupError, TypeError):

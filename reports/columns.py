@@ -43,7 +43,7 @@ class Row:
     notes: Sequence[str] = ()
 
 
-def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[str]:
+def format_table(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[str]:
     """Format a table without its empty columns. If it is too wide, drop spare columns, then wrap cells."""
     if not rows:
         return []
@@ -79,7 +79,7 @@ def lines(columns: Sequence[Column], rows: Sequence[Row], style: Style) -> list[
 
 
 def _normalize_cell(words: str) -> str:
-    return _SPACE_BEFORE_TIME_UNIT.sub(_NO_BREAK, " ".join(text.clean(words).split()))
+    return _SPACE_BEFORE_TIME_UNIT.sub(_NO_BREAK, " ".join(text.sanitize_text(words).split()))
 
 
 def _measure_overflow(widths: Mapping[int, int], style: Style) -> int:

@@ -20,9 +20,9 @@ from clusterspec import text
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import folding
-from clusterspec.reports.causes import cause_of
-from clusterspec.reports.digest import Digest, Entry, Step
-from clusterspec.reports.findings import CHANGED
+from clusterspec.reports.causes import finding_to_cause
+from clusterspec.reports.digest import Digest, DigestEntry, NextStep
+from clusterspec.reports.findings import CHANGED_REASON
 from clusterspec.reports.model import Cause, NotJudged
 
 _STYLES = {
@@ -71,7 +71,7 @@ class Style:
 
     def colorize(self, words: str, style: str) -> str:
         """Colour a text, after removing control characters so that cluster data cannot control the terminal."""
-        words = text.clean(words)
+        words = text.sanitize_text(words)
         return f"\x1b[{_STYLES[style]}m{words}\x1b[0m" if self.colours and style and words else words
 
     def paragraph(self, words: str, style: str = "", first: str = "  ", further: str = "  ") -> Iterator[str]:
@@ -79,7 +79,7 @@ class Style:
 
         ``first`` is the prefix of the first line, and ``further`` is the prefix of all other lines.
         """
-        words = " ".join(text.clean(words).split())
+        words = " ".join(text.sanitize_text(words).split())
         if not self.width:
             yield self.colorize(f"{first}{words}", style)
             return
@@ -100,7 +100,7 @@ class Style:
         """Join already coloured texts with the separator ``gap``, starting a new line when one is full."""
         line = parts[0]
         for part in filter(None, parts[1:]):
-            if self.width and len(text.clean(f"{line}{gap}{part}")) > self.width:
+            if self.width and len(text.sanitize_text(f"{line}{gap}{part}")) > self.width:
                 yield line
                 line = f"  {part}"
             else:
@@ -112,11 +112,11 @@ class Style:
 
         ``place`` names what was checked, such as the cluster, and ``words`` is the result.
         """
-        first, *further = self.paragraph(words, "", f"{text.clean(place)}: ")
-        yield f"{self.colorize(place, 'bold')}: {self.colorize(first[len(text.clean(place)) + 2 :], colour)}"
+        first, *further = self.paragraph(words, "", f"{text.sanitize_text(place)}: ")
+        yield f"{self.colorize(place, 'bold')}: {self.colorize(first[len(text.sanitize_text(place)) + 2 :], colour)}"
         yield from (self.colorize(line, colour) for line in further)
 
-    def next_step(self, step: Step, indent: str = "  ") -> Iterator[str]:
+    def next_step(self, step: NextStep, indent: str = "  ") -> Iterator[str]:
         """Yield the lines of advice. A command is never wrapped, so that it can be copied."""
         if step.words:
             yield from self.paragraph(f"Next: {step.words}{':' if step.command else ''}", "", indent)
@@ -136,7 +136,7 @@ class Style:
             )
 
 
-def lines(
+def format_digest(
     run_digest: Digest, style: Style, now: datetime | None = None, *, scenarios: bool = False
 ) -> list[str]:
     """Format a digest. ``now`` is the reference time; ``scenarios`` lists each cause's failed scenarios."""
@@ -172,13 +172,13 @@ def format_findings(
     """Format all findings in full, for a command that has no ``-v``."""
     writer = _Writer(style, now or datetime.now(UTC), scenarios=False, uncut=True)
     return join_blocks(
-        writer.entry(Entry(cause_of(finding), ()), kind, colour)
+        writer.entry(DigestEntry(finding_to_cause(finding), ()), kind, colour)
         for findings, kind, colour in ((problems, "problem", "red"), (warnings, "warning", "yellow"))
         for finding in findings
     )
 
 
-def format_problem(entry: Entry) -> list[str]:
+def format_problem(entry: DigestEntry) -> list[str]:
     """Return the plain lines of one problem."""
     return next(_Writer(Style(), datetime.now(UTC), scenarios=False).entries([entry], "problem", "red"))
 
@@ -187,9 +187,9 @@ def _choose_colour(run_digest: Digest) -> str:
     return "yellow" if run_digest.colour == "green" and run_digest.warnings else run_digest.colour
 
 
-def since(stamp: str, now: datetime) -> str:
+def format_since(stamp: str, now: datetime) -> str:
     """Return "since 14:02" in local time, with the date if that was not within a day; "" without a time."""
-    began = text.moment(stamp)
+    began = text.parse_utc_time(stamp)
     if began is None or began.year < 2000:  # noqa: PLR2004 - controllers write the year 1970 for "never"
         return ""
     recent = timedelta(0) <= now - began < timedelta(days=1)
@@ -214,12 +214,12 @@ class _Writer:
         self.scenarios = scenarios
         self.marks = _MARKS if style.unicode else _ASCII_MARKS
 
-    def counts(self, entries: Sequence[Entry], kind: str, colour: str) -> Iterator[str]:
-        counts = [f"{count:,} {reason}" for reason, count in folding.counts(entries).items()]
+    def counts(self, entries: Sequence[DigestEntry], kind: str, colour: str) -> Iterator[str]:
+        counts = [f"{count:,} {reason}" for reason, count in folding.count_by_reason(entries).items()]
         if counts:
             yield from self.style.paragraph(", ".join(counts), colour, f"{self.marks[kind]} ")
 
-    def entries(self, entries: Sequence[Entry], kind: str, colour: str) -> Iterator[list[str]]:
+    def entries(self, entries: Sequence[DigestEntry], kind: str, colour: str) -> Iterator[list[str]]:
         groups = [[entry] for entry in entries] if self.style.verbose else folding.group_similar(entries)
         duplicates = {id(first): others for first, *others in groups}
         visible = folding.sample_by_reason(
@@ -230,14 +230,14 @@ class _Writer:
         if rest := len(entries) - sum(1 + len(duplicates[id(entry)]) for entry in visible):
             yield [self.style.colorize(f"{self.marks[kind]} and {rest:,} more (use -v to list them)", colour)]
 
-    def entry(self, entry: Entry, kind: str, colour: str) -> list[str]:
+    def entry(self, entry: DigestEntry, kind: str, colour: str) -> list[str]:
         return [
             *self._format_observations(entry),
             *self._format_heading(entry, kind, colour),
             *self._format_body(entry),
         ]
 
-    def _format_observations(self, entry: Entry) -> Iterator[str]:
+    def _format_observations(self, entry: DigestEntry) -> Iterator[str]:
         observations = entry.observations
         # An unconfirmed cause may be unrelated to the failures listed under it, so show all of them.
         limit = len(observations) if self.uncut or entry.cause.suspect else _NAMES_SHOWN
@@ -248,7 +248,7 @@ class _Writer:
         if len(observations) > limit:
             yield f"Failed: {len(observations) - limit:,} more (use -v to list them)"
 
-    def _format_duplicates(self, others: Sequence[Entry]) -> Iterator[str]:
+    def _format_duplicates(self, others: Sequence[DigestEntry]) -> Iterator[str]:
         if not others:
             return
         objects = text.join_with_and([entry.cause.object for entry in others], _NAMES_SHOWN + 1)
@@ -258,9 +258,9 @@ class _Writer:
                 f"Also down: {text.join_with_and(hosts, _NAMES_SHOWN + 1)}", "red"
             )
 
-    def _format_heading(self, entry: Entry, kind: str, colour: str) -> Iterator[str]:
+    def _format_heading(self, entry: DigestEntry, kind: str, colour: str) -> Iterator[str]:
         style, cause, mark = self.style, entry.cause, f"{self.marks[kind]} "
-        when = since(cause.since, self.now)
+        when = format_since(cause.since, self.now)
         if not cause.object:
             title = entry.root.results[0].scenario.name if entry.root and len(entry.scenarios) == 1 else ""
             yield from style.paragraph(
@@ -285,12 +285,12 @@ class _Writer:
         reason, remark = style.colorize(entry.reason, "bold"), f"({', '.join(remarks)})" if remarks else ""
         yield from style.side_by_side((subject, reason, style.colorize(remark, "dim")), "  ")
 
-    def _format_body(self, entry: Entry) -> Iterator[str]:
+    def _format_body(self, entry: DigestEntry) -> Iterator[str]:
         style, cause = self.style, entry.cause
         if locations := entry.places:
             yield from self._format_locations(locations)
         elif cause.message:
-            is_whole = self.uncut or cause.reason == CHANGED
+            is_whole = self.uncut or cause.reason == CHANGED_REASON
             yield from style.paragraph(cause.message if is_whole else shorten_message(cause.message))
         if style.verbose and not locations:
             yield from self._format_evidence(entry)
@@ -319,7 +319,7 @@ class _Writer:
         if len(locations) > len(visible):
             yield f"  and {len(locations) - len(visible):,} more (use -v to list them)"
 
-    def _format_evidence(self, entry: Entry) -> Iterator[str]:
+    def _format_evidence(self, entry: DigestEntry) -> Iterator[str]:
         style, cause = self.style, entry.cause
         if len(cause.path) > 1:
             hops = (f"{hop.name} [{hop.state}]" if hop.state != "ok" else hop.name for hop in cause.path)

@@ -18,10 +18,15 @@ from dataclasses import dataclass, replace
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import pins
-from clusterspec.reports.findings import identity
+from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
-from clusterspec.reports.roots import Root, find_unrelated_problems, list_run_reasons, roots
-from clusterspec.reports.run_evaluation import NOTHING_PASSED, PROFILES, TIERS, Result, RunEvaluation
+from clusterspec.reports.roots import (
+    RootCause,
+    find_unrelated_problems,
+    group_by_root_cause,
+    list_run_reasons,
+)
+from clusterspec.reports.run_evaluation import NOTHING_PASSED, PROFILES, TIERS, RunEvaluation, ScenarioResult
 
 _NOUNS_SHOWN = 12
 # Find out why it is not renewed: `kubectl -n shop describe certificate/web`
@@ -34,14 +39,14 @@ _LOGIN_FAILURES = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class NextStep:
     """The next step for the user: a description, a command, or both."""
 
     words: str = ""
     command: str = ""
 
     @classmethod
-    def from_remediation(cls, remediation: str) -> Step:
+    def from_remediation(cls, remediation: str) -> NextStep:
         """Split a remediation whose command stands in backticks at its end."""
         match = _COMMAND_AT_THE_END.fullmatch(remediation.strip())
         return cls(match["words"], match["command"]) if match else cls(remediation.strip())
@@ -54,7 +59,7 @@ class Step:
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class DigestEntry:
     """One problem, one warning, or one reason why nothing could be observed.
 
     Attributes:
@@ -68,7 +73,7 @@ class Entry:
 
     cause: Cause
     scenarios: tuple[str, ...]
-    root: Root | None = None
+    root: RootCause | None = None
     is_new: bool = False
 
     @property
@@ -88,9 +93,9 @@ class Entry:
         return self.root.observations if self.root else ()
 
     @property
-    def step(self) -> Step:
+    def step(self) -> NextStep:
         """The remediation, split into a description and a command."""
-        return Step.from_remediation(self.cause.remediation)
+        return NextStep.from_remediation(self.cause.remediation)
 
     @property
     def places(self) -> list[str]:
@@ -145,10 +150,10 @@ class Digest:
 
     place: str
     colour: str
-    problems: tuple[Entry, ...]
-    unobserved: tuple[Entry, ...]
+    problems: tuple[DigestEntry, ...]
+    unobserved: tuple[DigestEntry, ...]
     flaws: tuple[str, ...]
-    warnings: tuple[Entry, ...]
+    warnings: tuple[DigestEntry, ...]
     gaps: tuple[NotJudged, ...]
     unsupported: tuple[NotJudged, ...]
     accepted: tuple[Cause, ...]
@@ -174,12 +179,14 @@ class Digest:
         return "; ".join(filter(None, (", ".join(parts), self.to_pin)))
 
 
-def digest(run: Run, judged: RunEvaluation) -> Digest:
+def build_digest(run: Run, judged: RunEvaluation) -> Digest:
     """Build the digest of an evaluated run."""
-    root_causes = roots(run, judged)
+    root_causes = group_by_root_cause(run, judged)
     compared = judged.changes.findings
-    new = {identity(finding) for finding in compared.new if compared.still_there}
-    entries = [replace(entry, is_new=identity(entry.cause) in new) for entry in map(_make_entry, root_causes)]
+    new = {get_finding_key(finding) for finding in compared.new if compared.still_there}
+    entries = [
+        replace(entry, is_new=get_finding_key(entry.cause) in new) for entry in map(_make_entry, root_causes)
+    ]
     problems = [entry for entry in entries if _has_failed(entry)]
     return Digest(
         place=_describe_cluster(run),
@@ -221,11 +228,11 @@ def _choose_colour(run: Run, judged: RunEvaluation) -> str:
     return "unknown" if (undecided or run.kind == CHECK) and not judged.counts[Verdict.FAIL] else "red"
 
 
-def _make_entry(root: Root) -> Entry:
+def _make_entry(root: RootCause) -> DigestEntry:
     scenarios = tuple(result.scenario.id for result in root.results)
     remediation = root.incident.cure if root.incident else ""
     if root.cause is None:
-        return Entry(Cause("", "", root.title, remediation), scenarios, root)
+        return DigestEntry(Cause("", "", root.title, remediation), scenarios, root)
     occurrences = [
         cause
         for result in root.results
@@ -238,37 +245,37 @@ def _make_entry(root: Root) -> Entry:
         effects=tuple(dict.fromkeys(effect for cause in occurrences for effect in cause.effects)),
         latent=all(cause.latent for cause in occurrences or [root.cause]),
     )
-    return Entry(cause, scenarios, root)
+    return DigestEntry(cause, scenarios, root)
 
 
-def _has_failed(entry: Entry) -> bool:
+def _has_failed(entry: DigestEntry) -> bool:
     """Return whether an entry is a problem: it failed a scenario, or is a confirmed cause."""
     results = entry.root.results if entry.root else ()
     confirmed = bool(entry.cause.object) and not entry.cause.suspect
     return confirmed or any(result.verdict is Verdict.FAIL for result in results)
 
 
-def _rank_severity(entry: Entry) -> tuple[bool, ...]:
+def _rank_severity(entry: DigestEntry) -> tuple[bool, ...]:
     """Return a severity sort key. Ties keep their order, so causes that explain more scenarios come first."""
     cause = entry.cause
     return not cause.affects, not cause.object, cause.blamed, cause.warning, cause.latent, cause.suspect
 
 
-def _collect_warnings(judged: RunEvaluation, root_causes: Sequence[Root]) -> tuple[Entry, ...]:
+def _collect_warnings(judged: RunEvaluation, root_causes: Sequence[RootCause]) -> tuple[DigestEntry, ...]:
     problems = {(root.cause.object, root.cause.reason) for root in root_causes if root.cause}
-    entries: dict[tuple[str, str], Entry] = {}
+    entries: dict[tuple[str, str], DigestEntry] = {}
     for scenario in (result.scenario for result in judged.results):
         for cause in scenario.warnings:
-            earlier = entries.get((cause.object, cause.reason), Entry(cause, ()))
+            earlier = entries.get((cause.object, cause.reason), DigestEntry(cause, ()))
             entries[cause.object, cause.reason] = replace(
                 earlier, scenarios=(*earlier.scenarios, scenario.id)
             )
     for cause in find_unrelated_problems(judged, root_causes):
-        entries.setdefault((cause.object, cause.reason), Entry(cause, ()))
+        entries.setdefault((cause.object, cause.reason), DigestEntry(cause, ()))
     return _newest_first([entry for key, entry in entries.items() if key not in problems])
 
 
-def _newest_first(entries: Sequence[Entry]) -> tuple[Entry, ...]:
+def _newest_first(entries: Sequence[DigestEntry]) -> tuple[DigestEntry, ...]:
     """Sort entries newest first, since old warnings are less urgent. Undated entries count as newest."""
     newest = max((entry.cause.since for entry in entries), default="")
     return tuple(sorted(entries, key=lambda entry: entry.cause.since or newest, reverse=True))
@@ -283,7 +290,7 @@ def _collect_gaps(judged: RunEvaluation) -> Iterator[NotJudged]:
     yield from widest.values()
 
 
-def group_unsupported(results: Sequence[Result]) -> Iterator[NotJudged]:
+def group_unsupported(results: Sequence[ScenarioResult]) -> Iterator[NotJudged]:
     """Group unsupported scenarios by reason.
 
     Reasons such as "the cluster has no X" and "the cluster has no Y" are merged into one. Partly checked scenarios

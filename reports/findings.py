@@ -10,18 +10,18 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, Protocol, TypeVar
 
-from clusterspec.findings.catalogue import former_reasons
+from clusterspec.findings.catalogue import list_former_reasons
 from clusterspec.reports.model import Cause, Verdict
-from clusterspec.reports.scenario_result import Result
+from clusterspec.reports.scenario_result import ScenarioResult
 
-CHANGED = "Changed"
+CHANGED_REASON = "Changed"
 """The reason given to an object that is a possible cause only because it changed recently."""
 # Objects created by a scenario have the run id in their name.
 _RUN_SPECIFIC_NAME = re.compile(r"clusterspec-[0-9a-f]{8}(?:-[\w-]+)?")
 _DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
 
 
-class Named(Protocol):
+class FindingLike(Protocol):
     """A finding or a cause."""
 
     @property
@@ -34,7 +34,7 @@ class Named(Protocol):
         ...
 
 
-T = TypeVar("T", bound=Named)
+T = TypeVar("T", bound=FindingLike)
 
 
 @dataclass(frozen=True)
@@ -62,25 +62,25 @@ class RunFinding:
         return f"{self.object}: {self.reason}"
 
 
-def identity(finding: Named) -> tuple[str, str]:
+def get_finding_key(finding: FindingLike) -> tuple[str, str]:
     """Return the key that identifies a finding across runs."""
     return _RUN_SPECIFIC_NAME.sub("clusterspec-*", str(finding.object)), finding.reason
 
 
-def identities(finding: Named) -> set[tuple[str, str]]:
+def get_finding_keys(finding: FindingLike) -> set[tuple[str, str]]:
     """Return all keys of a finding, including its rule's names in earlier releases."""
-    subject, reason = identity(finding)
-    return {(subject, name) for name in (reason, *former_reasons(reason))}
+    subject, reason = get_finding_key(finding)
+    return {(subject, name) for name in (reason, *list_former_reasons(reason))}
 
 
-def is_among(finding: Named, earlier: Iterable[Named]) -> bool:
+def is_among(finding: FindingLike, earlier: Iterable[FindingLike]) -> bool:
     """Return whether ``earlier`` contains this finding, also under a former name of its rule."""
-    return not identities(finding).isdisjoint(map(identity, earlier))
+    return not get_finding_keys(finding).isdisjoint(map(get_finding_key, earlier))
 
 
 def compare_findings(before: Iterable[T], after: Iterable[T]) -> FindingComparison[T]:
     """Classify the findings of two snapshots, matching them by object and reason."""
-    old, new = ({identity(finding): finding for finding in side} for side in (before, after))
+    old, new = ({get_finding_key(finding): finding for finding in side} for side in (before, after))
     old = {_find_current_key(key, new): finding for key, finding in old.items()}
     return FindingComparison(
         new=tuple(finding for key, finding in new.items() if key not in old),
@@ -89,12 +89,12 @@ def compare_findings(before: Iterable[T], after: Iterable[T]) -> FindingComparis
     )
 
 
-def _find_current_key(old: tuple[str, str], new: Mapping[tuple[str, str], Named]) -> tuple[str, str]:
+def _find_current_key(old: tuple[str, str], new: Mapping[tuple[str, str], FindingLike]) -> tuple[str, str]:
     same_object = () if old in new else (key for key in new if key[0] == old[0])
-    return next((key for key in same_object if old in identities(new[key])), old)
+    return next((key for key in same_object if old in get_finding_keys(new[key])), old)
 
 
-def extract_from_results(results: Iterable[Result]) -> tuple[RunFinding, ...]:
+def extract_from_results(results: Iterable[ScenarioResult]) -> tuple[RunFinding, ...]:
     """Return a run's findings: the causes of its failures that are confirmed and not accepted."""
     failed = (result.scenario for result in results if result.verdict is Verdict.FAIL)
     return _deduplicate((scenario.id, cause) for scenario in failed for cause in scenario.diagnosis)
@@ -125,7 +125,7 @@ def _deduplicate(causes: Iterable[tuple[str, Cause]]) -> tuple[RunFinding, ...]:
         # A `suspect` cause is unconfirmed. A `blamed` cause is only the object that the failed step named. Ignore
         # those too, or tracing the same failure to a deeper cause in the next run would look like a fix.
         if not (cause.suspect or cause.blamed or cause.accepted):
-            scenarios.setdefault(identity(cause), {})[scenario] = None
+            scenarios.setdefault(get_finding_key(cause), {})[scenario] = None
     return tuple(RunFinding(*key, tuple(ids)) for key, ids in scenarios.items())
 
 
@@ -162,7 +162,7 @@ def would_have_shown(
     )
 
 
-def document(comparison: FindingComparison[RunFinding]) -> dict[str, list[dict[str, object]]]:
+def encode_comparison(comparison: FindingComparison[RunFinding]) -> dict[str, list[dict[str, object]]]:
     """Return a comparison as JSON values."""
     return {
         name: [

@@ -38,7 +38,7 @@ class Row:
     """
 
     run: PastRun
-    strip: charts.Strip
+    strip: charts.VerdictStrip
     passed: int
     every: int
     red: tuple[str, ...]
@@ -56,16 +56,16 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
     """Render the page for the runs saved in ``out``. ``incidents`` has the known issues, keyed by slug."""
     runs = index.latest(finished=True)
     verdicts = index.verdicts()
-    newest = max((moment for past in runs if (moment := text.moment(past.started))), default=None)
+    newest = max((moment for past in runs if (moment := text.parse_utc_time(past.started))), default=None)
 
     def row(run: PastRun) -> Row:
-        moment = text.moment(run.started)
+        moment = text.parse_utc_time(run.started)
         counts = Counter(run.verdicts.values())
         worst = charts.find_worst_verdicts(run)
         ((cause, _),) = Counter(run.causes.values()).most_common(1) or [("", 0)]
         return Row(
             run=run,
-            strip=charts.strip(verdicts[run.cluster, run.target][-charts.SHOWN :]),
+            strip=charts.strip(verdicts[run.cluster, run.target][-charts.MAX_RUNS :]),
             passed=counts[Verdict.PASS],
             every=counts[Verdict.PASS] + sum(counts[verdict] for verdict in RED),
             red=tuple(
@@ -90,13 +90,13 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
     causes = Counter(
         _describe_cause(cause, incidents) for past in runs for cause in set(past.causes.values())
     )
-    return pages.template(PAGE).render(
+    return pages.load_template(PAGE).render(
         rows=rows,
         reds=sum(not cluster_row.run.green for cluster_row in rows),
         silent=sum(cluster_row.silent for cluster_row in rows),
         causes=causes.most_common(_MAX_CAUSES),
-        newest=text.timestamp(newest) if newest else "",
-        style=pages.file("shared.css"),
+        newest=text.format_timestamp(newest) if newest else "",
+        style=pages.read_static_file("shared.css"),
     )
 
 

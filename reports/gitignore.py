@@ -24,7 +24,7 @@ def create_ignored_folder(out: Path) -> None:
             (out / _FILE).write_text(_IGNORE_ALL_CONTENT, encoding="utf-8")
 
 
-def warnings(out: Path) -> tuple[str, ...]:
+def list_warnings(out: Path) -> tuple[str, ...]:
     """Return a warning if Git would track the saved runs, unless the folder has its own ``.gitignore``."""
     # Inside a Git hook, GIT_* variables point to the hook's repository.
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}

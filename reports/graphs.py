@@ -13,7 +13,7 @@ from clusterspec.reports.model import Graph, GraphNode
 
 WIDTH, HEIGHT = 168, 26
 """Size of a box in pixels."""
-ACROSS, DOWN = 222, 36
+COLUMN_STEP, ROW_STEP = 222, 36
 """Pixels from one box to the next."""
 TOP, LEFT = 26, 4
 _SORTING_PASSES = 8
@@ -65,9 +65,9 @@ def draw(graph: Graph) -> Drawing:
     boxes: list[Box] = []
     for depth, column in enumerate(columns):
         # Columns are centred.
-        top = TOP + (tallest - len(column)) * DOWN / 2
+        top = TOP + (tallest - len(column)) * ROW_STEP / 2
         for row, node in enumerate(column):
-            x, y = LEFT + depth * ACROSS, top + row * DOWN
+            x, y = LEFT + depth * COLUMN_STEP, top + row * ROW_STEP
             positions[node.name] = (x, y)
             title = "; ".join(filter(None, (node.name, node.note, node.wrong)))
             boxes.append(Box(node, x, y, _shorten_name(node.name), title))
@@ -86,10 +86,10 @@ def draw(graph: Graph) -> Drawing:
         boxes=tuple(boxes),
         # Later lines are drawn on top.
         lines=tuple(sorted(lines, key=lambda line: line.critical)),
-        columns=tuple(LEFT + depth * ACROSS for depth in range(len(columns))),
-        width=LEFT * 2 + max(0, len(columns) - 1) * ACROSS + WIDTH,
-        height=TOP + tallest * DOWN,
-        longest=text.duration(graph.seconds) if graph.seconds else "",
+        columns=tuple(LEFT + depth * COLUMN_STEP for depth in range(len(columns))),
+        width=LEFT * 2 + max(0, len(columns) - 1) * COLUMN_STEP + WIDTH,
+        height=TOP + tallest * ROW_STEP,
+        longest=text.format_duration(graph.seconds) if graph.seconds else "",
     )
 
 

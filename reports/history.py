@@ -119,7 +119,7 @@ class History:
                 self._database.execute(_UNUSED_TEXTS)
             for name, stamp in changed.items():
                 with contextlib.suppress(store.UnreadableRun):
-                    self.add(summary(saved[name]), stamp)
+                    self.add(load_summary(saved[name]), stamp)
 
     def add(self, run: PastRun, stamp: int = 0) -> None:
         """Insert or replace a run's row. ``stamp`` is the latest modification time of its files, in nanoseconds."""
@@ -149,7 +149,10 @@ class History:
             "surroundings": self._key(_json([run.versions, run.settings])),
             "findings": self._key(_json([astuple(finding) for finding in run.findings])),
         }
-        row = {name: text.clean(value) if isinstance(value, str) else value for name, value in row.items()}
+        row = {
+            name: text.sanitize_text(value) if isinstance(value, str) else value
+            for name, value in row.items()
+        }
         placeholders = ", ".join(f":{name}" for name in row)
         self._database.execute(f"insert or replace into runs ({', '.join(row)}) values ({placeholders})", row)  # noqa: S608 - names
 
@@ -159,7 +162,7 @@ class History:
         """The runs of a target with a lower id than ``before``, newest first."""
         rows = self._database.execute(
             "select * from runs where cluster = ? and target = ? and id < ? order by id desc limit ?",
-            (text.clean(cluster), text.clean(target), before, limit),
+            (text.sanitize_text(cluster), text.sanitize_text(target), before, limit),
         )
         return [self._decode_row(row) for row in rows]
 
@@ -237,10 +240,10 @@ class History:
         )
 
 
-def summary(folder: Path) -> PastRun:
+def load_summary(folder: Path) -> PastRun:
     """Load the summary of a saved run. Raises ``store.UnreadableRun``."""
     try:
-        run = parse_summary(document(folder))
+        run = parse_summary(load_results(folder))
     except (LookupError, TypeError, ValueError, AttributeError) as problem:  # of another shape
         raise store.UnreadableRun(f"{folder / store.RESULTS_FILE} cannot be read: {problem!r}") from problem
     if run.id != folder.name:
@@ -251,12 +254,12 @@ def summary(folder: Path) -> PastRun:
 def load_with_objects(out: Path, run: PastRun) -> PastRun:
     """Reload an indexed run with its objects, which the index omits. If that fails, return it unchanged."""
     try:
-        return summary(store.run_folder(out, run.id))
+        return load_summary(store.run_folder(out, run.id))
     except store.UnreadableRun:
         return run
 
 
-def document(folder: Path) -> Mapping[str, Any]:
+def load_results(folder: Path) -> Mapping[str, Any]:
     """Return the parsed ``results.json`` of a saved run.
 
     If ``run.json`` is newer, for example because the run was killed, the results are computed from it instead.
@@ -269,7 +272,7 @@ def document(folder: Path) -> Mapping[str, Any]:
             raise store.UnreadableRun(str(problem)) from None
         return saved if "roots" in saved else node_ids.upgrade_results(saved)
     run = store.load(folder)
-    return results.results(run, evaluate_run(run))
+    return results.build_document(run, evaluate_run(run))
 
 
 def has_current_results(folder: Path) -> bool:

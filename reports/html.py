@@ -20,7 +20,7 @@ from clusterspec.reports import (
     trends,
     view,
 )
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import CHECK, HEALTH, Run, Verdict
 from clusterspec.reports.past import parse_summary
 from clusterspec.reports.pins import count_pinned
@@ -48,44 +48,44 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
     """
     if run.kind == CHECK and run.selection == HEALTH:
         return check_page.render(run, judged)
-    runs = (*judged.changes.runs, parse_summary(results.results(run, judged)))
-    histories = charts.stories(runs)
-    categories = view.chapters(
+    runs = (*judged.changes.runs, parse_summary(results.build_document(run, judged)))
+    histories = charts.build_scenario_histories(runs)
+    categories = view.build_category_views(
         judged, folder, redactor, charts.draw_category_strips(runs) if runs[1:] else {}, histories
     )
-    root_causes = roots.roots(run, judged)
+    root_causes = roots.group_by_root_cause(run, judged)
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
     roadmap_lines = roadmap.evaluate_lines(run, judged)
-    script = pages.script("place", "script")
-    return pages.template("index.html").render(
+    script = pages.load_scripts("place", "script")
+    return pages.load_template("index.html").render(
         run=run,
         judged=judged,
         roots=root_causes,
         down=summary.describe_outage(root_causes),
-        digest=digest(run, judged),
+        digest=build_digest(run, judged),
         run_reasons=roots.list_run_reasons(judged, root_causes),
-        roadmap_sections=roadmap.sections(roadmap_lines),
-        roadmap_counts=roadmap.counts(roadmap_lines),
+        roadmap_sections=roadmap.group_by_section(roadmap_lines),
+        roadmap_counts=roadmap.count_by_state(roadmap_lines),
         roadmap_bases=roadmap.count_holding(roadmap_lines),
         pinned=count_pinned(run),
         mood="red" if judged.red else "attention" if judged.planned_passing else "green",
         chapters=categories,
-        empty=view.empty_chapters(categories),
-        runs=runs[-charts.SHOWN :],
-        strip=charts.strip([past_run.verdict for past_run in runs[-charts.SHOWN :]]),
+        empty=view.list_empty_categories(categories),
+        runs=runs[-charts.MAX_RUNS :],
+        strip=charts.strip([past_run.verdict for past_run in runs[-charts.MAX_RUNS :]]),
         stories=histories,
         flapping=[name for name, history in histories.items() if history.tendency.kind == trends.FLAPPING],
-        durations=charts.durations(run, runs[-charts.SHOWN :]) if runs[1:] else [],
-        builds=timeline.builds(run.phases),
+        durations=charts.draw_duration_charts(run, runs[-charts.MAX_RUNS :]) if runs[1:] else [],
+        builds=timeline.lay_out_builds(run.phases),
         drawings=tuple(map(graphs.draw, run.graphs)),
-        facts=view.facts(run),
-        data=backups.rows(run),
-        not_covered=view.not_covered(categories),
+        facts=view.format_facts(run),
+        data=backups.build_rows(run),
+        not_covered=view.list_not_covered(categories),
         scenario_of=scenarios_by_id,
         pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",
         specification_page="" if run.kind == CHECK else specification.PAGE,
         verdicts=SHOWN_ORDER,
-        style=pages.style("shared", "style", "causes", "digest", "roadmap"),
+        style=pages.load_styles("shared", "style", "causes", "digest", "roadmap"),
         script=script,
-        script_hash=pages.hash_of(script),
+        script_hash=pages.compute_csp_hash(script),
     )

@@ -16,8 +16,8 @@ from junitparser import Error, Failure, JUnitXml, Properties, Property, Skipped,
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports.model import Run, Scenario, Step, Verdict
-from clusterspec.reports.run_evaluation import Result, RunEvaluation
-from clusterspec.text import clean, duration, first_line
+from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
+from clusterspec.text import first_line, format_duration, sanitize_text
 
 _OUTCOMES = {
     Verdict.FAIL: Failure,
@@ -41,39 +41,41 @@ def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) 
         )
     document = JUnitXml(f"{run.cluster} ({run.target})")
     for (_, name), cases in suites.items():
-        suite = TestSuite(clean(name))
-        suite.timestamp = clean(run.started.removesuffix("Z"))
+        suite = TestSuite(sanitize_text(name))
+        suite.timestamp = sanitize_text(run.started.removesuffix("Z"))
         suite.extend(cases)
         document.append(suite)
     document.update_statistics()
     return f'<?xml version="1.0" encoding="utf-8"?>\n{document.tostring().decode()}\n'
 
 
-def _make_test_case(result: Result) -> TestCase:
+def _make_test_case(result: ScenarioResult) -> TestCase:
     scenario = result.scenario
     file = scenario.feature_file.removeprefix("features/").removesuffix(".feature")
-    case = TestCase(clean(scenario.name), clean(file.replace("/", ".")), round(scenario.seconds, 3))
+    case = TestCase(
+        sanitize_text(scenario.name), sanitize_text(file.replace("/", ".")), round(scenario.seconds, 3)
+    )
     properties = Properties()
     for name, value in (
         ("verdict", result.verdict.value),
         ("id", scenario.id),
         *(("tag", tag) for tag in scenario.tags),
     ):
-        properties.add_property(Property(name, clean(value)))
+        properties.add_property(Property(name, sanitize_text(value)))
     case.append(properties)
     if result.verdict in _OUTCOMES:
         _add_outcome(case, result.verdict, result.reason, _format_details(result))
-    case.system_out = clean("\n".join(map(_format_step, scenario.steps)))
+    case.system_out = sanitize_text("\n".join(map(_format_step, scenario.steps)))
     return case
 
 
 def _add_outcome(case: TestCase, verdict: Verdict, reason: str, details: str) -> None:
-    outcome = _OUTCOMES[verdict](clean(first_line(reason, 1000)), verdict.value)
-    outcome.text = clean(details)
+    outcome = _OUTCOMES[verdict](sanitize_text(first_line(reason, 1000)), verdict.value)
+    outcome.text = sanitize_text(details)
     case.append(outcome)
 
 
-def _format_details(result: Result) -> str:
+def _format_details(result: ScenarioResult) -> str:
     fields = {"expected": result.expected, "observed": result.observed, "from": result.vantage}
     return "\n".join(
         [
@@ -101,7 +103,7 @@ def _format_causes(scenario: Scenario) -> list[str]:
 
 
 def _format_step(step: Step) -> str:
-    lines = [f"{step.keyword} {step.text} - {step.verdict.value}, {duration(step.seconds)}"]
+    lines = [f"{step.keyword} {step.text} - {step.verdict.value}, {format_duration(step.seconds)}"]
     for observation in step.observations:
         vantage = f" (from {observation.vantage})" if observation.vantage else ""
         lines.append(f"    {observation.at} {observation.what}: {observation.value}{vantage}")

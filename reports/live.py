@@ -21,7 +21,7 @@ from clusterspec.state import atomic
 
 _PAGE_CPU_SHARE = 0.01
 """Maximum fraction of one CPU for the page. It is exceeded if the run would otherwise appear stopped."""
-_MAX_INTERVAL_SECONDS = unfinished.SILENCE / 4
+_MAX_INTERVAL_SECONDS = unfinished.STALE_AFTER_SECONDS / 4
 _OTHER_FILES_INTERVAL_SECONDS = 60.0
 _OTHER_FILES_CPU_SHARE = 0.005
 """The CPU fraction for the other report files, which matter before the end only if the run is killed."""
@@ -103,11 +103,15 @@ class LivePage:
         return (self._recorder.folder.with_name(run.id) / publish.PAGE).is_file()
 
     def _keep_current(self) -> None:
-        pause, other_files_due_at = unfinished.EVERY, time.monotonic() + _OTHER_FILES_INTERVAL_SECONDS
+        pause, other_files_due_at = (
+            unfinished.REFRESH_SECONDS,
+            time.monotonic() + _OTHER_FILES_INTERVAL_SECONDS,
+        )
         published = self._state()
         while not self._stopped.wait(pause):
             pause = min(
-                max(unfinished.EVERY, _measure_cpu(self.write) / _PAGE_CPU_SHARE), _MAX_INTERVAL_SECONDS
+                max(unfinished.REFRESH_SECONDS, _measure_cpu(self.write) / _PAGE_CPU_SHARE),
+                _MAX_INTERVAL_SECONDS,
             )
             if time.monotonic() >= other_files_due_at and (state := self._state()) != published:
                 published, cpu_seconds = state, _measure_cpu(self._refresh_others)

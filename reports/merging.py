@@ -58,7 +58,7 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
     record = json.dumps(codec.to_json(merged), ensure_ascii=False).encode("utf-8", "backslashreplace")
     # Each part has been redacted and scanned when it was written.
     atomic.write(destination / store.RUN_FILE, record)
-    publish.publish(out, destination, merged, Redactor())
+    publish.write_reports(out, destination, merged, Redactor())
     return merged
 
 
@@ -98,5 +98,5 @@ def _concat_unique(groups: Iterable[tuple[codec.T, ...]]) -> tuple[codec.T, ...]
 
 def _copy_evidence(scenario: Scenario, folder: Path, destination: Path) -> None:
     for attachment in attachments.list_attachments(scenario):
-        if (content := attachments.content(folder, attachment)) is not None and attachment.path:
+        if (content := attachments.read_content(folder, attachment)) is not None and attachment.path:
             atomic.write(destination / attachment.path, content)

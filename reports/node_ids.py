@@ -12,14 +12,14 @@ from clusterspec.reports.model import Run
 
 
 @cache
-def ids() -> Mapping[str, str]:
+def load_id_mapping() -> Mapping[str, str]:
     """Return the current scenario id for each legacy node id."""
     lines = Path(__file__).with_suffix(".tsv").read_text(encoding="utf-8").splitlines()
     return {node: name for node, _, name in (line.partition("\t") for line in lines)}
 
 
 def _translate_id(name: str) -> str:
-    return ids().get(name, name) if "::" in name else name
+    return load_id_mapping().get(name, name) if "::" in name else name
 
 
 def upgrade_run(record: Run) -> Run:

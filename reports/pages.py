@@ -19,33 +19,33 @@ from markupsafe import Markup
 from clusterspec import text
 from clusterspec.reports import console, folding, view
 
-MOST_ENTRIES = 200
+MAX_ENTRIES = 200
 """Maximum number of problems, and of warnings, on one page."""
 _TEMPLATES = Path(__file__).with_name("templates")
 
 
-def template(name: str) -> Template:
+def load_template(name: str) -> Template:
     """Return the template for an output file, such as ``index.html``."""
     return _environment().get_template(f"{name}.j2")
 
 
 @cache
-def file(name: str) -> Markup:
+def read_static_file(name: str) -> Markup:
     """Return a static file from the templates folder, unescaped."""
     return Markup((_TEMPLATES / name).read_text("utf-8"))  # noqa: S704 - without data
 
 
-def style(*names: str) -> Markup:
+def load_styles(*names: str) -> Markup:
     """Concatenate the named stylesheets."""
-    return Markup("").join(file(f"{name}.css") for name in names)
+    return Markup("").join(read_static_file(f"{name}.css") for name in names)
 
 
-def script(*names: str) -> Markup:
+def load_scripts(*names: str) -> Markup:
     """Concatenate the named scripts."""
-    return Markup("").join(file(f"{name}.js") for name in names)
+    return Markup("").join(read_static_file(f"{name}.js") for name in names)
 
 
-def hash_of(code: str) -> str:
+def compute_csp_hash(code: str) -> str:
     """Return a script's SHA-256 hash for the page's Content-Security-Policy."""
     return base64.b64encode(hashlib.sha256(code.encode()).digest()).decode("ascii")
 
@@ -85,22 +85,22 @@ def _environment() -> Environment:
     # Jinja does not annotate the type of its filters.
     filters: dict[str, Any] = environment.filters  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
     filters.update(
-        duration=text.duration,
+        duration=text.format_duration,
         when=text.format_display_time,
         minute=_format_minute,
         day=_format_day,
         counted=text.pluralize,
-        sentence=text.sentence,
+        sentence=text.ensure_full_stop,
         first_line=text.first_line,
         listed=_format_long_list,
         few=_format_short_list,
         shortened=console.shorten_message,
-        reasons=folding.counts,
+        reasons=folding.count_by_reason,
         varied=folding.sample_by_reason,
-        title_of_chapter=view.chapter_of,
+        title_of_chapter=view.get_category_title,
         anchor=view.anchor_of,
     )
-    environment.globals["most"] = MOST_ENTRIES  # pyright: ignore[reportUnknownMemberType, reportArgumentType]
+    environment.globals["most"] = MAX_ENTRIES  # pyright: ignore[reportUnknownMemberType, reportArgumentType]
     return environment
 
 
@@ -121,4 +121,4 @@ def _format_day(stamp: str) -> str:
 
 
 def _finalize(value: object) -> object:
-    return text.clean(value) if type(value) is str else value
+    return text.sanitize_text(value) if type(value) is str else value

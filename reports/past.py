@@ -107,7 +107,7 @@ def _extract_measurements(
         build, seconds, moment = (
             str(phase["build"]),
             float(phase["seconds"]),
-            text.moment(str(phase["start"])),
+            text.parse_utc_time(str(phase["start"])),
         )
         yield f"{build}: {phase['unit']}", round(seconds, 2)
         if moment:

@@ -19,9 +19,9 @@ from clusterspec import paths, text
 from clusterspec.reports.model import Scenario, Step, Verdict
 from clusterspec.suites import FEATURES
 
-ABOUT_NODES = frozenset({"nodes", "workers", "control-planes", "probe"})
+NODE_NEEDS_TAGS = frozenset({"nodes", "workers", "control-planes", "probe"})
 """The ``@needs:`` values of scenarios that record which nodes they skipped."""
-AWAY = "optional, and away"
+SKIPPED_NODE_REASON = "optional, and away"
 """The reason that is recorded for a skipped optional node."""
 EVERY_FEATURE = "steps"
 """The table in ``phrases.toml`` that applies to the steps of every feature."""
@@ -42,18 +42,18 @@ _MAX_LIST_ITEMS = 12
 """Maximum list length in a step. The page header lists all nodes and planned websites."""
 
 
-class Words(NamedTuple):
+class TextSegment(NamedTuple):
     """A part of a sentence; ``filled`` if it is a value of this cluster."""
 
     text: str
     filled: bool = False
 
 
-Sentence = tuple[Words, ...]
+TextSegments = tuple[TextSegment, ...]
 Lookup = Callable[[str], str | None]
 
 
-class Values:
+class PhraseFiller:
     """Fills one run's values into titles and steps. ``settings`` is the flattened inventory (`Run.settings`)."""
 
     def __init__(self, settings: Mapping[str, str]) -> None:
@@ -78,15 +78,15 @@ class Values:
         }
         self._all_node_values = _build_node_values(self.nodes)
 
-    def feature(self, scenario: Scenario) -> Sentence:
+    def feature(self, scenario: Scenario) -> TextSegments:
         """Return the title of a scenario's feature with this cluster's values."""
         return _apply_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._all_node_values))
 
-    def title(self, scenario: Scenario) -> Sentence:
+    def title(self, scenario: Scenario) -> TextSegments:
         """Return a scenario's title with values. Common phrases such as "the API VIP" are filled only in steps."""
         return _apply_phrases(scenario.name, _phrases_of(scenario), self._lookup(self._nodes_of(scenario)))
 
-    def step(self, scenario: Scenario, step: Step) -> Sentence:
+    def step(self, scenario: Scenario, step: Step) -> TextSegments:
         """Return a step's text with values, or nothing if the step does not apply to this cluster."""
         original, shipped = step.text, scenario.feature_file in _list_shipped_features()
         if shipped and self._settings and original.startswith(_PLATFORM_STEP_PREFIX):
@@ -99,7 +99,7 @@ class Values:
             "websites": self._websites(step),
         }
         example_row = scenario.id.partition("[")[2].removesuffix("]").lower()
-        phrases = (*_phrases_of(scenario), *(table()[EVERY_FEATURE] if shipped else ()))
+        phrases = (*_phrases_of(scenario), *(load_phrases()[EVERY_FEATURE] if shipped else ()))
         sentence = _apply_phrases(original, phrases, self._lookup(local_values, example_row))
         return _replace_phrase(sentence, _KEY, lambda match: _fill_template(match[0], self._settings.get))
 
@@ -134,9 +134,11 @@ class Values:
         if self._settings.get("cluster.optional_nodes", "[]") == "[]":
             return self._all_node_values
         needs = {tag.removeprefix("needs:").partition("=")[0] for tag in scenario.tags if "needs:" in tag}
-        if needs.isdisjoint(ABOUT_NODES):
+        if needs.isdisjoint(NODE_NEEDS_TAGS):
             return {}
-        skipped_nodes = {name for gap in scenario.not_judged if gap.why == AWAY for name in gap.names}
+        skipped_nodes = {
+            name for gap in scenario.not_judged if gap.why == SKIPPED_NODE_REASON for name in gap.names
+        }
         return _build_node_values([node for node in self.nodes if node.get("name") not in skipped_nodes])
 
     def _websites(self, step: Step) -> str | None:
@@ -148,7 +150,7 @@ class Values:
                 return None
 
 
-def limits(step: Step) -> list[str]:
+def list_timeouts(step: Step) -> list[str]:
     """The time limit of each wait of a step."""
     failed = [float(match[1])] if (match := _TIMEOUT_IN_ERROR.match(step.error)) else []
     return [
@@ -159,7 +161,7 @@ def limits(step: Step) -> list[str]:
 
 
 @cache
-def table() -> dict[str, list[tuple[re.Pattern[str], str]]]:
+def load_phrases() -> dict[str, list[tuple[re.Pattern[str], str]]]:
     """Load each feature's phrase patterns and their replacement templates."""
     document = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     return {
@@ -177,11 +179,13 @@ def _list_shipped_features() -> dict[str, str]:
 
 
 def _phrases_of(scenario: Scenario) -> Sequence[tuple[re.Pattern[str], str]]:
-    return table().get(_list_shipped_features().get(scenario.feature_file, ""), ())
+    return load_phrases().get(_list_shipped_features().get(scenario.feature_file, ""), ())
 
 
-def _apply_phrases(original: str, phrases: Sequence[tuple[re.Pattern[str], str]], value: Lookup) -> Sentence:
-    sentence: Sentence = (Words(original),)
+def _apply_phrases(
+    original: str, phrases: Sequence[tuple[re.Pattern[str], str]], value: Lookup
+) -> TextSegments:
+    sentence: TextSegments = (TextSegment(original),)
     for phrase, template in phrases:
         if phrase.search(original):
             sentence = _replace_phrase(
@@ -193,28 +197,30 @@ def _apply_phrases(original: str, phrases: Sequence[tuple[re.Pattern[str], str]]
 
 
 def _replace_phrase(
-    sentence: Sentence, phrase: re.Pattern[str], substitute: Callable[[re.Match[str]], Sentence | None]
-) -> Sentence:
+    sentence: TextSegments,
+    phrase: re.Pattern[str],
+    substitute: Callable[[re.Match[str]], TextSegments | None],
+) -> TextSegments:
     """Replace each match of a phrase that has a replacement. Values that were filled in are not searched."""
-    parts: list[Words] = []
+    parts: list[TextSegment] = []
     for words in sentence:
         offset = 0
         for match in () if words.filled else phrase.finditer(words.text):
             if replacement := substitute(match):
-                parts += [Words(words.text[offset : match.start()]), *replacement]
+                parts += [TextSegment(words.text[offset : match.start()]), *replacement]
                 offset = match.end()
         parts.append(words._replace(text=words.text[offset:]))
     return tuple(words for words in parts if words.text)
 
 
-def _fill_template(template: str, value: Lookup) -> Sentence | None:
+def _fill_template(template: str, value: Lookup) -> TextSegments | None:
     """Fill in a template's ``{name}`` placeholders. Return None unless all their values are known."""
-    parts: list[Words] = []
+    parts: list[TextSegment] = []
     for index, part in enumerate(_PLACEHOLDER.split(template)):
         if index % 2 == 0:
-            parts.append(Words(part))
+            parts.append(TextSegment(part))
         elif (resolved := value(part)) and _REDACTED not in resolved:
-            parts.append(Words(resolved, filled=True))
+            parts.append(TextSegment(resolved, filled=True))
         else:
             return None
     return tuple(parts)
@@ -248,7 +254,7 @@ def _hosts_in(fact: Any) -> Iterator[str]:
 
 
 def _format_common_limit(step: Step) -> str | None:
-    timeouts = limits(step)
+    timeouts = list_timeouts(step)
     return timeouts[0] + " each" * (len(timeouts) > 1) if len({*timeouts}) == 1 else None
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Sequence
 
 from clusterspec import text
 from clusterspec.reports.model import Pin, Run, Verdict
-from clusterspec.reports.scenario_result import Result
+from clusterspec.reports.scenario_result import ScenarioResult
 
 RUN, PLANNED, UNSUPPORTED, KNOWN_FAILURE = "run", "planned", "unsupported", "known-failure"
 """The verdicts that a pin can expect."""
@@ -34,7 +34,7 @@ def _is_required(run: Run, pin: Pin) -> bool:
     return run.selection in {"", *(f"-m {marker}" for marker in (pin.profile, *pin.tiers))}
 
 
-def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
+def compare(run: Run, results: Sequence[ScenarioResult]) -> tuple[list[str], list[str]]:
     """Compare the results with the pins. Return the messages that fail the run, and the informational notes."""
     if run.expected:
         return _check_legacy_counts(run, results), []
@@ -60,12 +60,12 @@ def compare(run: Run, results: Sequence[Result]) -> tuple[list[str], list[str]]:
     for result in results:
         if (pin := run.pins.get(result.scenario.id)) is not None:
             if not is_excused(run, result):
-                reasons += [text.sentence(line) for line in _find_regressions(result, pin)]
-            notes += [text.sentence(line) for line in _list_notes(result, pin)]
+                reasons += [text.ensure_full_stop(line) for line in _find_regressions(result, pin)]
+            notes += [text.ensure_full_stop(line) for line in _list_notes(result, pin)]
     return reasons, [*notes, *_advise_pinning(run, results)]
 
 
-def _advise_pinning(run: Run, results: Sequence[Result]) -> Iterable[str]:
+def _advise_pinning(run: Run, results: Sequence[ScenarioResult]) -> Iterable[str]:
     """Yield each piece of advice once, however many scenarios it applies to."""
     pairs = [(result, run.pins[result.scenario.id]) for result in results if result.scenario.id in run.pins]
     ran = {Verdict.PASS, Verdict.FAIL}
@@ -85,7 +85,7 @@ def summarize_outdated(run: Run) -> str:
     return f"{' and '.join(parts)}: run `clusterspec report pin`" if parts else ""
 
 
-def describe_outdated(run: Run, results: Sequence[Result]) -> Iterable[str]:
+def describe_outdated(run: Run, results: Sequence[ScenarioResult]) -> Iterable[str]:
     """Yield notes that name the scenarios without a pin and the pins without a scenario."""
     recorded = {result.scenario.id for result in results}
     if waiting := [name for name in run.unpinned if name not in recorded]:
@@ -96,7 +96,7 @@ def describe_outdated(run: Run, results: Sequence[Result]) -> Iterable[str]:
         yield f"Pinned, but there is no such scenario: {_format_names(run.vanished)}."
 
 
-def is_excused(run: Run, result: Result) -> bool:
+def is_excused(run: Run, result: ScenarioResult) -> bool:
     """Return whether a scenario that is pinned to run may be unsupported without failing the run.
 
     The `smoke` profile includes the scenarios of `clusterspec check`. Like that command, it only reports what the
@@ -112,7 +112,7 @@ def is_excused(run: Run, result: Result) -> bool:
     )
 
 
-def _check_legacy_counts(run: Run, results: Sequence[Result]) -> list[str]:
+def _check_legacy_counts(run: Run, results: Sequence[ScenarioResult]) -> list[str]:
     """Check a legacy run that expects only a count per profile. Planned scenarios count only as planned."""
     tags = [result.scenario.tags for result in results]
     counts = Counter(
@@ -125,7 +125,7 @@ def _check_legacy_counts(run: Run, results: Sequence[Result]) -> list[str]:
     ]
 
 
-def _find_regressions(result: Result, pin: Pin) -> Iterable[str]:
+def _find_regressions(result: ScenarioResult, pin: Pin) -> Iterable[str]:
     """Yield mismatches that fail the run: a required scenario did not run, or a known failure passes."""
     name = result.scenario.id
     if pin.expected in {RUN, KNOWN_FAILURE}:
@@ -137,7 +137,7 @@ def _find_regressions(result: Result, pin: Pin) -> Iterable[str]:
         yield f"{name} passes, but is pinned as known-failure {pin.why}: delete its line and pin again"
 
 
-def _list_notes(result: Result, pin: Pin) -> Iterable[str]:
+def _list_notes(result: ScenarioResult, pin: Pin) -> Iterable[str]:
     """Yield mismatches that do not fail the run, and notes about known failures."""
     name = result.scenario.id
     is_ruled_out = pin.expected == UNSUPPORTED and pin.why != NOT_RUN_YET

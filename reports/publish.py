@@ -42,11 +42,11 @@ DOCUMENTS: dict[str, Renderer] = {
     "junit.xml": junit.render,
     specification.PAGE: specification.render,
     status.PAGE: status.render,
-    status.BADGE: status.badge,
+    status.BADGE: status.render_badge,
 }
 
 
-def publish(
+def write_reports(
     out: Path, folder: Path, run: Run, redactor: Redactor, *, with_page: bool = True
 ) -> tuple[tuple[str, ...], RunEvaluation]:
     """Write all report files of a run. For a run in progress, ``reports.live`` writes the page instead.
@@ -54,7 +54,7 @@ def publish(
     Returns error messages for files that could not be written, and the run's evaluation. An older version of such a
     file is deleted so that it is not mistaken for this run's. The page is replaced with one that gives the reason.
     """
-    evaluation = evaluate_run(run, history(out, run))
+    evaluation = evaluate_run(run, load_past_runs(out, run))
     _, *copies = destinations = list_destinations(out, folder)
     problems: list[str] = []
     if copies:
@@ -87,7 +87,7 @@ def list_destinations(out: Path, folder: Path) -> list[Path]:
     return [folder] if out == folder or store.has_newer(out, folder.name) else [folder, out]
 
 
-def history(out: Path, run: Run) -> list[PastRun]:
+def load_past_runs(out: Path, run: Run) -> list[PastRun]:
     """Return earlier runs of the same cluster and target, newest first, except runs with injected faults."""
 
     def list_earlier(index: History) -> list[PastRun]:
@@ -95,7 +95,7 @@ def history(out: Path, run: Run) -> list[PastRun]:
         return [past_run for past_run in runs if past_run.is_comparable(run.selection)]
 
     runs = query_index(out, list_earlier, before=run.id)
-    last_passed_run = changes.last_green(runs)
+    last_passed_run = changes.find_last_passing_run(runs)
     return [
         load_with_objects(out, past_run) if past_run is last_passed_run else past_run for past_run in runs
     ]
@@ -135,7 +135,7 @@ def _find_leak_sources(run: Run, folder: Path, redactor: Redactor) -> list[str]:
 def _has_leak(scenario: Scenario, folder: Path, redactor: Redactor) -> bool:
     pieces = [str(codec.to_json(scenario)).encode("utf-8", "backslashreplace")]
     pieces += [
-        attachments.content(folder, attachment) or b""
+        attachments.read_content(folder, attachment) or b""
         for attachment in attachments.list_attachments(scenario)
     ]
     return any(redactor.leaks(piece) for piece in pieces)
@@ -146,7 +146,7 @@ def _describe_error(name: str, problem: Exception) -> str:
         return str(problem)
     if isinstance(problem, OSError):
         return store.describe_write_error(problem)
-    return text.sentence(f"{name} could not be written: {type(problem).__name__}: {problem}")
+    return text.ensure_full_stop(f"{name} could not be written: {type(problem).__name__}: {problem}")
 
 
 def _error_page(run: Run, message: str) -> str:

@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor, SecretFound
 from clusterspec.reports import archive, codec, gitignore, publish, store
-from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.attachments import AttachmentWriter
 from clusterspec.reports.model import Fact, Phase, Run, Scenario, Step, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.state import atomic
@@ -75,7 +75,7 @@ class Recorder:
         self._lock = threading.RLock()
         self._run: Run | None = None
         self._folder: Path | None = None
-        self._evidence: Evidence | None = None
+        self._evidence: AttachmentWriter | None = None
         self._scenarios: dict[str, Scenario] = {}
         self._encoded_scenarios: dict[str, bytes] = {}
         self._phases: list[Phase] = []
@@ -92,7 +92,7 @@ class Recorder:
         return self._folder
 
     @property
-    def evidence(self) -> Evidence:
+    def evidence(self) -> AttachmentWriter:
         """Writes attachments into the folder of the run. Raises RuntimeError before ``run_started``."""
         if self._evidence is None:
             raise RuntimeError("the run has not started: call run_started first")
@@ -131,7 +131,7 @@ class Recorder:
     def refresh_all_but_the_page(self) -> RunEvaluation:
         """Write all report files except the page, without blocking new events."""
         record = self._run
-        _, evaluation = publish.publish(
+        _, evaluation = publish.write_reports(
             self.out, self.folder, self.redacted(), self.redactor, with_page=False
         )
         if self._run is not record:
@@ -149,7 +149,7 @@ class Recorder:
         with self._lock:
             run = self._exclude_from_git(run)
             self._folder = store.run_folder(self.out, run.id)
-            self._evidence = Evidence(self._folder, self.redactor)
+            self._evidence = AttachmentWriter(self._folder, self.redactor)
             self._run = self._redact(
                 replace(run, started=run.started or self._stamp(), scenarios=(), phases=())
             )
@@ -160,7 +160,7 @@ class Recorder:
             )
             self._save()
             if self._refreshes:
-                publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
+                publish.write_reports(self.out, self.folder, self._snapshot(), self.redactor)
 
     def collected(self, scenarios: Iterable[Scenario]) -> None:
         """Record scenarios that are going to run: *not run* until they start."""
@@ -231,12 +231,14 @@ class Recorder:
             for problem in publish.remove_leaks(self.folder, self._snapshot(), self.redactor):
                 self._add_problem(problem)
             self._save()
-            withheld, evaluation = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
+            withheld, evaluation = publish.write_reports(
+                self.out, self.folder, self._snapshot(), self.redactor
+            )
             if withheld:
                 for problem in withheld:
                     self._add_problem(problem)
                 self._save()
-                _, evaluation = publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
+                _, evaluation = publish.write_reports(self.out, self.folder, self._snapshot(), self.redactor)
             archive.prune_runs(self.out)
             return evaluation
 
@@ -253,7 +255,7 @@ class Recorder:
             try:
                 record = _encode_json(codec.to_json(self._snapshot()))
                 store.write(self._folder / store.RUN_FILE, record, self.redactor, list)
-                problems, evaluation = publish.publish(
+                problems, evaluation = publish.write_reports(
                     self.out, self._folder, self._snapshot(), self.redactor
                 )
                 archive.prune_runs(self.out)
@@ -270,7 +272,7 @@ class Recorder:
 
     def _exclude_from_git(self, run: Run) -> Run:
         gitignore.create_ignored_folder(self.out)
-        new_notes = (note for note in gitignore.warnings(self.out) if note not in run.notes)
+        new_notes = (note for note in gitignore.list_warnings(self.out) if note not in run.notes)
         return replace(run, notes=(*run.notes, *new_notes))
 
     def _require_run(self) -> Run:
@@ -285,7 +287,7 @@ class Recorder:
         self._update(problems=tuple(dict.fromkeys((*self._require_run().problems, sentence))))
 
     def _stamp(self) -> str:
-        return text.timestamp(self._now())
+        return text.format_timestamp(self._now())
 
     def _redact(self, part: codec.T) -> codec.T:
         return codec.map_text(part, self._redact_text, facts=self._redact_fact, spare=_UNREDACTED_FIELDS)
@@ -315,7 +317,9 @@ class Recorder:
 
         def mask_if_leaking(value: str) -> str:
             return (
-                text.slug(value) if self.redactor.leaks(value.encode("utf-8", "backslashreplace")) else value
+                text.make_slug(value)
+                if self.redactor.leaks(value.encode("utf-8", "backslashreplace"))
+                else value
             )
 
         return Scenario(
@@ -400,7 +404,7 @@ class Recorder:
         if not self._refreshes or time.monotonic() < self._refresh_at:
             return
         started_at = time.monotonic()
-        publish.publish(self.out, self.folder, self._snapshot(), self.redactor)
+        publish.write_reports(self.out, self.folder, self._snapshot(), self.redactor)
         took = time.monotonic() - started_at
         self._refresh_at = time.monotonic() + max(_REFRESH_EVERY, took / _REFRESH_SHARE)
 

@@ -15,10 +15,10 @@ from typing import Any
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, codec, findings, roadmap, roots
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.pins import count_pinned
-from clusterspec.reports.run_evaluation import Result, RunEvaluation, profiles
+from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult, profiles_for_tags
 from clusterspec.state.formats import Format
 
 SCHEMA_FILE = Path(__file__).with_name("results.schema.json")
@@ -28,12 +28,12 @@ FORMAT = Format("file of results", VERSION)
 
 def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """The document as text."""
-    return json.dumps(results(run, judged), indent=1, ensure_ascii=False) + "\n"
+    return json.dumps(build_document(run, judged), indent=1, ensure_ascii=False) + "\n"
 
 
-def results(run: Run, judged: RunEvaluation) -> dict[str, Any]:
+def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
     """The document as JSON values; the schema describes each field."""
-    baseline_run, root_causes = judged.changes.since, roots.roots(run, judged)
+    baseline_run, root_causes = judged.changes.since, roots.group_by_root_cause(run, judged)
     return {
         "schema": VERSION,
         "run_id": run.id,
@@ -52,7 +52,7 @@ def results(run: Run, judged: RunEvaluation) -> dict[str, Any]:
         "attention": list(judged.attention),
         "counts": {verdict.value: judged.counts[verdict] for verdict in Verdict},
         "expected": count_pinned(run),
-        "brief": brief.document(digest(run, judged)),
+        "brief": brief.build_document(build_digest(run, judged)),
         "phases": [
             {
                 "build": phase.build,
@@ -89,7 +89,7 @@ def results(run: Run, judged: RunEvaluation) -> dict[str, Any]:
             for root in root_causes
         ],
         "also_broken": [codec.to_json(cause) for cause in roots.find_unrelated_problems(judged, root_causes)],
-        "roadmap": roadmap.document(run, judged),
+        "roadmap": roadmap.build_document(run, judged),
         "unsupported": {capability: list(names) for capability, names in judged.unsupported.items()},
         "stand_ins": [codec.to_json(substitute) for substitute in run.stand_ins],
         "facts": codec.to_json(run.facts),
@@ -106,12 +106,12 @@ def results(run: Run, judged: RunEvaluation) -> dict[str, Any]:
             "versions": list(judged.changes.versions),
             "settings": list(judged.changes.settings),
             "objects": list(judged.changes.objects),
-            "findings": findings.document(judged.changes.findings),
+            "findings": findings.encode_comparison(judged.changes.findings),
         },
     }
 
 
-def measures(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
+def iter_wait_times(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
     """Yield the name, the seconds waited and the timeout (0 if none) of each wait in a scenario.
 
     A wait with a timeout is named after its step, because the observation's text may contain a name that differs in
@@ -129,7 +129,7 @@ def measures(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
         )
 
 
-def _encode_scenario(result: Result) -> dict[str, Any]:
+def _encode_scenario(result: ScenarioResult) -> dict[str, Any]:
     scenario = result.scenario
     return {
         "id": scenario.id,
@@ -138,7 +138,7 @@ def _encode_scenario(result: Result) -> dict[str, Any]:
         "feature_file": scenario.feature_file,
         "name": scenario.name,
         "tags": list(scenario.tags),
-        "profiles": list(profiles(scenario.tags)),
+        "profiles": list(profiles_for_tags(scenario.tags)),
         "verdict": result.verdict.value,
         "planned_passes": result.planned_passes,
         "start": scenario.started,
@@ -159,6 +159,6 @@ def _encode_scenario(result: Result) -> dict[str, Any]:
         "findings": [codec.to_json(finding) for finding in scenario.findings],
         "measures": [
             {"what": what, "seconds": codec.to_json(seconds), "within": codec.to_json(within)}
-            for what, seconds, within in measures(scenario)
+            for what, seconds, within in iter_wait_times(scenario)
         ],
     }

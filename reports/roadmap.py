@@ -19,8 +19,8 @@ from typing import Any
 
 from clusterspec.reports.model import RoadmapLine, Roles, Run, Verdict
 from clusterspec.reports.pins import RUN
-from clusterspec.reports.run_evaluation import Result, RunEvaluation
-from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, trace_line
+from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
+from clusterspec.reports.substitutes import Environment, EvidenceKind, Provenance, count_bases, trace_line
 
 
 class State(Enum):
@@ -44,13 +44,13 @@ _VERDICT_STYLES = {
     State.HOLDS: Verdict.PASS,
 }
 _PROGRESS = {State.FAILS: 0, State.NOT_COVERED: 1, State.PLANNED: 2, State.HOLDS: 3}
-SHOWN = (State.HOLDS, State.FAILS, State.PLANNED, State.NOT_COVERED)
+SHOWN_STATES = (State.HOLDS, State.FAILS, State.PLANNED, State.NOT_COVERED)
 LEFT_OUT = "not in this run"
 NOT_NEEDED = "not needed here"
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class LineScenario:
     """One scenario of a line.
 
     ``result`` is None if the run does not include the scenario. ``word`` is the verdict as it is displayed.
@@ -59,7 +59,7 @@ class Part:
     id: str
     state: State
     word: str
-    result: Result | None = None
+    result: ScenarioResult | None = None
     counts: bool = True
     """False if the line does not need this scenario on this cluster, such as an unused alternative."""
 
@@ -76,7 +76,7 @@ class Part:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class EvaluatedLine:
     """An evaluated roadmap line.
 
     ``written`` is the line as the roadmap file defines it. ``parts`` are its scenarios, sorted by state, starting
@@ -85,7 +85,7 @@ class Line:
 
     written: RoadmapLine
     state: State
-    parts: tuple[Part, ...]
+    parts: tuple[LineScenario, ...]
     provenance: Provenance | None = None
     """The products that the line was tested against; None unless its scenarios passed or failed."""
 
@@ -112,15 +112,15 @@ class Section:
     """The lines under one title."""
 
     title: str
-    lines: tuple[Line, ...]
+    lines: tuple[EvaluatedLine, ...]
 
     @property
     def counts(self) -> Mapping[State, int]:
         """The number of its lines in each state."""
-        return counts(self.lines)
+        return count_by_state(self.lines)
 
 
-def evaluate_lines(run: Run, judged: RunEvaluation) -> tuple[Line, ...]:
+def evaluate_lines(run: Run, judged: RunEvaluation) -> tuple[EvaluatedLine, ...]:
     """Evaluate all lines of the run's roadmap, if it has one."""
     if run.roadmap is None:
         return ()
@@ -141,8 +141,12 @@ def list_pinned_to_run(run: Run) -> set[str]:
 
 
 def evaluate_line(
-    written: RoadmapLine, results_by_id: Mapping[str, Result], pinned: Collection[str], *, conventions: bool
-) -> Line:
+    written: RoadmapLine,
+    results_by_id: Mapping[str, ScenarioResult],
+    pinned: Collection[str],
+    *,
+    conventions: bool,
+) -> EvaluatedLine:
     """Evaluate one line.
 
     ``pinned`` holds the ids of scenarios that are pinned to run. ``conventions`` says whether platform-specific
@@ -168,30 +172,30 @@ def evaluate_line(
         (replace(part, counts=name in counting) for name, part in parts.items()),
         key=lambda part: (not part.counts, _rank(part)),
     )
-    return Line(written, ordered[0].state if counting else State.NOT_COVERED, tuple(ordered))
+    return EvaluatedLine(written, ordered[0].state if counting else State.NOT_COVERED, tuple(ordered))
 
 
-def add_provenance(evaluated: Line, environment: Environment) -> Line:
+def add_provenance(evaluated: EvaluatedLine, environment: Environment) -> EvaluatedLine:
     """Add what the line was tested against. It is not covered if it passed against a canned response."""
     if evaluated.state not in {State.HOLDS, State.FAILS}:
         return evaluated
     executed = [part.id for part in evaluated.parts if part.counts and part.result]
     passed = {part.id for part in evaluated.parts if part.state is State.HOLDS}
     provenance = trace_line(evaluated.written, environment, executed, passed)
-    is_unproven = evaluated.state is State.HOLDS and provenance.basis is Basis.CANNED
+    is_unproven = evaluated.state is State.HOLDS and provenance.basis is EvidenceKind.CANNED
     return replace(
         evaluated, state=State.NOT_COVERED if is_unproven else evaluated.state, provenance=provenance
     )
 
 
-def count_holding(evaluated: Iterable[Line]) -> dict[str, int]:
+def count_holding(evaluated: Iterable[EvaluatedLine]) -> dict[str, int]:
     """Count the lines that hold, by what they were tested against."""
     return count_bases(
         item.provenance.basis for item in evaluated if item.state is State.HOLDS and item.provenance
     )
 
 
-def sections(judged: Iterable[Line]) -> tuple[Section, ...]:
+def group_by_section(judged: Iterable[EvaluatedLine]) -> tuple[Section, ...]:
     """The lines by their sections, in the order of the file."""
     return tuple(
         Section(title, tuple(group))
@@ -199,19 +203,19 @@ def sections(judged: Iterable[Line]) -> tuple[Section, ...]:
     )
 
 
-def counts(judged: Iterable[Line]) -> dict[State, int]:
+def count_by_state(judged: Iterable[EvaluatedLine]) -> dict[State, int]:
     """The number of lines in each state."""
-    return dict.fromkeys(SHOWN, 0) | Counter(evaluated.state for evaluated in judged)
+    return dict.fromkeys(SHOWN_STATES, 0) | Counter(evaluated.state for evaluated in judged)
 
 
-def document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
+def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
     """The roadmap in ``results.json``."""
     if run.roadmap is None:
         return None
     evaluated_lines = evaluate_lines(run, judged)
     return {
         "title": run.roadmap.title,
-        "counts": {state.value: number for state, number in counts(evaluated_lines).items()},
+        "counts": {state.value: number for state, number in count_by_state(evaluated_lines).items()},
         "tested_against": count_holding(evaluated_lines),
         "beyond": list(run.roadmap.beyond),
         "lines": [
@@ -232,7 +236,7 @@ def document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
     }
 
 
-def _iter_requirements(roles: Roles, parts: Mapping[str, Part]) -> Iterator[str]:
+def _iter_requirements(roles: Roles, parts: Mapping[str, LineScenario]) -> Iterator[str]:
     """Yield the ids of a line's requirements: required, best alternative, and optional but supported."""
     yield from roles.required
     yield from max(
@@ -241,22 +245,22 @@ def _iter_requirements(roles: Roles, parts: Mapping[str, Part]) -> Iterator[str]
     yield from (name for name in roles.where_supported if not _is_unsupported(parts[name]))
 
 
-def _rank(part: Part) -> int:
+def _rank(part: LineScenario) -> int:
     return list(State).index(part.state)
 
 
-def _is_unsupported(part: Part) -> bool:
+def _is_unsupported(part: LineScenario) -> bool:
     return part.result is not None and part.result.scenario.verdict is Verdict.UNSUPPORTED
 
 
-def _was_tried(part: Part) -> bool:
+def _was_tried(part: LineScenario) -> bool:
     return part.result is not None and not _is_unsupported(part)
 
 
-def _make_part(name: str, result: Result | None, *, planned: bool) -> Part:
+def _make_part(name: str, result: ScenarioResult | None, *, planned: bool) -> LineScenario:
     if result is None:
-        return Part(name, State.PLANNED if planned else State.NOT_COVERED, LEFT_OUT)
+        return LineScenario(name, State.PLANNED if planned else State.NOT_COVERED, LEFT_OUT)
     if result.verdict is Verdict.PASS or result.planned_passes:
-        return Part(name, State.HOLDS, Verdict.PASS.value, result)
+        return LineScenario(name, State.HOLDS, Verdict.PASS.value, result)
     state = {Verdict.FAIL: State.FAILS, Verdict.PLANNED: State.PLANNED}.get(result.verdict, State.NOT_COVERED)
-    return Part(name, state, result.verdict.value, result)
+    return LineScenario(name, state, result.verdict.value, result)

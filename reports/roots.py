@@ -17,7 +17,7 @@ from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import same_failure, step_failures
 from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
-from clusterspec.reports.run_evaluation import Result, RunEvaluation
+from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 
 CONFIRMED = "confirmed"
 SUSPECT = "suspect"
@@ -28,7 +28,7 @@ _Key = tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class Root:
+class RootCause:
     """One cause, and every red scenario that it explains.
 
     Attributes:
@@ -44,8 +44,8 @@ class Root:
 
     title: str
     incident: Incident | None
-    shown: tuple[Result, ...]
-    consequences: tuple[Result, ...]
+    shown: tuple[ScenarioResult, ...]
+    consequences: tuple[ScenarioResult, ...]
     again: str
     since: str
     cause: Cause | None = None
@@ -68,7 +68,7 @@ class Root:
         return self.cause.affects if self.cause else ()
 
     @property
-    def results(self) -> tuple[Result, ...]:
+    def results(self) -> tuple[ScenarioResult, ...]:
         """All scenarios that it explains."""
         return (*self.shown, *self.consequences)
 
@@ -98,7 +98,7 @@ class Root:
         return (self.incident.reproduce if self.incident and not traced else "") or self.again
 
 
-def roots(run: Run, judged: RunEvaluation) -> tuple[Root, ...]:
+def group_by_root_cause(run: Run, judged: RunEvaluation) -> tuple[RootCause, ...]:
     """Group the failed scenarios under each of their causes.
 
     Causes that affect users come first, then other known causes, each ordered by the number of scenarios explained.
@@ -120,17 +120,19 @@ def roots(run: Run, judged: RunEvaluation) -> tuple[Root, ...]:
         for key, group in groups.items()
     )
     merged = _merge_explained(sorted(root_causes, key=_rank), _explains_tls)
-    return tuple(_merge_explained(_merge_node_failures(merged, same_failure.nodes_of(run)), _explains_blame))
+    return tuple(
+        _merge_explained(_merge_node_failures(merged, same_failure.get_node_names(run)), _explains_blame)
+    )
 
 
-def _explains_tls(root: Root, other: Root) -> bool:
+def _explains_tls(root: RootCause, other: RootCause) -> bool:
     if root.cause is None or (other.cause is None and other.incident):
         return False
     scenarios = [result.scenario for result in other.results]
     return same_failure.follows_from_tls(root.cause, other.cause, scenarios)
 
 
-def _explains_blame(root: Root, other: Root) -> bool:
+def _explains_blame(root: RootCause, other: RootCause) -> bool:
     """Return whether `other` is only blamed by steps, and its scenarios are a strict subset of those of `root`.
 
     Scenarios that share a possible cause are one problem, whichever object each failed step named.
@@ -140,9 +142,11 @@ def _explains_blame(root: Root, other: Root) -> bool:
     return {result.scenario.id for result in other.results} < {result.scenario.id for result in root.results}
 
 
-def _merge_explained(root_causes: Sequence[Root], explains: Callable[[Root, Root], bool]) -> list[Root]:
+def _merge_explained(
+    root_causes: Sequence[RootCause], explains: Callable[[RootCause, RootCause], bool]
+) -> list[RootCause]:
     """Merge each root into another root that explains it. Its scenarios become that root's consequences."""
-    slots: list[Root | None] = list(root_causes)
+    slots: list[RootCause | None] = list(root_causes)
     for index in range(len(slots)):
         other = slots[index]
         for position, root in enumerate(slots):
@@ -155,7 +159,7 @@ def _merge_explained(root_causes: Sequence[Root], explains: Callable[[Root, Root
     return [root for root in slots if root]
 
 
-def _with_consequences(root: Root, other: Root) -> Root:
+def _with_consequences(root: RootCause, other: RootCause) -> RootCause:
     known = {result.scenario.id for result in root.results}
     further = (result for result in other.results if result.scenario.id not in known)
     cause = root.cause
@@ -167,11 +171,11 @@ def _with_consequences(root: Root, other: Root) -> Root:
     return replace(root, cause=cause, consequences=(*root.consequences, *further))
 
 
-def _merge_node_failures(root_causes: Sequence[Root], nodes: frozenset[str]) -> list[Root]:
+def _merge_node_failures(root_causes: Sequence[RootCause], nodes: frozenset[str]) -> list[RootCause]:
     """Merge the roots of a failure that occurs on every node into one."""
-    roots_by_failure: dict[object, dict[str, Root]] = {}
+    roots_by_failure: dict[object, dict[str, RootCause]] = {}
     for root in root_causes:
-        if failure := same_failure.failure_of_a_node(root.cause):
+        if failure := same_failure.get_node_failure_key(root.cause):
             roots_by_failure.setdefault(failure[1], {})[failure[0]] = root
     merged = list(root_causes)
     for by_node in roots_by_failure.values():
@@ -182,7 +186,7 @@ def _merge_node_failures(root_causes: Sequence[Root], nodes: frozenset[str]) -> 
     return merged
 
 
-def _combine_node_roots(first: Root, others: Sequence[Root]) -> Root:
+def _combine_node_roots(first: RootCause, others: Sequence[RootCause]) -> RootCause:
     all_roots = (first, *others)
     first_cause, *causes = (root.cause for root in all_roots if root.cause)
     cause = replace(
@@ -204,7 +208,9 @@ def _combine_node_roots(first: Root, others: Sequence[Root]) -> Root:
     )
 
 
-def _group_by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]], dict[_Key, list[Cause]]]:
+def _group_by_diagnosis(
+    red: Sequence[ScenarioResult],
+) -> tuple[dict[_Key, list[ScenarioResult]], dict[_Key, list[Cause]]]:
     """Return the scenarios of each cause, and each scenario's own record of that cause."""
     # If another scenario traced a known issue to a specific reason on the same object, group both under it.
     traced_reasons = {
@@ -213,7 +219,7 @@ def _group_by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]]
         for cause in result.scenario.diagnosis
         if cause.slug != cause.reason
     }
-    groups: dict[_Key, list[Result]] = {}
+    groups: dict[_Key, list[ScenarioResult]] = {}
     causes: dict[_Key, list[Cause]] = {}
     for result in red:
         for cause in result.scenario.diagnosis:
@@ -227,7 +233,7 @@ def _group_by_diagnosis(red: Sequence[Result]) -> tuple[dict[_Key, list[Result]]
     return groups, causes
 
 
-def find_unrelated_problems(judged: RunEvaluation, root_causes: Iterable[Root]) -> tuple[Cause, ...]:
+def find_unrelated_problems(judged: RunEvaluation, root_causes: Iterable[RootCause]) -> tuple[Cause, ...]:
     """Return the problems that were seen during failures but explain none of them."""
     causes = (cause for result in judged.results if result.red for cause in result.scenario.diagnosis)
     # Also exclude causes that were merged into another root.
@@ -240,7 +246,7 @@ def find_unrelated_problems(judged: RunEvaluation, root_causes: Iterable[Root]) 
     return tuple({cause.object: cause for cause in others if cause.object not in explained_objects}.values())
 
 
-def _rank(root: Root) -> tuple[object, ...]:
+def _rank(root: RootCause) -> tuple[object, ...]:
     is_untraced = root.incident is None or bool(root.cause and root.cause.blamed)
     only_blamed = [result for result in root.results if _only_blames(result.scenario)]
     explained = len(root.results) - (0 if is_untraced else len(only_blamed))
@@ -272,10 +278,10 @@ def _describe_host(host: str) -> str:
     return "new websites" if "-clusterspec-" in host else host
 
 
-def list_run_reasons(judged: RunEvaluation, root_causes: Iterable[Root]) -> tuple[str, ...]:
+def list_run_reasons(judged: RunEvaluation, root_causes: Iterable[RootCause]) -> tuple[str, ...]:
     """Return the run-level failure reasons, except failed clean-ups that are already shown under a root."""
     counted = Counter(
-        text.sentence(describe_clean_up_failure(result.scenario))
+        text.ensure_full_stop(describe_clean_up_failure(result.scenario))
         for root in root_causes
         for result in root.results
         if result.scenario.clean_up
@@ -291,11 +297,11 @@ def describe_clean_up_failure(scenario: Scenario) -> str:
 def _build_root(
     run: Run,
     key: tuple[str, ...],
-    group: list[Result],
+    group: list[ScenarioResult],
     known: Mapping[str, Incident],
     since: Mapping[str, str],
     cause: Cause | None,
-) -> Root:
+) -> RootCause:
     first = group[0]
     slug = cause.name if cause else _get_cause_slug(first.scenario)
     incident = (known.get(slug) or Incident(slug)) if slug else None
@@ -308,9 +314,9 @@ def _build_root(
         if incident
         else step_failures.describe_failure(first)
         if len(key) == 1
-        else text.sentence(key[0])
+        else text.ensure_full_stop(key[0])
     )
-    return Root(
+    return RootCause(
         title=title,
         incident=incident,
         shown=tuple(result for result in group if result.scenario.causes or not slug),
@@ -325,7 +331,7 @@ def _get_cause_slug(scenario: Scenario) -> str:
     return scenario.root or next(iter(scenario.causes), "")
 
 
-def _make_group_key(result: Result) -> tuple[str, ...]:
+def _make_group_key(result: ScenarioResult) -> tuple[str, ...]:
     """Return a result's grouping key. A failure without a known cause forms its own group."""
     if slug := _get_cause_slug(result.scenario):
         return _CAUSE, slug

@@ -32,11 +32,11 @@ from clusterspec.reports.changes import Changes
 from clusterspec.reports.model import CHECK, RED, Incident, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.past import PastRun
 from clusterspec.reports.pins import PLANNED
-from clusterspec.reports.scenario_result import Result
+from clusterspec.reports.scenario_result import ScenarioResult
 
 NOTHING_PASSED = "No scenario passed."
-REQUIRES = "requires:"
-BUILT = "built"
+REQUIRES_TAG_PREFIX = "requires:"
+BUILT_TAG = "built"
 """The tag that `cluster.built` gives a planned scenario."""
 PROFILES = ("bootstrap", "conformance", "disruptive", "decision", PLANNED)
 TIERS = ("smoke", "readonly", "next-node")
@@ -49,7 +49,7 @@ class Failure:
 
     verdict: Verdict
     reason: str
-    results: tuple[Result, ...]
+    results: tuple[ScenarioResult, ...]
     since: str = ""
 
 
@@ -88,11 +88,11 @@ class RunEvaluation:
     run_reasons: tuple[str, ...]
     attention: tuple[str, ...]
     counts: Mapping[Verdict, int]
-    results: tuple[Result, ...]
+    results: tuple[ScenarioResult, ...]
     failures: tuple[Failure, ...]
     causes: tuple[KnownCause, ...]
-    planned_passing: tuple[Result, ...]
-    known: tuple[Result, ...]
+    planned_passing: tuple[ScenarioResult, ...]
+    known: tuple[ScenarioResult, ...]
     unsupported: Mapping[str, tuple[str, ...]]
     changes: Changes
 
@@ -151,7 +151,7 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
 def is_planned(tags: Iterable[str]) -> bool:
     """Whether the tags mark an item that is not built yet."""
     tag_names = {_strip_at_sign(tag) for tag in tags}
-    return PLANNED in tag_names and BUILT not in tag_names
+    return PLANNED in tag_names and BUILT_TAG not in tag_names
 
 
 def is_accepted(scenario: Scenario) -> bool:
@@ -160,7 +160,7 @@ def is_accepted(scenario: Scenario) -> bool:
     return any(not cause.suspect for cause in causes) and all(cause.accepted for cause in causes)
 
 
-def profiles(tags: Iterable[str]) -> tuple[str, ...]:
+def profiles_for_tags(tags: Iterable[str]) -> tuple[str, ...]:
     """The profiles of a scenario with these tags; a planned one is only planned."""
     tag_names = {_strip_at_sign(tag) for tag in tags}
     return (
@@ -168,7 +168,7 @@ def profiles(tags: Iterable[str]) -> tuple[str, ...]:
     )
 
 
-def evaluate_scenario(scenario: Scenario) -> Result:
+def evaluate_scenario(scenario: Scenario) -> ScenarioResult:
     """The result of one scenario's record."""
     verdict, reason = scenario.verdict, scenario.reason
     if contradiction := _find_contradiction(scenario):
@@ -189,11 +189,11 @@ def evaluate_scenario(scenario: Scenario) -> Result:
     if verdict is not Verdict.PASS and not reason:
         reason = _reason_of(step, verdict)
     if step is None or verdict not in RED:
-        return Result(scenario, verdict, text.sentence(reason), passes)
-    return Result(
+        return ScenarioResult(scenario, verdict, text.ensure_full_stop(reason), passes)
+    return ScenarioResult(
         scenario,
         verdict,
-        text.sentence(reason),
+        text.ensure_full_stop(reason),
         expected=step.expected or step.text,
         observed=step.observed or text.first_line(step.error),
         vantage=step.vantage
@@ -203,7 +203,7 @@ def evaluate_scenario(scenario: Scenario) -> Result:
     )
 
 
-def _mark_known(result: Result, pin: Pin | None) -> Result:
+def _mark_known(result: ScenarioResult, pin: Pin | None) -> ScenarioResult:
     """Mark a failure as known if its cause is the pinned known issue, or if all its causes are accepted."""
     if result.verdict is Verdict.FAIL and is_accepted(result.scenario):
         return replace(result, known=True)
@@ -223,7 +223,7 @@ def _find_contradiction(scenario: Scenario) -> str:
                 return f"The scenario was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
         tags = {_strip_at_sign(tag) for tag in scenario.tags}
         if "readonly" in tags and (
-            write_permissions := api_permissions.beyond_reading(scenario.rights, tags)
+            write_permissions := api_permissions.list_beyond_readonly(scenario.rights, tags)
         ):
             return (
                 f"It has the tag @readonly, but needed permission to {text.join_with_and(write_permissions)}."
@@ -244,15 +244,15 @@ def _reason_of(step: Step | None, verdict: Verdict) -> str:
 
 
 def _check_run(
-    run: Run, results: Sequence[Result], counts: Mapping[Verdict, int]
+    run: Run, results: Sequence[ScenarioResult], counts: Mapping[Verdict, int]
 ) -> tuple[list[str], list[str]]:
     """Reasons why the run as a whole is red, and notes."""
-    reasons = [*_report_unfinished(run), *(text.sentence(problem) for problem in run.problems)]
+    reasons = [*_report_unfinished(run), *(text.ensure_full_stop(problem) for problem in run.problems)]
     for phase in run.phases:
         if phase.outcome == "failed":
             detail = f": {phase.detail}" if phase.detail else ""
             reasons.append(
-                text.sentence(f"The unit {phase.unit} of {phase.layer} did not become ready{detail}")
+                text.ensure_full_stop(f"The unit {phase.unit} of {phase.layer} did not become ready{detail}")
             )
     if not results:
         reasons.append("The run is empty: no scenario was recorded.")
@@ -301,8 +301,8 @@ def _report_unfinished(run: Run) -> list[str]:
     if run.interrupted:
         # The message of an error for the user has its advice on a separate line.
         reason, _, advice = run.interrupted.partition("\n  to do: ")
-        next_step = f" Next: {text.sentence(advice)}" if advice else ""
-        return [f"The run was interrupted: {text.sentence(reason)}{next_step}"]
+        next_step = f" Next: {text.ensure_full_stop(advice)}" if advice else ""
+        return [f"The run was interrupted: {text.ensure_full_stop(reason)}{next_step}"]
     if run.finished:
         return []
     last = f"; its last event was at {text.format_display_time(run.updated)}" if run.updated else ""
@@ -369,9 +369,9 @@ def _summarize_counts(
     return f"{'; '.join((*parts, *neutral))}."
 
 
-def _group_failures(results: Sequence[Result], history: Sequence[PastRun]) -> tuple[Failure, ...]:
+def _group_failures(results: Sequence[ScenarioResult], history: Sequence[PastRun]) -> tuple[Failure, ...]:
     """Failures one by one; unknown scenarios and those that were not run are grouped by reason."""
-    groups: dict[tuple[Verdict, str], list[Result]] = {}
+    groups: dict[tuple[Verdict, str], list[ScenarioResult]] = {}
     for result in results:
         if result.red:
             own_key = result.scenario.id if result.verdict is Verdict.FAIL else ""
@@ -383,14 +383,14 @@ def _group_failures(results: Sequence[Result], history: Sequence[PastRun]) -> tu
     )
 
 
-def _describe_streak(result: Result, history: Sequence[PastRun]) -> str:
+def _describe_streak(result: ScenarioResult, history: Sequence[PastRun]) -> str:
     """Describe how long a scenario has been failing, and whether it has regressed or is flapping."""
     name = result.scenario.id
-    tendency = trends.tendency_of(name, reversed(history), result.verdict)
-    return f"{trends.red_since(name, history)} {tendency}".strip()
+    tendency = trends.classify_scenario_trend(name, reversed(history), result.verdict)
+    return f"{trends.describe_failure_streak(name, history)} {tendency}".strip()
 
 
-def _collect_known_causes(run: Run, results: Sequence[Result]) -> tuple[KnownCause, ...]:
+def _collect_known_causes(run: Run, results: Sequence[ScenarioResult]) -> tuple[KnownCause, ...]:
     """Return the known causes of red scenarios.
 
     Confirmed causes come first, ordered by the number of scenarios for which each is the most certain cause.
@@ -418,7 +418,7 @@ def _collect_known_causes(run: Run, results: Sequence[Result]) -> tuple[KnownCau
     )
 
 
-def _group_unsupported(results: Sequence[Result]) -> dict[str, tuple[str, ...]]:
+def _group_unsupported(results: Sequence[ScenarioResult]) -> dict[str, tuple[str, ...]]:
     by_capability: dict[str, list[str]] = {}
     for result in results:
         if result.verdict is Verdict.UNSUPPORTED:
@@ -429,7 +429,9 @@ def _group_unsupported(results: Sequence[Result]) -> dict[str, tuple[str, ...]]:
 
 def _capabilities(scenario: Scenario) -> tuple[str, ...]:
     tag_names = (_strip_at_sign(tag) for tag in scenario.tags)
-    return tuple(tag.removeprefix(REQUIRES) for tag in tag_names if tag.startswith(REQUIRES))
+    return tuple(
+        tag.removeprefix(REQUIRES_TAG_PREFIX) for tag in tag_names if tag.startswith(REQUIRES_TAG_PREFIX)
+    )
 
 
 def _strip_at_sign(tag: str) -> str:

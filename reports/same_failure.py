@@ -13,11 +13,11 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from clusterspec.findings.ref import Ref
-from clusterspec.reports.causes import finding_of
+from clusterspec.reports.causes import cause_to_finding
 from clusterspec.reports.model import Cause, Run, Scenario
 
 
-def breaks_tls(cause: Cause | None) -> tuple[str, ...]:
+def list_broken_tls_hosts(cause: Cause | None) -> tuple[str, ...]:
     """Return the hosts at which a confirmed cause was seen to break TLS."""
     return cause.affects if cause and cause.symptom == "tls" and not cause.suspect else ()
 
@@ -31,7 +31,7 @@ def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scen
         scenarios: The scenarios of the other failure.
 
     """
-    hosts = breaks_tls(fault)
+    hosts = list_broken_tls_hosts(fault)
     if not hosts:
         return False
     if cause is None or cause.blamed:
@@ -40,7 +40,9 @@ def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scen
         return False
     if not cause.affects:
         return any(name in {host, f"*.{_domain(host)}"} for name in cause.hosts for host in hosts)
-    is_less_specific = cause.suspect or (finding_of(cause).shallow and finding_of(fault).conclusive)
+    is_less_specific = cause.suspect or (
+        cause_to_finding(cause).shallow and cause_to_finding(fault).conclusive
+    )
     return is_less_specific and {*cause.affects} <= {*hosts}
 
 
@@ -58,13 +60,13 @@ def _domain(host: str) -> str:
     return host.partition(".")[2]
 
 
-def nodes_of(run: Run) -> frozenset[str]:
+def get_node_names(run: Run) -> frozenset[str]:
     """Return the node names that the run listed in the cluster, or else the node names in the inventory."""
     planned = (name for key, name in run.settings.items() if key == f"nodes.{name}.name")
     return frozenset(run.nodes or planned)
 
 
-def failure_of_a_node(cause: Cause | None) -> tuple[str, tuple[str, bool]] | None:
+def get_node_failure_key(cause: Cause | None) -> tuple[str, tuple[str, bool]] | None:
     """Return a cause's node name and a key for comparing failures across nodes, or None for other kinds."""
     if cause is None or (subject := Ref.read(cause.object)).kind != "Node":
         return None

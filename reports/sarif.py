@@ -28,15 +28,15 @@ _BUILT_IN_RULES = (
 )
 
 
-def sarif(run: Run) -> dict[str, Any]:
+def build_run_document(run: Run) -> dict[str, Any]:
     """Return the SARIF document of a run. Waived findings are marked as suppressed."""
     finished = bool(run.finished) and not run.interrupted
-    return document(
-        run.decisions, list(findings(run)), run.versions.get("specification", ""), finished=finished
+    return build_document(
+        run.decisions, list(iter_violations(run)), run.versions.get("specification", ""), finished=finished
     )
 
 
-def document(
+def build_document(
     decisions: Sequence[Decision],
     violations: Sequence[Violation],
     version: str = "",
@@ -94,14 +94,14 @@ def _notifications(violations: Iterable[Violation], unjudged: Mapping[str, str])
         if violation.rule == "unread" and not violation.waived:
             yield {
                 "level": "warning",
-                "message": {"text": message(violation)},
+                "message": {"text": format_message(violation)},
                 "locations": _encode_result(violation, [])["locations"],
             }
     for rule, reason in unjudged.items():
         yield {"level": "warning", "message": {"text": reason}, "associatedRule": {"id": rule}}
 
 
-def findings(run: Run) -> Iterator[Violation]:
+def iter_violations(run: Run) -> Iterator[Violation]:
     """All findings, each once, by file and line."""
     unique = {finding: None for scenario in run.scenarios for finding in scenario.findings}
     return iter(
@@ -134,7 +134,7 @@ def _encode_result(finding: Violation, rule_ids: list[str]) -> dict[str, Any]:
     result: dict[str, Any] = {
         "ruleId": finding.rule,
         "level": _LEVELS.get(finding.level, "warning"),
-        "message": {"text": message(finding)},
+        "message": {"text": format_message(finding)},
         "locations": [
             {
                 "physicalLocation": {
@@ -153,7 +153,7 @@ def _encode_result(finding: Violation, rule_ids: list[str]) -> dict[str, Any]:
     return result
 
 
-def message(finding: Violation) -> str:
+def format_message(finding: Violation) -> str:
     """A finding as one text: the object, the finding, and how to satisfy the rule."""
     expectation = f". Expected: {finding.would_satisfy}" if finding.would_satisfy else ""
     return f"{finding.object}: {finding.found}{expectation}"
@@ -168,14 +168,14 @@ def _fingerprint(finding: Violation) -> str:
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:32]
 
 
-def github(violations: Iterable[Violation]) -> Iterator[str]:
+def format_github_annotations(violations: Iterable[Violation]) -> Iterator[str]:
     """GitHub workflow commands, a line each, which annotate the files of a pull request; without waived findings."""
     for violation in violations:
         if not violation.waived:
             kind = _LEVELS.get(violation.level, "warning")
             file, title = _escape_property(violation.file), _escape_property(violation.rule)
             location = f"file={file},line={max(1, violation.line)},title={title}"
-            yield f"::{kind} {location}::{_escape_data(message(violation))}"
+            yield f"::{kind} {location}::{_escape_data(format_message(violation))}"
 
 
 def _escape_data(text: str) -> str:

@@ -8,7 +8,7 @@ from clusterspec.reports.model import RED, Scenario, Verdict
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class ScenarioResult:
     """One evaluated scenario.
 
     Attributes:

@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any, cast
 
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.reports import folding
-from clusterspec.reports.digest import Entry
+from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import Cause
 
 MAX_BYTES = 15_000
@@ -45,7 +45,7 @@ def limit_size(document: Mapping[str, Any]) -> JsonObject:
 
 def _group_findings(findings: Sequence[Any]) -> list[Any]:
     """Replace findings that differ only in their object by the first, with a count and further examples."""
-    entries = [_read_entry(table(finding)) for finding in findings]
+    entries = [_read_entry(mapping_or_empty(finding)) for finding in findings]
     finding_of = {id(entry): finding for entry, finding in zip(entries, findings, strict=True)}
     grouped: list[Any] = []
     for first, *others in folding.group_similar(entries):
@@ -55,7 +55,7 @@ def _group_findings(findings: Sequence[Any]) -> list[Any]:
     return grouped
 
 
-def _read_entry(finding: JsonObject) -> Entry:
+def _read_entry(finding: JsonObject) -> DigestEntry:
     # An entry without an object is never grouped.
     stands_alone = finding.get("suspect") or "count" in finding
     cause = Cause(
@@ -68,7 +68,7 @@ def _read_entry(finding: JsonObject) -> Entry:
         latent=bool(finding.get("latent")),
         revert=str(finding.get("revert", "")),
     )
-    return Entry(cause, (), is_new=bool(finding.get("new")))
+    return DigestEntry(cause, (), is_new=bool(finding.get("new")))
 
 
 class _Trimmer:
@@ -102,9 +102,11 @@ class _Trimmer:
         category_counts = Counter[str]()
         ranks: list[tuple[int, int]] = []
         for index, item in enumerate(items):
-            category = next((str(item[key]) for key in _CATEGORY_KEYS if key in table(item)), "")
+            category = next((str(item[key]) for key in _CATEGORY_KEYS if key in mapping_or_empty(item)), "")
             category_counts[category] += 1
             ranks.append((category_counts[category], index))
         order = [index for _, index in sorted(ranks)]
-        self.omitted[path] += sum(table(items[index]).get("count", 1) for index in order[self._max_items :])
+        self.omitted[path] += sum(
+            mapping_or_empty(items[index]).get("count", 1) for index in order[self._max_items :]
+        )
         return [self.trim(items[index], path) for index in sorted(order[: self._max_items])]

@@ -13,8 +13,8 @@ from pathlib import Path
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import chapters, pages, phrases
 from clusterspec.reports.model import CHECK, Run, Scenario, Step, Verdict
-from clusterspec.reports.phrases import Sentence, Values
-from clusterspec.reports.run_evaluation import Result, RunEvaluation
+from clusterspec.reports.phrases import PhraseFiller, TextSegments
+from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 
 PAGE = "specification.html"
 _HIDDEN_VERDICTS = (Verdict.UNSUPPORTED, Verdict.PLANNED)
@@ -29,11 +29,11 @@ _INVENTORY_KEYS_BY_LABEL = {
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class SpecifiedStep:
     """A step with this cluster's values. ``limits`` are its timeouts, unless its text states them."""
 
     step: Step
-    sentence: Sentence
+    sentence: TextSegments
     limits: Sequence[str]
 
 
@@ -41,16 +41,16 @@ class Line:
 class Requirement:
     """A scenario with its result and this cluster's values."""
 
-    result: Result
-    title: Sentence
-    lines: tuple[Line, ...]
+    result: ScenarioResult
+    title: TextSegments
+    lines: tuple[SpecifiedStep, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Feature:
     """A Gherkin feature. ``promises`` holds its scenarios that apply to this cluster."""
 
-    title: Sentence
+    title: TextSegments
     promises: tuple[Requirement, ...]
 
 
@@ -59,11 +59,11 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
 
     No evidence files are read, so this is cheap enough to repeat while the run is in progress.
     """
-    values = Values(run.settings)
+    values = PhraseFiller(run.settings)
     applicable = sorted(
         (result for result in judged.results if result.verdict not in _HIDDEN_VERDICTS), key=_get_sort_key
     )
-    return pages.template(PAGE).render(
+    return pages.load_template(PAGE).render(
         run=run,
         judged=judged,
         facts={
@@ -73,7 +73,9 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         hosts=values.hosts,
         chapters={
             key: (chapters.title(key), tuple(_build_features(tuple(results), values)))
-            for key, results in groupby(applicable, lambda result: chapters.key(result.scenario.chapter))
+            for key, results in groupby(
+                applicable, lambda result: chapters.normalize_name(result.scenario.chapter)
+            )
         },
         applying=len(applicable),
         left_out={
@@ -81,15 +83,15 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         },
         # Link to index.html only if it is arranged by scenario, unlike for `clusterspec check` or an unfinished run.
         linked=bool(run.finished) and run.kind != CHECK,
-        style=pages.style("shared", "specification"),
+        style=pages.load_styles("shared", "specification"),
     )
 
 
-def _get_sort_key(result: Result) -> tuple[tuple[int, str], str, str, int, str]:
+def _get_sort_key(result: ScenarioResult) -> tuple[tuple[int, str], str, str, int, str]:
     """Return a key that sorts scenarios in file order. The record has them in execution order."""
     scenario = result.scenario
     return (
-        chapters.get_sort_key(chapters.key(scenario.chapter)),
+        chapters.get_sort_key(chapters.normalize_name(scenario.chapter)),
         scenario.feature_file,
         scenario.feature,
         scenario.line,
@@ -97,7 +99,7 @@ def _get_sort_key(result: Result) -> tuple[tuple[int, str], str, str, int, str]:
     )
 
 
-def _build_features(results: Sequence[Result], values: Values) -> Iterator[Feature]:
+def _build_features(results: Sequence[ScenarioResult], values: PhraseFiller) -> Iterator[Feature]:
     for _, feature_results in groupby(
         results, lambda result: (result.scenario.feature_file, result.scenario.feature)
     ):
@@ -108,7 +110,7 @@ def _build_features(results: Sequence[Result], values: Values) -> Iterator[Featu
         yield Feature(values.feature(requirements[0].result.scenario), requirements)
 
 
-def _build_lines(scenario: Scenario, values: Values) -> Iterator[Line]:
+def _build_lines(scenario: Scenario, values: PhraseFiller) -> Iterator[SpecifiedStep]:
     # A timeout is a requirement only in a Then that follows a When. Other timeouts just tolerate slow responses.
     keyword, is_after_when = "", False
     for step in scenario.steps:
@@ -116,8 +118,10 @@ def _build_lines(scenario: Scenario, values: Values) -> Iterator[Line]:
         is_after_when = is_after_when or keyword == "When"
         if sentence := values.step(scenario, step):
             states_limit = any(" within " in f" {words.text}" for words in sentence)
-            yield Line(
+            yield SpecifiedStep(
                 step,
                 sentence,
-                phrases.limits(step) if is_after_when and keyword == "Then" and not states_limit else (),
+                phrases.list_timeouts(step)
+                if is_after_when and keyword == "Then" and not states_limit
+                else (),
             )

@@ -24,12 +24,12 @@ _LETTER_WIDTH = 6.2
 
 
 @dataclass(frozen=True, slots=True)
-class Chapter:
+class CategoryStatus:
     """A category of scenarios, with its worst verdict in the latest run and a bar chart of its history (`strip`)."""
 
     title: str
     verdict: Verdict
-    strip: charts.Strip
+    strip: charts.VerdictStrip
 
     @property
     def share(self) -> float:
@@ -40,19 +40,19 @@ class Chapter:
 def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """Render the status page for a run and its evaluation (``judged``)."""
     runs = _list_finished_runs(run, judged)
-    return pages.template(PAGE).render(
+    return pages.load_template(PAGE).render(
         cluster=_get_public_name(run),
         runs=runs,
         chapters=_chapters(runs),
-        style=pages.file("shared.css"),
+        style=pages.read_static_file("shared.css"),
     )
 
 
-def badge(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
+def render_badge(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """The badge: the name of the cluster, and how many scenarios pass."""
     runs = _list_finished_runs(run, judged)
     name, label = _get_public_name(run), _format_badge_label(runs[-1]) if runs else "not tested yet"
-    return pages.template(BADGE).render(
+    return pages.load_template(BADGE).render(
         name=name,
         said=label,
         colour="#59626d" if not runs else "#1b6e46" if runs[-1].green else "#b3261e",
@@ -63,17 +63,17 @@ def badge(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -
 
 def _list_finished_runs(run: Run, judged: RunEvaluation) -> Sequence[PastRun]:
     """Return the finished runs, oldest first. Partial runs are used only if there is no full run."""
-    all_runs = (*judged.changes.runs, parse_summary(results.results(run, judged)))
+    all_runs = (*judged.changes.runs, parse_summary(results.build_document(run, judged)))
     finished = [past_run for past_run in all_runs if past_run.finished and not past_run.faults]
-    return ([past_run for past_run in finished if not past_run.selection] or finished)[-charts.SHOWN :]
+    return ([past_run for past_run in finished if not past_run.selection] or finished)[-charts.MAX_RUNS :]
 
 
-def _chapters(runs: Sequence[PastRun]) -> list[Chapter]:
+def _chapters(runs: Sequence[PastRun]) -> list[CategoryStatus]:
     """Return the categories that the latest run tested, in display order."""
     strips = charts.draw_category_strips(runs)
     latest = charts.find_worst_verdicts(runs[-1]) if runs else {}
     return [
-        Chapter(chapters.title(key), latest[key], strips[key])
+        CategoryStatus(chapters.title(key), latest[key], strips[key])
         for key in sorted(latest, key=chapters.get_sort_key)
         if latest[key] is Verdict.PASS or latest[key] in RED
     ]

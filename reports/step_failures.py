@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from clusterspec import text
 from clusterspec.findings.rule import Rule
 from clusterspec.reports.model import Cause
-from clusterspec.reports.scenario_result import Result
+from clusterspec.reports.scenario_result import ScenarioResult
 
 STEP_FAILED = Rule(
     "StepFailed",
@@ -22,18 +22,18 @@ STEP_FAILED = Rule(
 )
 
 
-def describe_failure(result: Result) -> str:
+def describe_failure(result: ScenarioResult) -> str:
     """Return why a scenario failed.
 
     For a wait that timed out, earlier releases recorded only the expected value as the reason, so the observed value
     is added here.
     """
     if result.reason.lower().startswith("expected: ") and result.observed:
-        return text.sentence(f"Observed {result.observed}; expected: {result.expected}")
+        return text.ensure_full_stop(f"Observed {result.observed}; expected: {result.expected}")
     return result.reason
 
 
-def list_observations(results: Iterable[Result], cause: Cause | None) -> tuple[str, ...]:
+def list_observations(results: Iterable[ScenarioResult], cause: Cause | None) -> tuple[str, ...]:
     """Return "scenario id: observation" for each distinct failure.
 
     A failure is omitted if its step reported ``cause`` directly, because the report would print the same text twice.
@@ -48,7 +48,7 @@ def list_observations(results: Iterable[Result], cause: Cause | None) -> tuple[s
     )
 
 
-def _is_own_finding(cause: Cause, result: Result) -> bool:
+def _is_own_finding(cause: Cause, result: ScenarioResult) -> bool:
     """Tell whether the step itself reported the cause, rather than a later diagnosis.
 
     `step.blamed` is the object that a failed step named as broken, and `cause.blamed` marks a cause that consists

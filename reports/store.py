@@ -48,7 +48,7 @@ def new_run_id(now: datetime | None = None) -> str:
     return f"{moment:%Y%m%dT%H%M%SZ}-{ending}"
 
 
-def day(run_id: str) -> str:
+def get_run_day(run_id: str) -> str:
     """The day in UTC on which a run began: ``20251210``."""
     return run_id.partition("T")[0]
 
@@ -102,18 +102,18 @@ def find(path: Path) -> Path:
         return path
     if _RUN_ID.fullmatch(path.name) and (path.parent / "runs" / path.name / RUN_FILE).is_file():
         return path.parent / "runs" / path.name
-    if newest := next(iter(folders(path)), None):
+    if newest := next(iter(list_run_folders(path)), None):
         return newest
     if (path / RESULTS_FILE).is_file():
         raise UnreadableRun(
             f"The record of run {path.name} was pruned; only the verdicts are left, in {path / RESULTS_FILE}."
         )
-    recent_ids = [folder.name for folder in folders(path.parent)][:5]
+    recent_ids = [folder.name for folder in list_run_folders(path.parent)][:5]
     hint = f"saved runs: {', '.join(recent_ids)}" if recent_ids else "no run is saved there"
     raise UnreadableRun(f"{path} is neither a run's folder nor a folder with runs ({hint}).")
 
 
-def folders(out: Path) -> list[Path]:
+def list_run_folders(out: Path) -> list[Path]:
     """Folders of the saved runs that still have their record, newest first."""
     return [folder for folder in list_saved_runs(out) if (folder / RUN_FILE).is_file()]
 

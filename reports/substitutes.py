@@ -26,7 +26,7 @@ _CANNED_PREFIXES = ("a web server with one answer of ", "a program that writes t
 """Identify the canned responses in runs that were saved without `StandIn.kind`."""
 
 
-class Basis(Enum):
+class EvidenceKind(Enum):
     """The kind of product that a roadmap line was tested against, strongest evidence first."""
 
     NAMED = "the named product"
@@ -36,7 +36,12 @@ class Basis(Enum):
     CANNED = "a canned response"
 
 
-_BASIS_BY_KIND = {BUILD: Basis.NAMED, PRODUCT: Basis.OTHER, IMITATION: Basis.IMITATION, CANNED: Basis.CANNED}
+_BASIS_BY_KIND = {
+    BUILD: EvidenceKind.NAMED,
+    PRODUCT: EvidenceKind.OTHER,
+    IMITATION: EvidenceKind.IMITATION,
+    CANNED: EvidenceKind.CANNED,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +71,7 @@ class Environment:
         return [
             stand_in
             for stand_in in self.stand_ins
-            if stand_in.stands_for in row and classify(stand_in) is Basis.CANNED
+            if stand_in.stands_for in row and classify(stand_in) is EvidenceKind.CANNED
         ]
 
 
@@ -74,27 +79,27 @@ class Environment:
 class Provenance:
     """The products behind a line's result. ``observed`` has entries such as "Gitea: image gitea/gitea"."""
 
-    basis: Basis
+    basis: EvidenceKind
     substitutes: tuple[StandIn, ...] = ()
     observed: tuple[str, ...] = ()
 
 
-def classify(stand_in: StandIn) -> Basis:
+def classify(stand_in: StandIn) -> EvidenceKind:
     """Return what a test against this substitute counts as."""
     if not stand_in.kind and stand_in.name.startswith(_CANNED_PREFIXES):
-        return Basis.CANNED
-    return _BASIS_BY_KIND.get(stand_in.kind, Basis.UNIDENTIFIED)
+        return EvidenceKind.CANNED
+    return _BASIS_BY_KIND.get(stand_in.kind, EvidenceKind.UNIDENTIFIED)
 
 
-def find_weakest(bases: Iterable[Basis]) -> Basis:
+def find_weakest(bases: Iterable[EvidenceKind]) -> EvidenceKind:
     """Return the basis that proves least."""
-    return max(bases, key=list(Basis).index, default=Basis.UNIDENTIFIED)
+    return max(bases, key=list(EvidenceKind).index, default=EvidenceKind.UNIDENTIFIED)
 
 
-def count_bases(bases: Iterable[Basis]) -> dict[str, int]:
+def count_bases(bases: Iterable[EvidenceKind]) -> dict[str, int]:
     """Count the lines that hold, by what they were tested against."""
     totals = Counter(bases)
-    return {basis.value: totals[basis] for basis in Basis if basis is not Basis.CANNED}
+    return {basis.value: totals[basis] for basis in EvidenceKind if basis is not EvidenceKind.CANNED}
 
 
 def describe_counts(totals: dict[str, int]) -> str:
@@ -102,7 +107,7 @@ def describe_counts(totals: dict[str, int]) -> str:
     return ", ".join(
         f"{total} against {label}"
         for label, total in totals.items()
-        if total or label != Basis.UNIDENTIFIED.value
+        if total or label != EvidenceKind.UNIDENTIFIED.value
     )
 
 
@@ -116,14 +121,16 @@ def trace_line(
     products = [_trace_product(product, environment, passed) for product in line.products]
     if line.parts is None and not products:
         # Any substitute may be involved, but a canned response serves only the scenarios that name its product.
-        involved = [stand_in for stand_in in environment.stand_ins if classify(stand_in) is not Basis.CANNED]
+        involved = [
+            stand_in for stand_in in environment.stand_ins if classify(stand_in) is not EvidenceKind.CANNED
+        ]
     else:
         involved = [
             stand_in for stand_in in environment.stand_ins if stand_in.stands_for in (line.parts or ())
         ]
     involved += [stand_in for name in executed for stand_in in environment.find_canned(name)]
     bases = [product.basis for product in products]
-    weakening_bases = {Basis.CANNED} if products else set(Basis) - {Basis.NAMED}
+    weakening_bases = {EvidenceKind.CANNED} if products else set(EvidenceKind) - {EvidenceKind.NAMED}
     bases += weakening_bases.intersection(map(classify, involved))
     product_substitutes = [stand_in for product in products for stand_in in product.substitutes]
     return Provenance(
@@ -136,14 +143,14 @@ def trace_line(
 def _trace_product(product: Product, environment: Environment, passed: Collection[str]) -> Provenance:
     recorded = tuple(stand_in for stand_in in environment.stand_ins if stand_in.stands_for == product.name)
     # A recorded substitute comes first, because its image may have the product's name.
-    if recorded and (basis := find_weakest(map(classify, recorded))) is not Basis.NAMED:
+    if recorded and (basis := find_weakest(map(classify, recorded))) is not EvidenceKind.NAMED:
         return Provenance(basis, recorded)
     if image := environment.find_image(product.images):
-        return Provenance(Basis.NAMED, recorded, (f"{product.name}: image {image}",))
+        return Provenance(EvidenceKind.NAMED, recorded, (f"{product.name}: image {image}",))
     if scenario_id := next((name for name in product.scenarios if name in passed), None):
-        return Provenance(Basis.NAMED, recorded, (f"{product.name}: scenario {scenario_id}",))
+        return Provenance(EvidenceKind.NAMED, recorded, (f"{product.name}: scenario {scenario_id}",))
     if image := environment.find_image(product.alternatives):
         return Provenance(
-            Basis.OTHER, (StandIn(image, product.name, "the cluster runs this image", PRODUCT),)
+            EvidenceKind.OTHER, (StandIn(image, product.name, "the cluster runs this image", PRODUCT),)
         )
-    return Provenance(Basis.UNIDENTIFIED, recorded, (f"{product.name}: not observed",))
+    return Provenance(EvidenceKind.UNIDENTIFIED, recorded, (f"{product.name}: not observed",))

@@ -1,6 +1,6 @@
 """Formats the root causes of a failed run as plain text, for example for notifications.
 
-The text says which hosts are down, which object is broken, why, and how to fix it. A `Root` is one root cause with
+The text says which hosts are down, which object is broken, why, and how to fix it. A `RootCause` is one root cause with
 the scenarios that it explains; its `incident.cure` is the remediation. A suspect is a possible cause that no
 observation confirms.
 """
@@ -13,7 +13,7 @@ from clusterspec import text
 from clusterspec.reports.console import shorten_message
 from clusterspec.reports.digest import Digest
 from clusterspec.reports.model import Cause
-from clusterspec.reports.roots import Root
+from clusterspec.reports.roots import RootCause
 
 _LABEL_BY_STATE = {"ok": "", "broken": " [BROKEN]", "affected": " [fails]", "unknown": " [?]"}
 _MAX_ITEMS = 10
@@ -23,21 +23,21 @@ _MAX_LINE_LENGTH = 600
 _OBSERVATION_LENGTH = 160
 
 
-def describe_outage(root_causes: Sequence[Root]) -> str:
+def describe_outage(root_causes: Sequence[RootCause]) -> str:
     """Return a sentence that lists the hosts that are down for users, or "" if there are none."""
     hosts = list(dict.fromkeys(host for root in root_causes for host in root.affects))
     return f"Down for users: {text.join_with_and(hosts)}." if hosts else ""
 
 
-def sentence(root: Root) -> str:
+def format_cause_line(root: RootCause) -> str:
     """One cause in one line, for a notification."""
     count_suffix = f" ({text.pluralize(len(root.results), 'scenario')})" if root.results[1:] else ""
     failures = _format_observations(root)
     if root.cause is None:
         return " ".join((*failures, f"{root.title}{count_suffix}"))
-    change = root.cause.change and f"Preceding change: {text.sentence(root.cause.change)}"
+    change = root.cause.change and f"Preceding change: {text.ensure_full_stop(root.cause.change)}"
     advice = root.incident.cure if root.incident else ""
-    remediation = advice and f"{root.advice_label}: {text.sentence(advice)}"
+    remediation = advice and f"{root.advice_label}: {text.ensure_full_stop(advice)}"
     revert = root.cause.revert and f"To revert it: `{root.cause.revert}`."
     return " ".join(
         filter(
@@ -45,7 +45,7 @@ def sentence(root: Root) -> str:
             (
                 *failures,
                 describe_outage([root]),
-                text.sentence(f"{_truncate(root.title)}{count_suffix}"),
+                text.ensure_full_stop(f"{_truncate(root.title)}{count_suffix}"),
                 change,
                 revert,
                 remediation,
@@ -54,7 +54,7 @@ def sentence(root: Root) -> str:
     )
 
 
-def remarks(run_digest: Digest) -> Iterator[str]:
+def format_remarks(run_digest: Digest) -> Iterator[str]:
     """Yield notification lines for the first warnings and for everything that was not checked."""
     for entry in run_digest.warnings[:_MAX_ITEMS]:
         yield f"warning: {shorten_message(entry.cause.headline)}"
@@ -64,7 +64,9 @@ def remarks(run_digest: Digest) -> Iterator[str]:
         yield f"not checked: {gap}"
 
 
-def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int = _MAX_ITEMS) -> Iterator[str]:
+def format_root_causes(
+    root_causes: Sequence[RootCause], others: Sequence[Cause] = (), most: int = _MAX_ITEMS
+) -> Iterator[str]:
     """Return lines for the root causes with their evidence, followed by the unrelated problems in ``others``.
 
     Each list is limited to ``most`` items. Control characters are removed.
@@ -76,10 +78,10 @@ def lines(root_causes: Sequence[Root], others: Sequence[Cause] = (), most: int =
     if root_causes[most:]:
         output += [f"and {len(root_causes) - most:,} more in the report"]
     output += [f"also broken, but unrelated: {_truncate(cause.headline)}" for cause in others[:most]]
-    return map(text.clean, output)
+    return map(text.sanitize_text, output)
 
 
-def _format_observations(root: Root) -> list[str]:
+def _format_observations(root: RootCause) -> list[str]:
     """Format what the failed steps observed. For brevity, show only one observation unless the cause is a suspect."""
     observations = root.observations
     limit = _MAX_ITEMS if root.cause and root.cause.suspect else 1
@@ -88,13 +90,13 @@ def _format_observations(root: Root) -> list[str]:
     ]
 
 
-def _format_heading(root: Root) -> str:
+def _format_heading(root: RootCause) -> str:
     if root.cause and root.cause.suspect:
         return f"suspect: {_truncate(root.cause.statement)}"
     return f"{'cause' if root.incident else 'cause unknown'}: {_truncate(root.title)}"
 
 
-def _list_details(root: Root) -> Iterator[tuple[str, str]]:
+def _list_details(root: RootCause) -> Iterator[tuple[str, str]]:
     if cause := root.cause:
         yield "down", ", ".join(cause.affects)
         yield (

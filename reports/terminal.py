@@ -101,7 +101,7 @@ def explain_scenario(
     ``results`` is the ``results.json`` of its latest red run, or of the newest run if it was never red.
     """
     latest = next(run for run in runs if scenario in run.verdicts)
-    chapter = chapters.title(chapters.key(latest.chapters[scenario]))
+    chapter = chapters.title(chapters.normalize_name(latest.chapters[scenario]))
     parts = [
         f"{scenario}  {latest.names[scenario]}\n{chapter}, {latest.cluster}, {latest.target}",
         _describe_state(scenario, runs),
@@ -122,7 +122,7 @@ def _list_slowdowns(
 ) -> Iterator[str]:
     for name, seconds in now.items():
         if trends.is_slower(before := then.get(name, seconds), seconds):
-            yield f"{titles.get(name, name)}: {text.duration(before)} → {text.duration(seconds)}"
+            yield f"{titles.get(name, name)}: {text.format_duration(before)} → {text.format_duration(seconds)}"
 
 
 def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
@@ -130,7 +130,7 @@ def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
     relevant_runs = [run for run in runs if scenario in run.verdicts]
     now = relevant_runs[0].verdicts[scenario]
     if now in RED:
-        since = trends.red_since(scenario, relevant_runs[1:])
+        since = trends.describe_failure_streak(scenario, relevant_runs[1:])
     else:
         last = next((run.started for run in relevant_runs if run.verdicts[scenario] in RED), "")
         since = (
@@ -138,7 +138,7 @@ def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
             if last
             else f"Never red in {len(relevant_runs)} runs."
         )
-    return f"{now.value}. {since} {trends.tendency_of(scenario, reversed(relevant_runs))}".strip()
+    return f"{now.value}. {since} {trends.classify_scenario_trend(scenario, reversed(relevant_runs))}".strip()
 
 
 def _format_history(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:

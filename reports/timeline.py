@@ -73,7 +73,7 @@ class Tick:
 
 
 @dataclass(frozen=True, slots=True)
-class Build:
+class BuildChart:
     """The chart of one build. ``seconds`` is its wall-clock time, and ``work`` the total seconds of all phases.
 
     ``idle`` is the number of units that were ready already.
@@ -91,7 +91,7 @@ class Build:
     idle: int
 
 
-def builds(phases: Sequence[Phase]) -> tuple[Build, ...]:
+def lay_out_builds(phases: Sequence[Phase]) -> tuple[BuildChart, ...]:
     """The phases grouped by build, in order of appearance."""
     groups: dict[str, list[Phase]] = {}
     for phase in phases:
@@ -99,8 +99,10 @@ def builds(phases: Sequence[Phase]) -> tuple[Build, ...]:
     return tuple(_lay_out_build(name, group) for name, group in groups.items())
 
 
-def _lay_out_build(name: str, phases: list[Phase]) -> Build:
-    starts = {id(phase): moment.timestamp() for phase in phases if (moment := text.moment(phase.started))}
+def _lay_out_build(name: str, phases: list[Phase]) -> BuildChart:
+    starts = {
+        id(phase): moment.timestamp() for phase in phases if (moment := text.parse_utc_time(phase.started))
+    }
     origin = min(starts.values(), default=0.0)
     # A phase without a known start is drawn from the beginning.
     begin = {id(phase): starts.get(id(phase), origin) - origin for phase in phases}
@@ -124,7 +126,7 @@ def _lay_out_build(name: str, phases: list[Phase]) -> Build:
         )
         for layer, units in layers.items()
     )
-    return Build(
+    return BuildChart(
         name=name,
         started=min((phase.started for phase in phases if phase.started), default=""),
         seconds=total,
@@ -141,7 +143,7 @@ def _lay_out_build(name: str, phases: list[Phase]) -> Build:
 def _lay_out_bar(phase: Phase, begin: float, axis_seconds: float) -> Bar:
     left, width = 100 * begin / axis_seconds, 100 * phase.seconds / axis_seconds
     kind = "failed" if phase.outcome in _FAILED else "idle" if phase.outcome in _IDLE else "ready"
-    seconds = text.duration(phase.seconds)
+    seconds = text.format_duration(phase.seconds)
     end = left + width
     # Without room on the right, the label is on the left of the bar, or inside one that fills the lane.
     crowded = end > _LABEL_FLIP_PERCENT

@@ -14,9 +14,9 @@ from clusterspec import text
 from clusterspec.reports.model import RED, Verdict
 from clusterspec.reports.past import PastRun
 
-RECENT, BEFORE = 14, 30
+RECENT_RUNS, EARLIER_RUNS = 14, 30
 """The number of recent runs, and the number of earlier runs that they are compared with."""
-CERTAIN = 0.01
+SIGNIFICANCE_LEVEL = 0.01
 """The significance level: a lower p-value means that the failure rate has changed."""
 _SLOWER_FACTOR, _SLOWER_SECONDS = 1.5, 2.0
 """A duration counts as slower if it exceeds the usual one by both this factor and this many seconds."""
@@ -24,7 +24,7 @@ REGRESSED, FLAPPING = "regressed", "flapping"
 
 
 @dataclass(frozen=True, slots=True)
-class Tendency:
+class FailureTrend:
     """How often a scenario was red in the latest runs, compared with the runs before.
 
     Attributes:
@@ -53,21 +53,27 @@ class Tendency:
         return f"{self.kind.capitalize()}: red in {self.reds} of the last {self.runs} runs{before}{p_value}."
 
 
-def tendency(reds: Sequence[bool]) -> Tendency:
+def classify_trend(reds: Sequence[bool]) -> FailureTrend:
     """Classify a series of failure flags, oldest first. At least ``RECENT`` runs are needed."""
-    if len(reds) < RECENT:
-        return Tendency()
-    recent, before = reds[-RECENT:], reds[-RECENT - BEFORE : -RECENT]
+    if len(reds) < RECENT_RUNS:
+        return FailureTrend()
+    recent, before = reds[-RECENT_RUNS:], reds[-RECENT_RUNS - EARLIER_RUNS : -RECENT_RUNS]
     counts = sum(recent), len(recent), sum(before), len(before)
-    p_value = fisher(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
+    p_value = compute_fisher_p_value(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
     has_increased = counts[0] * len(before) > counts[2] * len(recent)
     both = (*before, *recent)
     onsets = sum(now and not then for then, now in zip((False, *both), both, strict=False))
-    kind = REGRESSED if has_increased and p_value < CERTAIN else FLAPPING if onsets > 1 and counts[0] else ""
-    return Tendency(kind, *counts, p_value)
+    kind = (
+        REGRESSED
+        if has_increased and p_value < SIGNIFICANCE_LEVEL
+        else FLAPPING
+        if onsets > 1 and counts[0]
+        else ""
+    )
+    return FailureTrend(kind, *counts, p_value)
 
 
-def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
+def compute_fisher_p_value(red: int, green: int, red_before: int, green_before: int) -> float:
     """Return the two-sided p-value of Fisher's exact test."""
     runs, reds, total = red + green, red + red_before, red + green + red_before + green_before
 
@@ -80,14 +86,16 @@ def fisher(red: int, green: int, red_before: int, green_before: int) -> float:
     )
 
 
-def tendency_of(scenario: str, runs: Iterable[PastRun], now: Verdict | None = None) -> Tendency:
+def classify_scenario_trend(
+    scenario: str, runs: Iterable[PastRun], now: Verdict | None = None
+) -> FailureTrend:
     """Classify a scenario's trend over ``runs`` (oldest first), followed by its current verdict ``now``, if given.
 
     Interrupted runs, and runs that did not execute the scenario, are ignored.
     """
     verdicts = [run.verdicts.get(scenario) for run in runs if run.finished]
     observed_verdicts = (Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN)
-    return tendency(
+    return classify_trend(
         [verdict is not Verdict.PASS for verdict in (*verdicts, now) if verdict in observed_verdicts]
     )
 
@@ -97,18 +105,18 @@ def is_slower(usually: float, now: float) -> bool:
     return now > usually * _SLOWER_FACTOR and now > usually + _SLOWER_SECONDS
 
 
-def streak(scenario: str, history: Sequence[PastRun]) -> list[PastRun]:
+def list_failure_streak(scenario: str, history: Sequence[PastRun]) -> list[PastRun]:
     """The runs before this one, newest first, in which the scenario has been red without interruption."""
     relevant_runs = (run for run in history if scenario in run.verdicts)
     return list(itertools.takewhile(lambda run: run.verdicts[scenario] in RED, relevant_runs))
 
 
-def red_since(scenario: str, history: Sequence[PastRun]) -> str:
+def describe_failure_streak(scenario: str, history: Sequence[PastRun]) -> str:
     """Return a sentence that says how long a currently failing scenario has been red.
 
     ``history`` has the earlier runs, newest first. If it is empty, the result is "".
     """
-    if red := streak(scenario, history):
+    if red := list_failure_streak(scenario, history):
         return f"Red for {len(red) + 1} runs, since {text.format_display_time(red[-1].started)}."
     if any(scenario in run.verdicts for run in history):
         return "New: it was not red in the previous run."

@@ -16,13 +16,13 @@ from clusterspec.reports import chapters, html, pages, roots, summary, timeline,
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.past import PastRun
 from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED
-from clusterspec.reports.run_evaluation import Result, evaluate_run
+from clusterspec.reports.run_evaluation import ScenarioResult, evaluate_run
 
 SMOKE = "smoke"
 RUNNING, WAITING, KNOWN = "running", "waiting", "known"
-EVERY = 5.0
+REFRESH_SECONDS = 5.0
 """Minimum seconds between page updates, and between browser reloads."""
-SILENCE = 60.0
+STALE_AFTER_SECONDS = 60.0
 """If the page is this many seconds old, the run is considered stopped."""
 _STATE_BY_PLACEHOLDER_REASON = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
 _STATES = (*(verdict.value for verdict in html.SHOWN_ORDER), KNOWN, RUNNING, WAITING)
@@ -48,7 +48,7 @@ class Row:
 
     scenario: Scenario
     state: str
-    result: Result | None = None
+    result: ScenarioResult | None = None
 
     @property
     def red(self) -> bool:
@@ -102,11 +102,11 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
     evaluation = evaluate_run(replace(run, scenarios=tuple(filter(is_decided, run.scenarios))))
     results = {result.scenario.id: result for result in evaluation.results}
     rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]
-    root_causes = roots.roots(run, evaluation)
-    builds = timeline.builds(run.phases)
+    root_causes = roots.group_by_root_cause(run, evaluation)
+    builds = timeline.lay_out_builds(run.phases)
     failed = [row.result for row in rows if row.result and row.red and row.state != Verdict.NOT_RUN.value]
-    all_rows, problems = Group("", rows), set(map(text.sentence, run.problems))
-    return pages.template("unfinished.html").render(
+    all_rows, problems = Group("", rows), set(map(text.ensure_full_stop, run.problems))
+    return pages.load_template("unfinished.html").render(
         **_build_base_context(run, now),
         whole=all_rows,
         red=bool(all_rows.red or run.problems or (bootstrap and bootstrap.failure)),
@@ -121,7 +121,8 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
         roots=root_causes[:_MAX_DETAILED_ITEMS],
         causes_in_all=len(root_causes),
         in_detail={
-            result.scenario.id: view.without_evidence(result) for result in failed[:_MAX_DETAILED_ITEMS]
+            result.scenario.id: view.build_view_without_evidence(result)
+            for result in failed[:_MAX_DETAILED_ITEMS]
         },
         last=last,
         withheld="",
@@ -130,24 +131,26 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
 
 def render_withheld(run: Run, now: datetime, why: str) -> str:
     """Render a page that shows only why the run's content is withheld."""
-    return pages.template("unfinished.html").render(**_build_base_context(run, now), red=False, withheld=why)
+    return pages.load_template("unfinished.html").render(
+        **_build_base_context(run, now), red=False, withheld=why
+    )
 
 
 def _build_base_context(run: Run, now: datetime) -> dict[str, object]:
-    script = pages.script("place", "unfinished")
+    script = pages.load_scripts("place", "unfinished")
     return {
         "run": run,
-        "written": text.timestamp(now),
+        "written": text.format_timestamp(now),
         "seconds": _seconds_since(run.started, now),
-        "every": EVERY,
-        "silence": SILENCE,
-        "style": pages.style("shared", "style", "causes", "unfinished"),
+        "every": REFRESH_SECONDS,
+        "silence": STALE_AFTER_SECONDS,
+        "style": pages.load_styles("shared", "style", "causes", "unfinished"),
         "script": script,
-        "script_hash": pages.hash_of(script),
+        "script_hash": pages.compute_csp_hash(script),
     }
 
 
-def _row(scenario: Scenario, result: Result | None) -> Row:
+def _row(scenario: Scenario, result: ScenarioResult | None) -> Row:
     if result is None:
         return Row(scenario, _STATE_BY_PLACEHOLDER_REASON[scenario.reason])
     return Row(scenario, KNOWN if result.known else result.verdict.value, result)
@@ -162,13 +165,13 @@ def _group_by_profile(rows: Sequence[Row]) -> Iterable[Group]:
 def _group_by_category(rows: Sequence[Row]) -> list[Group]:
     by_category: dict[str, list[Row]] = {}
     for row in rows:
-        by_category.setdefault(chapters.key(row.scenario.chapter), []).append(row)
+        by_category.setdefault(chapters.normalize_name(row.scenario.chapter), []).append(row)
     return [
-        Group(chapters.title(key), by_category[key], view.anchor_of_chapter(key))
+        Group(chapters.title(key), by_category[key], view.get_category_anchor(key))
         for key in sorted(by_category, key=chapters.get_sort_key)
     ]
 
 
 def _seconds_since(since: str, now: datetime) -> float:
-    begin = text.moment(since)
+    begin = text.parse_utc_time(since)
     return max((now - begin).total_seconds(), 0.0) if begin else 0.0

@@ -19,9 +19,9 @@ from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import attachments
 from clusterspec.reports import chapters as names
-from clusterspec.reports.charts import ScenarioHistory, Strip
+from clusterspec.reports.charts import ScenarioHistory, VerdictStrip
 from clusterspec.reports.model import RED, Attachment, Observation, Run, Scenario, Verdict
-from clusterspec.reports.run_evaluation import Result, RunEvaluation
+from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 
 _NOT_COVERED = "Not covered:"
 _IMAGES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp", "image/svg+xml"})
@@ -83,7 +83,7 @@ class ScenarioView:
     """A scenario and its anchor. ``story`` is None in the first run."""
 
     anchor: str
-    result: Result
+    result: ScenarioResult
     story: ScenarioHistory | None
     took: str
     steps: tuple[StepView, ...]
@@ -118,12 +118,12 @@ class FeatureView:
 
 
 @dataclass(frozen=True, slots=True)
-class ChapterView:
+class CategoryView:
     """A category of the specification. ``strip`` is its history, or None in the first run."""
 
     anchor: str
     title: str
-    strip: Strip | None
+    strip: VerdictStrip | None
     features: tuple[FeatureView, ...]
     counts: Mapping[Verdict, int]
 
@@ -153,8 +153,8 @@ class AttachmentReader:
     def show(self, attachment: Attachment) -> AttachmentView:
         """Read an attachment and return its view, charging its size to the page's budget."""
         name, note = attachment.name, attachment.note
-        content = attachments.content(self._folder, attachment)
-        size = text.size(attachment.size) if attachment.size else ""
+        content = attachments.read_content(self._folder, attachment)
+        size = text.format_size(attachment.size) if attachment.size else ""
         if content is None:
             return AttachmentView(
                 name, size, note or ("The file no longer exists." if attachment.path else "It is empty.")
@@ -191,24 +191,24 @@ class AttachmentReader:
         return AttachmentView(name, size, note, text=display_text, lines=lines)
 
 
-def chapters(
+def build_category_views(
     judged: RunEvaluation,
     folder: Path,
     redactor: Redactor,
-    strips: Mapping[str, Strip],
+    strips: Mapping[str, VerdictStrip],
     stories: Mapping[str, ScenarioHistory],
-) -> tuple[ChapterView, ...]:
+) -> tuple[CategoryView, ...]:
     """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
     reds = sum(result.red for result in judged.results)
     reader = AttachmentReader(folder, redactor, reds)
     expand_all = len(judged.results) <= _OPEN_UP_TO and reds <= _RED_OPEN_UP_TO
-    by_category: dict[str, dict[tuple[str, str], list[Result]]] = {}
+    by_category: dict[str, dict[tuple[str, str], list[ScenarioResult]]] = {}
     for result in judged.results:
-        features = by_category.setdefault(names.key(result.scenario.chapter), {})
+        features = by_category.setdefault(names.normalize_name(result.scenario.chapter), {})
         features.setdefault((result.scenario.feature_file, result.scenario.feature), []).append(result)
     return tuple(
-        ChapterView(
-            anchor=anchor_of_chapter(key),
+        CategoryView(
+            anchor=get_category_anchor(key),
             title=names.title(key),
             strip=strips.get(key),
             features=tuple(
@@ -230,12 +230,12 @@ def chapters(
     )
 
 
-def chapter_of(scenario: Scenario) -> str:
+def get_category_title(scenario: Scenario) -> str:
     """Return the title of a scenario's category."""
-    return names.title(names.key(scenario.chapter))
+    return names.title(names.normalize_name(scenario.chapter))
 
 
-def empty_chapters(shown: Sequence[ChapterView]) -> list[str]:
+def list_empty_categories(shown: Sequence[CategoryView]) -> list[str]:
     """Titles of the roadmap's categories without a recorded scenario."""
     titles = {chapter.title for chapter in shown}
     return [title for title in names.TITLES.values() if title not in titles]
@@ -243,27 +243,27 @@ def empty_chapters(shown: Sequence[ChapterView]) -> list[str]:
 
 def anchor_of(scenario: Scenario) -> str:
     """The anchor of a scenario; the same in every run."""
-    return f"s-{text.slug(scenario.id)}"
+    return f"s-{text.make_slug(scenario.id)}"
 
 
-def anchor_of_chapter(key: str) -> str:
+def get_category_anchor(key: str) -> str:
     """The anchor of a category."""
-    return f"chapter-{text.slug(key)}"
+    return f"chapter-{text.make_slug(key)}"
 
 
-def without_evidence(result: Result) -> ScenarioView:
+def build_view_without_evidence(result: ScenarioResult) -> ScenarioView:
     """A scenario with its steps and observations, for which no file is read."""
     steps = tuple(replace(step, attachments=()) for step in result.scenario.steps)
     bare = replace(result, scenario=replace(result.scenario, steps=steps, attachments=()))
     return _build_scenario_view(bare, AttachmentReader(Path(), Redactor(), 0), None, expand_failures=False)
 
 
-def facts(run: Run) -> list[tuple[str, str]]:
+def format_facts(run: Run) -> list[tuple[str, str]]:
     """Facts as names and values in readable units."""
     return [_format_fact(name, value) for name, value in run.facts.items()]
 
 
-def not_covered(shown: Sequence[ChapterView]) -> list[tuple[FeatureView, str]]:
+def list_not_covered(shown: Sequence[CategoryView]) -> list[tuple[FeatureView, str]]:
     """The “Not covered:” part of each feature's description."""
     return [
         (feature, feature.not_covered)
@@ -275,7 +275,7 @@ def not_covered(shown: Sequence[ChapterView]) -> list[tuple[FeatureView, str]]:
 
 def _build_feature_view(
     chapter: str,
-    results: Sequence[Result],
+    results: Sequence[ScenarioResult],
     reader: AttachmentReader,
     stories: Mapping[str, ScenarioHistory],
     *,
@@ -286,7 +286,7 @@ def _build_feature_view(
     paragraphs, uncovered = _split_description(first.feature_description)
     counts = _count_verdicts(results)
     return FeatureView(
-        anchor=f"f-{text.slug(f'{chapter} {first.feature_file} {first.feature}')}",
+        anchor=f"f-{text.make_slug(f'{chapter} {first.feature_file} {first.feature}')}",
         name=first.feature,
         file=first.feature_file,
         paragraphs=paragraphs,
@@ -305,7 +305,7 @@ def _build_feature_view(
 
 
 def _build_scenario_view(
-    result: Result, reader: AttachmentReader, story: ScenarioHistory | None, *, expand_failures: bool
+    result: ScenarioResult, reader: AttachmentReader, story: ScenarioHistory | None, *, expand_failures: bool
 ) -> ScenarioView:
     scenario = result.scenario
     # A scenario that was not run has only a reason, shown above.
@@ -314,14 +314,14 @@ def _build_scenario_view(
         anchor=anchor_of(scenario),
         result=result,
         story=story,
-        took=text.duration(scenario.seconds) if scenario.seconds else "",
+        took=text.format_duration(scenario.seconds) if scenario.seconds else "",
         steps=tuple(
             StepView(
                 keyword=step.keyword.strip(),
                 text=step.text,
                 verdict=step.verdict,
                 vantage=step.vantage,
-                took=text.duration(step.seconds) if step.seconds >= 0.01 else "",  # noqa: PLR2004 - shorter ones are noise
+                took=text.format_duration(step.seconds) if step.seconds >= 0.01 else "",  # noqa: PLR2004 - shorter ones are noise
                 error=""
                 if result.observed and step.error.startswith(result.observed)
                 else text.truncate_middle(step.error.strip("\n"), _MAX_TEXT_LENGTH)[0],
@@ -345,11 +345,15 @@ def _build_scenario_view(
 
 
 def _build_observation_view(observation: Observation, started: str, vantage: str) -> ObservationView:
-    begin, at = text.moment(started), text.moment(observation.at)
-    offset = f"+{text.duration(max(0.0, (at - begin).total_seconds()))}" if begin and at else ""
+    begin, at = text.parse_utc_time(started), text.parse_utc_time(observation.at)
+    offset = f"+{text.format_duration(max(0.0, (at - begin).total_seconds()))}" if begin and at else ""
     value = text.truncate_middle(observation.value, _MAX_VALUE_LENGTH)[0]
-    waited = f"after {text.duration(observation.waited)}" if observation.waited or observation.within else ""
-    limit = f" of {text.duration(observation.within)}" if observation.within else ""
+    waited = (
+        f"after {text.format_duration(observation.waited)}"
+        if observation.waited or observation.within
+        else ""
+    )
+    limit = f" of {text.format_duration(observation.within)}" if observation.within else ""
     other_vantage = observation.vantage if observation.vantage != vantage else ""
     return ObservationView(offset, observation.what, value, other_vantage, waited + limit)
 
@@ -370,14 +374,14 @@ def _split_description(description: str) -> tuple[tuple[str, ...], str]:
     return tuple(" ".join(paragraph) for paragraph in paragraphs if paragraph), " ".join(uncovered)
 
 
-def _count_verdicts(results: Iterable[Result]) -> dict[Verdict, int]:
+def _count_verdicts(results: Iterable[ScenarioResult]) -> dict[Verdict, int]:
     totals = Counter(result.verdict for result in results)
     return {verdict: totals[verdict] for verdict in Verdict}
 
 
 def _format_fact(name: str, value: str | float) -> tuple[str, str]:
     formatted = str(value) if isinstance(value, str | int) else f"{value:,.4g}"
-    for ending, formatter in (("_bytes", text.size), ("_seconds", text.duration)):
+    for ending, formatter in (("_bytes", text.format_size), ("_seconds", text.format_duration)):
         if name.endswith(ending) and not isinstance(value, str):
             name, formatted = name.removesuffix(ending), formatter(float(value))
     name = name.replace("_", " ")

@@ -21,13 +21,19 @@ from typing import Any
 from clusterspec import text
 from clusterspec.reports import pages, roadmap
 from clusterspec.reports.model import Roadmap, RoadmapLine, Run, StandIn, Verdict
-from clusterspec.reports.roadmap import Line, State
-from clusterspec.reports.run_evaluation import Result, evaluate_scenario
-from clusterspec.reports.substitutes import Basis, Environment, Provenance, count_bases, describe_counts
+from clusterspec.reports.roadmap import EvaluatedLine, State
+from clusterspec.reports.run_evaluation import ScenarioResult, evaluate_scenario
+from clusterspec.reports.substitutes import (
+    Environment,
+    EvidenceKind,
+    Provenance,
+    count_bases,
+    describe_counts,
+)
 
 PAGE = "roadmap.html"
 REAL, STAND_INS, RED = "holds with real parts", "holds with stand-ins", "red"
-LOOKS = {
+STYLE_BY_STATE = {
     REAL: Verdict.PASS.value,
     STAND_INS: Verdict.PASS.value,
     State.HOLDS.value: State.HOLDS.look,
@@ -39,7 +45,7 @@ LOOKS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
+class SourceRun:
     """A run that is saved in `folder`. `place` names the cluster or the lab variants that it tested."""
 
     place: str
@@ -53,7 +59,7 @@ class Source:
 
 
 @dataclass(slots=True)
-class Place:
+class ClusterResults:
     """The newest result of each scenario in one place, and its newest roadmap.
 
     `sources` maps each scenario id to the run that its result comes from. `pinned` has the ids of the scenarios
@@ -62,11 +68,11 @@ class Place:
 
     name: str
     roadmap: Roadmap | None = None
-    results: dict[str, Result] = field(default_factory=dict[str, Result])
-    sources: dict[str, Source] = field(default_factory=dict[str, Source])
+    results: dict[str, ScenarioResult] = field(default_factory=dict[str, ScenarioResult])
+    sources: dict[str, SourceRun] = field(default_factory=dict[str, SourceRun])
     pinned: set[str] = field(default_factory=set[str])
 
-    def add(self, source: Source) -> None:
+    def add(self, source: SourceRun) -> None:
         """Add an older run's results for the scenarios that no newer run includes."""
         run = source.run
         self.roadmap = self.roadmap or run.roadmap
@@ -88,20 +94,20 @@ class Outcome:
     """A line's result in one place, with the runs that determine it and the substitutes involved."""
 
     place: str
-    line: Line
-    sources: tuple[Source, ...]
+    line: EvaluatedLine
+    sources: tuple[SourceRun, ...]
     stand_ins: tuple[StandIn, ...]
 
     @property
     def state(self) -> str:
-        """One of `LOOKS`."""
+        """One of `STYLE_BY_STATE`."""
         if self.line.red:
             return RED
         if self.line.state is not State.HOLDS:
             return self.line.state.value
         if self.stand_ins:
             return STAND_INS
-        is_observed = self.line.provenance is not None and self.line.provenance.basis is Basis.NAMED
+        is_observed = self.line.provenance is not None and self.line.provenance.basis is EvidenceKind.NAMED
         return REAL if is_observed or not self.line.written.products else State.HOLDS.value
 
     @property
@@ -121,12 +127,12 @@ class Row:
     def state(self) -> str:
         """Red if the line is red in any place, or else its best state in any place."""
         states = {outcome.state for outcome in self.outcomes}
-        return next((state for state in (RED, *LOOKS) if state in states), State.NOT_COVERED.value)
+        return next((state for state in (RED, *STYLE_BY_STATE) if state in states), State.NOT_COVERED.value)
 
     @property
     def holds(self) -> bool:
         """Whether it holds in one place, and is red in none."""
-        return LOOKS[self.state] == State.HOLDS.look
+        return STYLE_BY_STATE[self.state] == State.HOLDS.look
 
     @property
     def provenance(self) -> Provenance | None:
@@ -134,7 +140,7 @@ class Row:
         lines = [outcome.line for outcome in self.outcomes if self.state != RED or outcome.line.red]
         return min(
             (line.provenance for line in lines if line.provenance),
-            key=lambda provenance: (list(Basis).index(provenance.basis), len(provenance.substitutes)),
+            key=lambda provenance: (list(EvidenceKind).index(provenance.basis), len(provenance.substitutes)),
             default=None,
         )
 
@@ -145,10 +151,10 @@ class CombinedRoadmap:
 
     title: str
     rows: tuple[Row, ...]
-    places: tuple[Place, ...]
+    places: tuple[ClusterResults, ...]
 
     @property
-    def sources(self) -> list[Source]:
+    def sources(self) -> list[SourceRun]:
         """The runs that decide a line, newest first."""
         return _newest_first(
             source for row in self.rows for outcome in row.outcomes for source in outcome.sources
@@ -157,9 +163,9 @@ class CombinedRoadmap:
     @property
     def sentence(self) -> str:
         """The count: "40 of 93 lines hold: 9 against the named product, …; 0 red, …"."""
-        totals, holding = counts(self.rows), sum(row.holds for row in self.rows)
+        totals, holding = count_by_state(self.rows), sum(row.holds for row in self.rows)
         others = ", ".join(
-            f"{totals[state]} {state}" for state, look in LOOKS.items() if look != State.HOLDS.look
+            f"{totals[state]} {state}" for state, look in STYLE_BY_STATE.items() if look != State.HOLDS.look
         )
         return (
             f"{holding} of {text.pluralize(len(self.rows), 'line')} {'holds' if holding == 1 else 'hold'}: "
@@ -167,13 +173,13 @@ class CombinedRoadmap:
         )
 
 
-def merge_runs(sources: Iterable[Source]) -> CombinedRoadmap | None:
+def merge_runs(sources: Iterable[SourceRun]) -> CombinedRoadmap | None:
     """Merge runs, given newest first; None if none has a roadmap."""
-    places: dict[str, Place] = {}
+    places: dict[str, ClusterResults] = {}
     newest: Roadmap | None = None
     for source in sources:
         newest = newest or source.run.roadmap
-        places.setdefault(source.place, Place(source.place)).add(source)
+        places.setdefault(source.place, ClusterResults(source.place)).add(source)
     if newest is None:
         return None
     ordered = tuple(places[name] for name in sorted(places))
@@ -184,9 +190,9 @@ def merge_runs(sources: Iterable[Source]) -> CombinedRoadmap | None:
     return CombinedRoadmap(newest.title, tuple(rows), ordered)
 
 
-def counts(rows: Iterable[Row]) -> dict[str, int]:
+def count_by_state(rows: Iterable[Row]) -> dict[str, int]:
     """The number of lines in each state."""
-    return dict.fromkeys(LOOKS, 0) | Counter(row.state for row in rows)
+    return dict.fromkeys(STYLE_BY_STATE, 0) | Counter(row.state for row in rows)
 
 
 def count_holding(rows: Iterable[Row]) -> dict[str, int]:
@@ -197,21 +203,21 @@ def count_holding(rows: Iterable[Row]) -> dict[str, int]:
 def render(whole: CombinedRoadmap) -> str:
     """The page."""
     sections = [(title, list(rows)) for title, rows in groupby(whole.rows, lambda row: row.written.section)]
-    return pages.template("whole_roadmap.html").render(
+    return pages.load_template("whole_roadmap.html").render(
         whole=whole,
         sections=sections,
-        counts=counts,
+        counts=count_by_state,
         count_holding=count_holding,
-        looks=LOOKS,
-        style=pages.style("shared", "style", "roadmap"),
+        looks=STYLE_BY_STATE,
+        style=pages.load_styles("shared", "style", "roadmap"),
     )
 
 
-def document(whole: CombinedRoadmap) -> dict[str, Any]:
+def build_json_document(whole: CombinedRoadmap) -> dict[str, Any]:
     """The page as JSON values."""
     return {
         "title": whole.title,
-        "counts": counts(whole.rows),
+        "counts": count_by_state(whole.rows),
         "tested_against": count_holding(whole.rows),
         "lines": [
             {
@@ -238,14 +244,14 @@ def document(whole: CombinedRoadmap) -> dict[str, Any]:
     }
 
 
-def _evaluate_in_place(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
+def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[Outcome]:
     """Evaluate a line as it is defined in the roadmap that was saved with this place's runs.
 
     The newest definition of the line is evaluated too, but is used only if it makes the line red.
     """
     conventions = place.roadmap is None or place.roadmap.conventions
 
-    def evaluate(written: RoadmapLine) -> Line:
+    def evaluate(written: RoadmapLine) -> EvaluatedLine:
         return roadmap.evaluate_line(written, place.results, place.pinned, conventions=conventions)
 
     local_lines = [
@@ -266,6 +272,6 @@ def _evaluate_in_place(newest: RoadmapLine, place: Place) -> Iterator[Outcome]:
         )
 
 
-def _newest_first(sources: Iterable[Source]) -> list[Source]:
+def _newest_first(sources: Iterable[SourceRun]) -> list[SourceRun]:
     by_run_id = {source.run.id: source for source in sources}
     return [by_run_id[name] for name in sorted(by_run_id, reverse=True)]

@@ -21,19 +21,19 @@ from clusterspec.inventory import Inventory
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Timeouts, never
+from clusterspec.probes.waiting import Timeouts, never_give_up
 
 T = TypeVar("T")
 
-At: TypeAlias = Callable[[str], Vantage]
+GetNodeVantage: TypeAlias = Callable[[str], Vantage]
 """Takes a node's name; returns the vantage point in that node's network."""
-Away: TypeAlias = frozenset[str]
+OfflineNodes: TypeAlias = frozenset[str]
 """The names of the optional nodes that were NotReady or absent when the scenario began."""
 # Takes a node's name; returns a testinfra host for inspecting that node.
 OnNode: TypeAlias = Callable[[str], Host]
-ServicesOn: TypeAlias = Callable[[str], tuple[NodeService, ...]]
+ListNodeServices: TypeAlias = Callable[[str], tuple[NodeService, ...]]
 """Takes a node's name; returns the services that its init supervises, sorted by name."""
-BeingRemoved: TypeAlias = Callable[[], list[str]]
+ListTerminating: TypeAlias = Callable[[], list[str]]
 """Returns the namespaces and volumes of this run's finished scenarios that are still being deleted."""
 # Takes the name of a credential in the inventory; returns the path of a file with its value.
 CredentialFile: TypeAlias = Callable[[str], Path]
@@ -41,13 +41,13 @@ EditOwner: TypeAlias = Callable[[str], None]
 """Takes an object as "KIND.GROUP NAMESPACE/NAME", and edits the label that names its Kustomization."""
 KillPod: TypeAlias = Callable[[str, str], None]
 """Takes a namespace and a pod's name, and deletes the pod without a grace period."""
-Inject: TypeAlias = Callable[[str], AbstractContextManager[None]]
+InjectFault: TypeAlias = Callable[[str], AbstractContextManager[None]]
 """Takes a fault's name; returns a context manager that injects the fault and reverts it on exit."""
 # Takes a reason, and stops the scenario as unsupported on this cluster.
-SayUnsupported: TypeAlias = Callable[[str], NoReturn]
+StopAsUnsupported: TypeAlias = Callable[[str], NoReturn]
 
 
-class InPod(Protocol):
+class GetPodVantage(Protocol):
     """Returns the vantage point inside a pod; by default in its first container."""
 
     def __call__(self, namespace: str, pod: str, container: str = ..., /) -> Vantage: ...
@@ -63,7 +63,7 @@ class Wait(Protocol):
         *,
         expected: str,
         timeouts: str | Timeouts,
-        abort_if: Callable[[T], str | None] = never,
+        abort_if: Callable[[T], str | None] = never_give_up,
         vantage: str = "",
     ) -> T:
         """Poll a condition and return the last observed value.
@@ -80,19 +80,19 @@ class Wait(Protocol):
         ...
 
 
-class Unhealthy(Protocol):
+class RunHealthCheck(Protocol):
     """Returns the root causes of the problems that one health check finds."""
 
     def __call__(self, check: Check) -> Sequence[Finding]: ...
 
 
-class JudgedObjects(Protocol):
+class GetHealthSnapshot(Protocol):
     """Returns the shared snapshot of cluster objects that the health checks evaluate."""
 
     def __call__(self) -> Snapshot: ...
 
 
-class Observed(Protocol):
+class AddObservation(Protocol):
     """Adds `value` to the report under the label `what`."""
 
     def __call__(self, what: str, value: object, vantage: str | Vantage = ...) -> None: ...

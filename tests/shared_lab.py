@@ -31,9 +31,9 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import provider
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import LabProvider, lab_name
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import baseline
 
@@ -121,7 +121,7 @@ class Kept:
 
         def attached() -> Target:
             try:
-                return provider.provider_for(load(self.inventory), Options()).attach()
+                return provider.provider_for(load(self.inventory), ProviderOptions()).attach()
             except UserError as problem:
                 raise CannotObserve(f"the lab {self.lab}", "this machine", str(problem)) from problem
 
@@ -140,11 +140,11 @@ class Kept:
 
     def describe(self) -> None:
         """Write the inventories that attach to the lab; each build has another identity."""
-        data = tomllib.loads((HOME / self.lab / "inventory.toml").read_text())
+        data = tomllib.loads((LABS_DIR / self.lab / "inventory.toml").read_text())
         self.inventory.write_text(tomli_w.dumps(data))
         self.impatient.write_text(tomli_w.dumps({**data, "patience": {**data["patience"], **IMPATIENT}}))
-        accepted = baseline.file_of(HOME / self.lab / "inventory.toml")
-        for file in map(baseline.file_of, (self.inventory, self.impatient)):
+        accepted = baseline.locate_baseline(LABS_DIR / self.lab / "inventory.toml")
+        for file in map(baseline.locate_baseline, (self.inventory, self.impatient)):
             file.unlink(missing_ok=True)
             file.symlink_to(accepted)
 
@@ -274,7 +274,7 @@ def _kept() -> Kept:
 
 
 def _runs() -> bool:
-    return bool(LabProvider(load(INVENTORY), Options()).generation())
+    return bool(LabProvider(load(INVENTORY), ProviderOptions()).generation())
 
 
 def remove() -> None:

@@ -22,7 +22,7 @@ def run_cases(folder, cases, *options, conftest=""):
     (folder / "features/cases.feature").write_text(f"Feature: Cases\n{scenarios}")
     (folder / "conftest.py").write_text(f'{conftest}\npytest_plugins = ["clusterspec.plugin"]\n')
     command = [
-        *suites.python(),
+        *suites.get_python_command(),
         "-m",
         "clusterspec",
         "--output=json",

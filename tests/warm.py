@@ -124,12 +124,12 @@ def _prepare() -> None:
     from clusterspec.reports import codec, model, pages  # noqa: PLC0415
 
     for file in (ROOT / "reports/templates").glob("*.j2"):
-        pages.template(file.stem)
+        pages.load_template(file.stem)
     for kind in (model.Run, model.Scenario):
         codec._get_adapter(kind)
     inventory.load(ROOT / "inventories/lab.toml")
     causes.discover()
-    reference.this_machine()
+    reference.benchmark_machine()
     inspect.getmodule(run.__code__)  # indexes the files of all modules, which pytest needs for a traceback
 
 

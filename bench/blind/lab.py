@@ -19,7 +19,7 @@ from clusterspec.faults.kinds import files
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 from clusterspec.resources import baseline
 
@@ -35,12 +35,12 @@ class RunningLab:
 
     def __init__(self, patience: int) -> None:
         name = lab_name()
-        self.folder = HOME / name
+        self.folder = LABS_DIR / name
         self.inventory = self.folder / "inventory.toml"
         self.kubeconfig = self.folder / "admin.kubeconfig"
         if not self.inventory.exists():
             raise UserError(f"the lab {name} does not run", "build it with `make lab-up`")
-        self.workstation = ("nsenter", f"--net=/run/netns/{network.namespace(name, 'workstation')}")
+        self.workstation = ("nsenter", f"--net=/run/netns/{network.netns_name(name, 'workstation')}")
         self._journal = self.folder / "blind"
         self._patience = patience
         lab_inventory = inventory.load(self.inventory)
@@ -105,7 +105,7 @@ class RunningLab:
         return {name: error for name, error in errors.items() if error}
 
     def _accept_baseline(self) -> None:
-        files.back_up_file(baseline.file_of(self.inventory))
+        files.back_up_file(baseline.locate_baseline(self.inventory))
         command = (sys.executable, "-m", "clusterspec", "drift", "--accept", f"--inventory={self.inventory}")
         process = subprocess.run(command, capture_output=True, text=True, check=False)
         if process.returncode:
@@ -156,7 +156,7 @@ class RunningLab:
 
     def remove(self) -> None:
         """Remove every incident in the journal, including those of a killed run."""
-        files.restore(accepted := baseline.file_of(self.inventory))
+        files.restore(accepted := baseline.locate_baseline(self.inventory))
         files.delete_backup(accepted)
         entries = sorted(self._journal.glob("*.json"))
         with ThreadPoolExecutor(max(len(entries), 1)) as pool:

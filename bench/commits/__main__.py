@@ -66,7 +66,9 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
     lab, is_complete = RunningLab(patience=180), True
     with lab.alone(), _create_private_folder(lab.folder / "commits") as folder:
         workstation = Workstation(lab, folder)
-        remote = git_server.repository(LabProvider(workstation.described, provider.Options(build="up")).lab())
+        remote = git_server.repository(
+            LabProvider(workstation.described, provider.ProviderOptions(build="up")).lab()
+        )
         all_repositories = [
             repositories.create_repository(name, workstation, remote) for name in cases.REPOSITORIES
         ]

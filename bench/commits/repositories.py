@@ -154,11 +154,11 @@ class Repository(ABC):
 
     def _write_inventory(self, inventory: str) -> None:
         """Write this repository's inventory, with a copy of the lab's drift baseline."""
-        accepted = baseline.file_of(self.workstation.lab.inventory)
+        accepted = baseline.locate_baseline(self.workstation.lab.inventory)
         self.inventory = self.workstation.folder / f"{self.name}.toml"
         self.inventory.write_text(inventory, encoding="utf-8")
         if accepted.exists():
-            shutil.copy(accepted, baseline.file_of(self.inventory))
+            shutil.copy(accepted, baseline.locate_baseline(self.inventory))
 
     def _initialise(self) -> None:
         self.folder.mkdir(exist_ok=True)
@@ -219,7 +219,9 @@ class Branch(Repository):
             commit=first,
             domain=lab.domain,
             image=kubectl("--namespace=clusterspec-probe", "get", "daemonsets", image),
-            other_url=git_server.url().replace(git_server.name(), str(self.workstation.described.lab.parent)),
+            other_url=git_server.url().replace(
+                git_server.get_hostname(), str(self.workstation.described.lab.parent)
+            ),
         )
         kubectl("create", "namespace", self.namespace)
         secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "deploy-key"}, "data": key}

@@ -17,7 +17,7 @@ from typing import Any
 from urllib.parse import quote, urlsplit
 
 from bench.corpus.recording import CORPUS, Recording
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 MARK = "fade"
 """A word that is also hexadecimal and base64."""
@@ -72,14 +72,14 @@ def redact_recording(
     lists = {path: _map_strings(items, hide) for path, items in recording.lists.items()}
     for original, secret in zip(recording.lists.get(SECRETS, ()), lists.get(SECRETS, ()), strict=True):
         is_subject = original["metadata"]["namespace"] in subjects and original.get("type") != _HELM_RELEASE
-        for key, value in part(original, "data").items():
+        for key, value in get_mapping(original, "data").items():
             text = _decode_base64(value)
             if text is not None and original.get("type") != _HELM_RELEASE:
                 secret["data"][key] = _encode_base64(hide(text))
             elif not is_subject:
                 secret["data"][key] = _encode_base64(_make_fake("x" * min(len(value) * 3 // 4, 64), salt))
         if secret.get("data") != original.get("data"):
-            part(secret, "metadata", "annotations").pop(_APPLIED, None)
+            get_mapping(secret, "metadata", "annotations").pop(_APPLIED, None)
     return replace(
         recording,
         lists=lists,
@@ -130,7 +130,7 @@ def leaks(recording: Recording) -> list[str]:
         _walk_strings([secret["metadata"] for secret in recording.lists.get(SECRETS, ())])
     )
     for secret in recording.lists.get(SECRETS, ()):
-        texts = (_decode_base64(value) or "" for value in part(secret, "data").values())
+        texts = (_decode_base64(value) or "" for value in get_mapping(secret, "data").values())
         texts_by_location[f"Secret {secret['metadata']['namespace']}/{secret['metadata']['name']}"] = (
             "\n".join(texts)
         )
@@ -175,12 +175,12 @@ def _find_credentials(recording: Recording, subjects: Collection[str]) -> set[st
 
     values: set[str] = set()
     for secret in (secret for secret in of_platform(SECRETS) if secret.get("type") != _HELM_RELEASE):
-        for key, value in part(secret, "data").items():
+        for key, value in get_mapping(secret, "data").items():
             values.update(_extract_credentials(key, _decode_base64(value) or ""))
-    settings = [pair for item in of_platform(_CONFIG_MAPS) for pair in part(item, "data").items()]
+    settings = [pair for item in of_platform(_CONFIG_MAPS) for pair in get_mapping(item, "data").items()]
     for pod in of_platform(_PODS):
-        for container in (*parts(pod, "spec", "containers"), *parts(pod, "spec", "initContainers")):
-            settings += [(entry["name"], entry.get("value", "")) for entry in parts(container, "env")]
+        for container in (*get_list(pod, "spec", "containers"), *get_list(pod, "spec", "initContainers")):
+            settings += [(entry["name"], entry.get("value", "")) for entry in get_list(container, "env")]
             settings += [("", word) for word in (*container.get("command", ()), *container.get("args", ()))]
     for name, text in settings:
         values.update(_IN_URL.findall(text))

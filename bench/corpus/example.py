@@ -28,11 +28,11 @@ def content() -> bytes:
     groups: list[dict[str, str]] = full_recording.notes["groups"]
     incidents = {app: incident for group in groups for app, incident in group.items()}
     excerpt = full_recording.without([app for app, incident in incidents.items() if incident not in _NAMES])
-    text = json.dumps(files.to_json(health.take(RecordedApi(excerpt))), separators=(",", ":"))
+    text = json.dumps(files.to_json(health.capture_snapshot(RecordedApi(excerpt))), separators=(",", ":"))
     for app, incident in incidents.items():
         text = text.replace(app, _NAMES.get(incident, app))
     return gzip.compress(text.encode(), mtime=0)
 
 
 if __name__ == "__main__":
-    paths.EXAMPLE.write_bytes(content())
+    paths.EXAMPLE_SNAPSHOT.write_bytes(content())

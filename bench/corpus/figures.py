@@ -78,7 +78,7 @@ def measure(incidents: Iterable[Path], healthy: Iterable[Path]) -> Figures:
 
 def judge(recorded: Recording) -> Sequence[Statement]:
     """Return what the scenarios about objects report, each finding once."""
-    snapshot = health.take(RecordedApi(recorded))
+    snapshot = health.capture_snapshot(RecordedApi(recorded))
     findings = {
         (str(analyzed.object), analyzed.reason): analyzed
         for object_findings in snapshot.derived(analysis.collect_findings).values()
@@ -89,7 +89,7 @@ def judge(recorded: Recording) -> Sequence[Statement]:
         evaluation = health.evaluate_scenario(snapshot, check, (), snapshot.taken.date())
         for finding in (*evaluation.open, *evaluation.warnings):
             analyzed = findings.get((finding.object, finding.reason))
-            rule = analyzed.rule if analyzed else catalogue.rule_of(finding.reason)
+            rule = analyzed.rule if analyzed else catalogue.find_rule(finding.reason)
             statements[Statement(finding, rule.reason if rule else finding.reason, not finding.warning)] = (
                 None
             )

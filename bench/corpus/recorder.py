@@ -13,12 +13,12 @@ import urllib3
 
 from bench.corpus import disguise
 from bench.corpus.recording import Recording, lines, log_key
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.provisioning.lab import network
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 
 PODS = "/api/v1/pods"
@@ -98,7 +98,7 @@ def objects(api: Api) -> Recording:
     recording = Recording(replies[PODS].headers["Date"], documents, {})
     for path, reply in replies.items():
         if reply.status == HTTPStatus.OK:
-            recording.lists[path] = parts(json.loads(reply.data), "items")
+            recording.lists[path] = get_list(json.loads(reply.data), "items")
         else:
             recording.refusals[path] = (reply.status, reply.data.decode(errors="replace"))
     if PODS in recording.refusals:
@@ -118,10 +118,10 @@ def _list_paths(documents: dict[str, JsonObject]) -> list[str]:
     """Return the path of each kind in its preferred version, which discovery names first."""
     paths: dict[tuple[str, str], str] = {}
     for root in ("/api", "/apis"):
-        for group in parts(documents[root], "items"):
-            name = part(group, "metadata").get("name", "")
-            for version in parts(group, "versions") if name not in _SKIPPED_GROUPS else ():
-                for resource in parts(version, "resources"):
+        for group in get_list(documents[root], "items"):
+            name = get_mapping(group, "metadata").get("name", "")
+            for version in get_list(group, "versions") if name not in _SKIPPED_GROUPS else ():
+                for resource in get_list(version, "resources"):
                     if version.get("freshness") != "Stale" and "list" in (resource.get("verbs") or ()):
                         path = "/".join(filter(None, (root, name, version["version"], resource["resource"])))
                         paths.setdefault((name, resource["resource"]), path)
@@ -131,9 +131,9 @@ def _list_paths(documents: dict[str, JsonObject]) -> list[str]:
 def _drop_bulk(recording: Recording) -> None:
     """Remove large fields that no rule reads: CRD schemas and annotations, and managedFields."""
     for definition in recording.lists.get(_DEFINITIONS, ()):
-        annotations = part(definition, "metadata", "annotations")
+        annotations = get_mapping(definition, "metadata", "annotations")
         annotations.pop("kubectl.kubernetes.io/last-applied-configuration", None)
-        for version in parts(definition, "spec", "versions"):
+        for version in get_list(definition, "spec", "versions"):
             version.pop("schema", None)
     for item in (*recording.lists[PODS], *recording.lists.get(_EVENTS, ())):
         item["metadata"].pop("managedFields", None)
@@ -145,16 +145,16 @@ def _list_log_sources(pods: list[JsonObject]) -> Iterator[tuple[str, str, str, b
         (pod["metadata"], status)
         for pod in pods
         for key in ("initContainerStatuses", "containerStatuses")
-        for status in parts(pod, "status", key)
+        for status in get_list(pod, "status", key)
     ]
     for metadata, status in sorted(statuses, key=lambda pair: not pair[1].get("restartCount")):
         yield metadata["namespace"], metadata["name"], status["name"], False
-        if status.get("restartCount") or part(status, "lastState"):
+        if status.get("restartCount") or get_mapping(status, "lastState"):
             yield metadata["namespace"], metadata["name"], status["name"], True
 
 
 def api_of_lab() -> Api:
     """Return the API of the running lab, as its administrator. Raises CannotObserve."""
     name = lab_name()
-    workstation = NamespaceVantage("workstation", network.namespace(name, "workstation"))
-    return Api(HOME / name / "admin.kubeconfig", workstation, timeout=60.0, recorded=False)
+    workstation = NamespaceVantage("workstation", network.netns_name(name, "workstation"))
+    return Api(LABS_DIR / name / "admin.kubeconfig", workstation, timeout=60.0, recorded=False)

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 
 CORPUS = Path(__file__).resolve().parents[2] / "tests/corpus"
 HEALTHY = CORPUS / "healthy"
@@ -82,7 +82,11 @@ def lines(log: str) -> list[str]:
 
 
 def _join_referenced_names(item: JsonObject) -> str:
-    references = (part(item, "metadata"), part(item, "involvedObject"), part(item, "spec", "claimRef"))
+    references = (
+        get_mapping(item, "metadata"),
+        get_mapping(item, "involvedObject"),
+        get_mapping(item, "spec", "claimRef"),
+    )
     return " ".join(
         f"{reference.get('namespace', '')} {reference.get('name', '')}" for reference in references
     )

@@ -16,7 +16,7 @@ from urllib.parse import parse_qsl
 import urllib3
 
 from bench.corpus.recording import Recording, lines, log_key
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 
 _PATH = re.compile(
@@ -83,7 +83,9 @@ class RecordedApi(Api):
             and _matches_selector(item, options.get("fieldSelector", ""))
         ]
         if "as=Table" in accept:
-            cells = ([item["metadata"]["name"], item.get("type"), len(part(item, "data"))] for item in items)
+            cells = (
+                [item["metadata"]["name"], item.get("type"), len(get_mapping(item, "data"))] for item in items
+            )
             return _json_response({"kind": "Table", "rows": [{"cells": row} for row in cells]})
         if "as=PartialObjectMetadata" in accept:
             items = [{"metadata": item["metadata"]} for item in items]
@@ -130,7 +132,7 @@ def _matches_selector(item: JsonObject, selector: str) -> bool:
     for term in filter(None, selector.split(",")):
         path, operator, value = re.split(r"(!=|==?)", term, maxsplit=1)
         *parents, key = path.split(".")
-        if (str(part(item, *parents).get(key, "")) == value) == (operator == "!="):
+        if (str(get_mapping(item, *parents).get(key, "")) == value) == (operator == "!="):
             return False
     return True
 

@@ -66,8 +66,8 @@ def _find_losses(recording: Recording, group: dict[str, str]) -> list[Statement]
         path: [item for item in items if item["metadata"]["namespace"] in group]
         for path, items in recording.notes["before"].items()
     }
-    accepted = holdings.held(RecordedApi(replace(recording, lists=recording.lists | before)))
-    present = holdings.held(RecordedApi(recording))
+    accepted = holdings.read_tracked_objects(RecordedApi(replace(recording, lists=recording.lists | before)))
+    present = holdings.read_tracked_objects(RecordedApi(recording))
     return [
         Statement(finding, LOSSES, is_problem=True) for finding in holdings.find_losses(accepted, present)
     ]

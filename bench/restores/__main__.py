@@ -18,7 +18,7 @@ from bench.restores import judge, k8up, kubectl, postgres, results, site, velero
 from bench.restores.kubectl import Failed
 from bench.restores.results import Result
 from bench.restores.story import Story, Tale
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 
 Made = TypeVar("Made")
@@ -76,7 +76,7 @@ def _restore_story(story: Story) -> list[Result]:
 
 
 def _measure(args: argparse.Namespace) -> None:
-    workstation = HOME / lab_name() / "workstation"
+    workstation = LABS_DIR / lab_name() / "workstation"
     if not workstation.exists():
         raise Failed("no lab is running; start one with `clusterspec lab up --variant=backups`")
     args.out.mkdir(parents=True, exist_ok=True)

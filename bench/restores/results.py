@@ -16,7 +16,7 @@ from clusterspec.health.snapshots import files
 
 SNAPSHOT, VERDICTS = "snapshot.json.gz", "verdicts.json"
 RECORDED = Path(__file__).parents[2] / "tests/unit/health/backups/recorded"
-OUT = paths.runs() / "restores"
+OUT = paths.default_runs_dir() / "restores"
 LEAST_RECALL = 0.9
 _GREEN = "backed up"
 

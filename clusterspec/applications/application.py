@@ -15,12 +15,12 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from clusterspec.findings.finding import Finding
-    from clusterspec.jsonobjects import Shape
+    from clusterspec.jsonobjects import JsonShape
     from clusterspec.probes.browser.site import Pages
     from clusterspec.probes.capacity.levels import Expiry
     from clusterspec.probes.oidc.relying_party import Access, Account, Party, Refusal, SignedIn, Start
     from clusterspec.probes.oidc.tokens import Revealed
-    from clusterspec.probes.oidc.walk import Page, Walker
+    from clusterspec.probes.oidc.walk import LoginSession, Page
     from clusterspec.probes.outcomes import NetworkFailure
     from clusterspec.probes.settings.recorded import Settings
     from clusterspec.probes.strangers.visitor import Visitor
@@ -30,7 +30,7 @@ EMAIL, ROLE, SOURCE = "email", "role", "source"
 """Optional fields of an account record. ROLE says whether the user is an administrator."""
 
 
-class Administration(Protocol):
+class AdminClient(Protocol):
     """An application's API, called with the credential of its administrator."""
 
     @property
@@ -51,7 +51,7 @@ class Administration(Protocol):
         headers: Mapping[str, str] = ...,
         *,
         expected: Collection[int] = ...,
-        shape: Shape = ...,
+        shape: JsonShape = ...,
     ) -> tuple[int, Any]:
         """Send a request, and return the HTTP status and the JSON body.
 
@@ -65,7 +65,7 @@ class Administration(Protocol):
         ...
 
 
-class Api(Protocol):
+class LoginApi(Protocol):
     """Login and account operations that need no browser.
 
     In all methods, `host` is the application's hostname, `walker` is an HTTP client with a cookie jar, and `party`
@@ -78,15 +78,15 @@ class Api(Protocol):
 
     ERRORS: Mapping[str, str]
 
-    def begin(self, walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+    def begin(self, walker: LoginSession, party: Party) -> Start | Page | NetworkFailure:
         """Start a login; return the authorization request, or the page that came instead."""
         ...
 
-    def finish(self, walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+    def finish(self, walker: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
         """Complete a login by following the identity provider's redirect to this callback URL."""
         ...
 
-    def session(self, walker: Walker, host: str) -> str | NetworkFailure:
+    def session(self, walker: LoginSession, host: str) -> str | NetworkFailure:
         """Return the user who is signed in with the walker's cookies, or "" if there is no session.
 
         Raises CannotObserve if the response is inconclusive.
@@ -108,13 +108,13 @@ class Api(Protocol):
         """
         ...
 
-    def remove(self, administration: Administration, username: str) -> None:
+    def remove(self, administration: AdminClient, username: str) -> None:
         """Remove an account, ignoring a missing one. Raises OSError or CannotObserve."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
-class SignIn:
+class SsoDefaults:
     """The application's typical SSO configuration, used to generate a draft inventory.
 
     Attributes:
@@ -160,9 +160,9 @@ class Application:
     """
 
     name: str
-    api: Api
+    api: LoginApi
     pages: Pages
-    sign_in: SignIn
+    sign_in: SsoDefaults
     credential: str = ""
     removal_credential: str = ""
     administrator: str = ""
@@ -173,5 +173,5 @@ class Application:
     ends_session_by: str = "signing out"
     cookies: tuple[str, ...] = ()
     open_to: Callable[[Visitor], Iterable[Finding]] = lambda _visitor: ()
-    settings: Callable[[Administration], Settings] | None = None
-    ends: Callable[[Administration], Iterable[Expiry]] | None = None
+    settings: Callable[[AdminClient], Settings] | None = None
+    ends: Callable[[AdminClient], Iterable[Expiry]] | None = None

@@ -1,20 +1,21 @@
 """Detects cluster changes between two runs, and links them to failures and Git commits.
 
-A fingerprint is the record of the desired state of all cluster objects that is saved with a run. `take` builds one
-from a live cluster, `of_objects` and `of_snapshot` build one from objects that were already read, and `of_run` loads
-one from a saved run. `differences` compares two fingerprints, `path` lists an object's transitive dependencies,
-`changed_on_path` returns the changes to those dependencies, and `blame` finds the commit behind a change.
+A fingerprint is the record of the desired state of all cluster objects that is saved with a run. `take_with_snapshot`
+builds one from a live cluster, `build_from_objects` and `build_from_snapshot` build one from objects that were
+already read, and `load_run_fingerprint` loads one from a saved run. `list_differences` compares two fingerprints,
+`find_dependencies` lists an object's transitive dependencies, `list_changes_on_path` returns the changes to those
+dependencies, and `blame_change` finds the commit behind a change.
 """
 
 from __future__ import annotations
 
 from clusterspec.changes.checkout import Checkout, Commit
-from clusterspec.changes.commits import Blame, blame
-from clusterspec.changes.diff import differences
-from clusterspec.changes.files import FILE, Unreadable, load, of_run, save
-from clusterspec.changes.fingerprints import of_objects, of_snapshot, take
-from clusterspec.changes.model import Difference, Field, Fingerprint, Revision
-from clusterspec.changes.paths import changed_on_path, path
+from clusterspec.changes.commits import Blame, blame_change
+from clusterspec.changes.diff import list_differences
+from clusterspec.changes.files import FILE, Unreadable, load, load_run_fingerprint, save
+from clusterspec.changes.fingerprints import build_from_objects, build_from_snapshot, take_with_snapshot
+from clusterspec.changes.model import Difference, FieldChange, Fingerprint, Revision
+from clusterspec.changes.paths import find_dependencies, list_changes_on_path
 from clusterspec.kube.gitops import commit_of
 from clusterspec.reports.findings import FindingComparison, compare_findings
 
@@ -24,21 +25,21 @@ __all__ = [
     "Checkout",
     "Commit",
     "Difference",
-    "Field",
+    "FieldChange",
     "FindingComparison",
     "Fingerprint",
     "Revision",
     "Unreadable",
-    "blame",
-    "changed_on_path",
+    "blame_change",
+    "build_from_objects",
+    "build_from_snapshot",
     "commit_of",
     "compare_findings",
-    "differences",
+    "find_dependencies",
+    "list_changes_on_path",
+    "list_differences",
     "load",
-    "of_objects",
-    "of_run",
-    "of_snapshot",
-    "path",
+    "load_run_fingerprint",
     "save",
-    "take",
+    "take_with_snapshot",
 ]

@@ -13,7 +13,7 @@ from clusterspec.jsonobjects import JsonObject
 
 
 @dataclass(frozen=True, slots=True)
-class Copy:
+class CopyOperation:
     """One copy operation of an ArtifactGenerator.
 
     Attributes:
@@ -31,7 +31,9 @@ class Copy:
         """Return the destination path of a file, or "" if it is not copied."""
         pattern = posixpath.normpath(self.pattern)
         root = "/".join(takewhile(lambda name: not globs.has_wildcard(name), pattern.split("/")))
-        if not globs.covers(pattern, file) or self._excludes(file, file.removeprefix(f"{root}/")):
+        if not globs.matches_path_or_parent(pattern, file) or self._excludes(
+            file, file.removeprefix(f"{root}/")
+        ):
             return ""
         if pattern == file:
             is_folder = not self.to or self.to.endswith("/")
@@ -44,17 +46,17 @@ class Copy:
 
     def _excludes(self, *paths: str) -> bool:
         patterns = (pattern if "/" in pattern else f"**/{pattern}" for pattern in self.excluded)
-        return any(globs.covers(pattern, path) for pattern in patterns for path in paths)
+        return any(globs.matches_path_or_parent(pattern, path) for pattern in patterns for path in paths)
 
 
-Route = tuple[Copy, ...]
+CopyChain = tuple[CopyOperation, ...]
 """A chain of copy operations that leads from the repository to the artifact; empty if files keep their paths."""
 
 
 class Artifact:
     """A generated artifact, with the read methods of `Checkout`."""
 
-    def __init__(self, checkout: Checkout, routes: Sequence[Route]) -> None:
+    def __init__(self, checkout: Checkout, routes: Sequence[CopyChain]) -> None:
         self._checkout, self._routes = checkout, routes
         self._trees_by_commit: dict[str, dict[str, list[tuple[int, str]]]] = {}
 

@@ -13,7 +13,7 @@ from typing import Any, cast
 import yaml
 
 from clusterspec import userfiles
-from clusterspec.changes.model import SHORT_COMMIT
+from clusterspec.changes.model import SHORT_COMMIT_LENGTH
 from clusterspec.health.snapshots import free_text
 from clusterspec.jsonobjects import JsonObject
 
@@ -38,7 +38,11 @@ class Commit:
     files: tuple[str, ...] = ()
 
     def __str__(self) -> str:
-        return f"{self.id[:SHORT_COMMIT]} “{self.subject}”" if self.subject else self.id[:SHORT_COMMIT]
+        return (
+            f"{self.id[:SHORT_COMMIT_LENGTH]} “{self.subject}”"
+            if self.subject
+            else self.id[:SHORT_COMMIT_LENGTH]
+        )
 
 
 class Checkout:

@@ -1,7 +1,7 @@
 """Finds the commit that introduced a change, and the command that reverts it.
 
 A change is a `Difference` in one cluster object between two runs. Each commit that GitOps applied between the runs is
-rated with a `Touch` value, which says whether the commit edited the object's manifests: YES, PERHAPS or NO.
+rated with a `Affected` value, which says whether the commit edited the object's manifests: YES, PERHAPS or NO.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from pathlib import Path
 from clusterspec import text
 from clusterspec.changes import manifests
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
-from clusterspec.changes.manifests import Inputs, Touch
-from clusterspec.changes.model import SHORT_COMMIT, Difference
+from clusterspec.changes.manifests import Affected, KustomizeInputs
+from clusterspec.changes.model import SHORT_COMMIT_LENGTH, Difference
 from clusterspec.kube.gitops import commit_of
 
 _MAX_COMMITS = 300
@@ -51,7 +51,7 @@ class Blame:
         return f"within {revisions}"
 
 
-def blame(
+def blame_change(
     changed: Difference, checkout: Checkout | Path | None = None, *, cleared: Container[Commit] = ()
 ) -> Blame:
     """Return the commit that made a change, or only the revision range if the commit is unknown.
@@ -81,9 +81,11 @@ def _blame_commits(
     if len(commits) > _MAX_COMMITS:
         return Blame(changed.range)
     touches = _classify_commits(checkout, commits, changed, folder)
-    touches |= {commit: Touch.NO for commit in commits if commit in ruled_out}
-    certain_commits = [commit for commit in commits if touches[commit] is Touch.YES]
-    candidates = tuple(certain_commits or [commit for commit in commits if touches[commit] is Touch.PERHAPS])
+    touches |= {commit: Affected.NO for commit in commits if commit in ruled_out}
+    certain_commits = [commit for commit in commits if touches[commit] is Affected.YES]
+    candidates = tuple(
+        certain_commits or [commit for commit in commits if touches[commit] is Affected.PERHAPS]
+    )
     if not candidates:
         # The branch was reset, or the change came from elsewhere: a variable, a chart, another client.
         return Blame(changed.range)
@@ -92,44 +94,49 @@ def _blame_commits(
     )
     if not is_known:
         candidates = tuple(commit for commit in commits if touches[commit])
-    return Blame(changed.range, candidates, candidates[0] if is_known else None, revert(candidates))
+    return Blame(
+        changed.range, candidates, candidates[0] if is_known else None, format_revert_command(candidates)
+    )
 
 
 def blame_folder(failed: Difference, checkout: Checkout | None) -> Blame:
     """Blame a revision that failed to apply on the commits that changed the applied directory."""
-    range_blame = blame(failed)
+    range_blame = blame_change(failed)
     if checkout is None or failed.range is None or failed.revisions is None:
         return range_blame
     try:
         commits = checkout.commits(*failed.range)
-        inputs = Inputs(checkout, failed.revisions[1].path, failed.range)
+        inputs = KustomizeInputs(checkout, failed.revisions[1].path, failed.range)
     except GitFailed:
         return range_blame
     candidates = tuple(commit for commit in commits if not inputs.files.isdisjoint(commit.files))
     if not candidates:
         return Blame(failed.range)
     return Blame(
-        failed.range, candidates, candidates[0] if len(candidates) == 1 else None, revert(candidates)
+        failed.range,
+        candidates,
+        candidates[0] if len(candidates) == 1 else None,
+        format_revert_command(candidates),
     )
 
 
 def _classify_commits(
     checkout: Checkout, commits: list[Commit], changed: Difference, folder: str
-) -> dict[Commit, Touch]:
+) -> dict[Commit, Affected]:
     range_endpoints = (commits[0].id, commits[-1].parents[0]) if commits else ()
-    inputs = Inputs(checkout, folder, range_endpoints)
-    return {commit: manifests.touch(checkout, commit, inputs, changed) for commit in commits}
+    inputs = KustomizeInputs(checkout, folder, range_endpoints)
+    return {commit: manifests.assess_commit(checkout, commit, inputs, changed) for commit in commits}
 
 
-def _has_other_candidates(touches: dict[Commit, Touch], changed: Difference) -> bool:
+def _has_other_candidates(touches: dict[Commit, Affected], changed: Difference) -> bool:
     """Return whether a commit rated PERHAPS may also have contributed to the change.
 
     A change of a single field, or the addition or removal of an object, is attributed to one commit only.
     """
-    return Touch.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
+    return Affected.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
 
 
-def revert(commits: tuple[Commit, ...]) -> str:
+def format_revert_command(commits: tuple[Commit, ...]) -> str:
     """Return the command that reverts commits, given the newest first."""
     mainline = ["-m", "1"] if any(len(commit.parents) > 1 for commit in commits) else []
     return shlex.join(
@@ -148,4 +155,4 @@ def _build_rollback_command(changed: Difference) -> str:
 
 
 def _abbreviate_revision(revision: str) -> str:
-    return revision[:SHORT_COMMIT] if commit_of(revision) == revision else revision
+    return revision[:SHORT_COMMIT_LENGTH] if commit_of(revision) == revision else revision

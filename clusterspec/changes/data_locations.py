@@ -12,15 +12,15 @@ from itertools import pairwise
 from pathlib import PurePosixPath
 
 from clusterspec.changes.fields import is_name
-from clusterspec.changes.key import Key
-from clusterspec.changes.model import BoundVolume, generated_name
+from clusterspec.changes.key import HmacKey
+from clusterspec.changes.model import BoundVolume, strip_kustomize_hash
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import host_paths, inline_volumes
-from clusterspec.health.backups.model import CLAIM
+from clusterspec.health.backups.model import PVC_KIND
 from clusterspec.health.backups.objects import is_made_by_a_tool, text_at, uid_of
-from clusterspec.health.fields import labels, owner, template
+from clusterspec.health.fields import get_labels, get_owner, get_pod_template
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 _TEMPORARY_OWNERS = frozenset({"Pod", "Job", "Workflow", "PipelineRun", "TaskRun"})
 _SECTION = re.compile(r"\s*\[+([\w.-]{1,60})\]+\s*")
@@ -42,9 +42,13 @@ _MAX_LINE_LENGTH = 500
 def read_bound_volume(snapshot: Snapshot, ref: Ref) -> BoundVolume | None:
     """Return the volume of a PVC; None for other objects and for unbound, terminating or temporary PVCs."""
     pvc = snapshot.get(ref)
-    if ref.kind != CLAIM or text_at(pvc, "status.phase") != "Bound" or "deletionTimestamp" in pvc["metadata"]:
+    if (
+        ref.kind != PVC_KIND
+        or text_at(pvc, "status.phase") != "Bound"
+        or "deletionTimestamp" in pvc["metadata"]
+    ):
         return None
-    parent = owner(snapshot, ref)
+    parent = get_owner(snapshot, ref)
     if is_made_by_a_tool(snapshot, ref) or (parent and parent.kind in _TEMPORARY_OWNERS):
         return None
     name = text_at(pvc, "spec.volumeName")
@@ -53,7 +57,7 @@ def read_bound_volume(snapshot: Snapshot, ref: Ref) -> BoundVolume | None:
         name,
         uid_of(volume),
         text_at(volume, "spec.persistentVolumeReclaimPolicy"),
-        uid_of(snapshot.get(parent)) if parent and "cnpg.io/cluster" in labels(pvc) else "",
+        uid_of(snapshot.get(parent)) if parent and "cnpg.io/cluster" in get_labels(pvc) else "",
     )
 
 
@@ -68,7 +72,7 @@ def read_mounts(ref: Ref, workload: JsonObject) -> dict[str, str]:
 
 
 def read_data_settings(
-    ref: Ref, workload: JsonObject, objects: Mapping[Ref, JsonObject], key: Key
+    ref: Ref, workload: JsonObject, objects: Mapping[Ref, JsonObject], key: HmacKey
 ) -> dict[str, str]:
     """Map each setting that selects a data location to a digest of that location. Needs unscrubbed objects."""
     locations: dict[str, set[str]] = {}
@@ -88,25 +92,27 @@ def read_data_settings(
 
 
 def _list_main_containers(workload: JsonObject) -> list[JsonObject]:
-    return [*tables(table(template(workload), "spec").get("containers"))]
+    return [*filter_mappings(mapping_or_empty(get_pod_template(workload), "spec").get("containers"))]
 
 
 def _resolve_mounts(ref: Ref, workload: JsonObject, container: JsonObject) -> dict[str, str]:
     """Map a container's mount paths to their persistent locations, or to "" if it cannot store data there."""
-    pod = template(workload)
-    volumes = {volume.get("name"): volume for volume in tables(table(pod, "spec").get("volumes"))}
+    pod = get_pod_template(workload)
+    volumes = {
+        volume.get("name"): volume for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
+    }
     claim_templates = {
         text_at(claim, "metadata.name")
-        for claim in tables(table(workload, "spec").get("volumeClaimTemplates"))
+        for claim in filter_mappings(mapping_or_empty(workload, "spec").get("volumeClaimTemplates"))
     }
     locations: dict[str, str] = {}
-    for mount in tables(container.get("volumeMounts")):
-        volume, source = table(volumes.get(mount.get("name"))), ""
+    for mount in filter_mappings(container.get("volumeMounts")):
+        volume, source = mapping_or_empty(volumes.get(mount.get("name"))), ""
         if mount.get("name") in claim_templates:
             source = f"volumeClaimTemplate {mount['name']}"
         elif claim_name := text_at(volume, "persistentVolumeClaim.claimName"):
             source = f"PVC {claim_name}"
-        elif (inline := inline_volumes.identify(ref, volume)) and (
+        elif (inline := inline_volumes.identify_volume(ref, volume)) and (
             not inline_volumes.is_host_path(inline) or host_paths.holds_data(ref, pod, volume, mount)
         ):
             source = inline.name
@@ -133,23 +139,23 @@ def _list_settings(
 
     def read_config_map(reference: JsonObject) -> tuple[str, JsonObject]:
         config_map = Ref("ConfigMap", ref.namespace, text_at(reference, "name"))
-        return generated_name(config_map), table(objects.get(config_map), "data")
+        return strip_kustomize_hash(config_map), mapping_or_empty(objects.get(config_map), "data")
 
     yield "", "workingDir", text_at(container, "workingDir")
     yield from (("", name, value) for name, value in _parse_arguments(container))
-    for variable in tables(container.get("env")):
-        if reference := table(variable, "valueFrom", "configMapKeyRef"):
+    for variable in filter_mappings(container.get("env")):
+        if reference := mapping_or_empty(variable, "valueFrom", "configMapKeyRef"):
             source, data = read_config_map(reference)
             yield source, text_at(variable, "name"), str(data.get(text_at(reference, "key"), ""))
         else:
             yield "", text_at(variable, "name"), text_at(variable, "value")
-    for entry in tables(container.get("envFrom")):
-        source, data = read_config_map(table(entry, "configMapRef"))
+    for entry in filter_mappings(container.get("envFrom")):
+        source, data = read_config_map(mapping_or_empty(entry, "configMapRef"))
         yield from ((source, name, str(value)) for name, value in data.items())
     # All of the pod's ConfigMaps count, because an init container often copies a file into place.
-    for volume in tables(table(template(workload), "spec").get("volumes")):
-        for projection in (volume, *tables(table(volume, "projected").get("sources"))):
-            source, data = read_config_map(table(projection, "configMap"))
+    for volume in filter_mappings(mapping_or_empty(get_pod_template(workload), "spec").get("volumes")):
+        for projection in (volume, *filter_mappings(mapping_or_empty(volume, "projected").get("sources"))):
+            source, data = read_config_map(mapping_or_empty(projection, "configMap"))
             for file_name, content in data.items():
                 if not (file_name.endswith(".sh") or str(content).startswith("#!")):
                     yield from ((source, name, value) for name, value in _parse_file(str(content)))

@@ -6,18 +6,18 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from clusterspec.changes.dependencies import CONTROLLING
-from clusterspec.changes.model import BoundVolume, Difference, Fingerprint, State, generated_name
+from clusterspec.changes.dependencies import CONTROLLER_KINDS
+from clusterspec.changes.model import BoundVolume, DesiredState, Difference, Fingerprint, strip_kustomize_hash
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.backups import cron_jobs, postgres
-from clusterspec.health.backups.model import CLAIM
-from clusterspec.health.backups.objects import of_kind, text_at, uid_of
-from clusterspec.health.fields import containers, template
+from clusterspec.health.backups.model import PVC_KIND
+from clusterspec.health.backups.objects import get_by_kind, text_at, uid_of
+from clusterspec.health.fields import get_containers, get_pod_template
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.storage.binding import claim_of
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.health.storage.binding import get_bound_pvc
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.text import join_with_and
 
 VOLUME_DELETED = Rule(
@@ -66,7 +66,7 @@ _WRITER_FIELD = re.compile(r"(?i)replicas|volume")
 _LOCATION_FIELD = re.compile(r"^data\b|volume|\.(?:env|args|command|workingDir)")
 _NAMES_SHOWN = 3
 
-Risk = tuple[Finding, list[Difference]]
+DataRisk = tuple[Finding, list[Difference]]
 """A finding with the changes that caused it."""
 
 
@@ -79,18 +79,18 @@ def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding |
         return None
     is_in_use = any(
         _is_bound_to(candidate, former.name)
-        for candidate in (claim, volume and snapshot.get(claim_of(volume)))
+        for candidate in (claim, volume and snapshot.get(get_bound_pvc(volume)))
     )
     if is_in_use and (not is_recreated or former.reclaim_policy == "Retain"):
         return None
     # Every instance of a database has all of its data.
-    databases = map(snapshot.get, of_kind(snapshot, postgres.CLUSTER))
+    databases = map(snapshot.get, get_by_kind(snapshot, postgres.CLUSTER_KIND))
     if former.database_uid and any(
-        uid_of(database) == former.database_uid and table(database, "status").get("readyInstances")
+        uid_of(database) == former.database_uid and mapping_or_empty(database, "status").get("readyInstances")
         for database in databases
     ):
         return None
-    is_terminating = "deletionTimestamp" in table(claim, "metadata")
+    is_terminating = "deletionTimestamp" in mapping_or_empty(claim, "metadata")
     event = "is being deleted" if is_terminating else "was recreated" if claim else "was deleted"
     still_exists = bool(volume) and not is_recreated
     policy = text_at(volume, "spec.persistentVolumeReclaimPolicy") if still_exists else former.reclaim_policy
@@ -118,14 +118,14 @@ def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding |
 
 
 def _is_bound_to(claim: JsonObject, volume_name: str) -> bool:
-    return text_at(claim, "spec.volumeName") == volume_name and "deletionTimestamp" not in table(
+    return text_at(claim, "spec.volumeName") == volume_name and "deletionTimestamp" not in mapping_or_empty(
         claim, "metadata"
     )
 
 
 def find_risks(
     snapshot: Snapshot, before: Fingerprint, now: Fingerprint, differences: Sequence[Difference]
-) -> Iterator[Risk]:
+) -> Iterator[DataRisk]:
     """Yield the warnings about moved data, additional writers and backups that may be unable to read."""
     writers = _count_writers(now)
     for findings, fields in (
@@ -167,19 +167,24 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
                 DATA_LOCATION_CHANGED,
                 ref,
                 f"the data location set by {join_with_and(settings, _NAMES_SHOWN)} has changed",
-                related=(source for source in (ref, *new.uses) if generated_name(source) in sources),
+                related=(source for source in (ref, *new.uses) if strip_kustomize_hash(source) in sources),
             )
 
 
-def _check_replacement(ref: Ref, old: State, before: Fingerprint, now: Fingerprint) -> Iterator[Finding]:
+def _check_replacement(
+    ref: Ref, old: DesiredState, before: Fingerprint, now: Fingerprint
+) -> Iterator[Finding]:
     """Report a workload that was renamed or changed its kind, and so left its PVCs behind."""
     services = (
         state
         for service, state in now.objects.items()
-        if service.kind == "Service" and ref in before.objects.get(service, State()).uses
+        if service.kind == "Service" and ref in before.objects.get(service, DesiredState()).uses
     )
     successors = {
-        used for state in services for used in state.uses if used.kind in CONTROLLING and before.lacks(used)
+        used
+        for state in services
+        for used in state.uses
+        if used.kind in CONTROLLER_KINDS and before.lacks(used)
     }
     for successor in sorted(successors & now.objects.keys()):
         # The PVCs of a volumeClaimTemplate are named after their StatefulSet.
@@ -208,7 +213,7 @@ def _list_changed_settings(old: Mapping[str, str], new: Mapping[str, str]) -> li
     )
 
 
-def _describe_moved_mounts(old: State, new: State, *, ignore_paths: bool) -> list[str]:
+def _describe_moved_mounts(old: DesiredState, new: DesiredState, *, ignore_paths: bool) -> list[str]:
     old_mounts, new_mounts = (
         {(name.partition(":")[2], location) for name, location in state.mounts.items()}
         for state in (old, new)
@@ -241,11 +246,11 @@ def _count_writers(fingerprint: Fingerprint) -> dict[tuple[Ref, str], Counter[Re
             if location.startswith("PVC "):
                 name, _, sub_path = location.removeprefix("PVC ").partition("/")
                 limits = (
-                    fingerprint.objects.get(used, State()).fields.get("spec.maxReplicas")
+                    fingerprint.objects.get(used, DesiredState()).fields.get("spec.maxReplicas")
                     for used in state.uses
                 )
                 replicas = state.fields.get("spec.replicas") or next(filter(None, limits), "")
-                pods = writers.setdefault((Ref(CLAIM, ref.namespace, name), sub_path), Counter())
+                pods = writers.setdefault((Ref(PVC_KIND, ref.namespace, name), sub_path), Counter())
                 pods[ref] = int(replicas) if replicas.isdecimal() else 1
     return writers
 
@@ -258,7 +263,7 @@ def _find_second_writers(
 ) -> Iterator[Finding]:
     for (pvc, sub_path), pods in new_writers.items():
         former = old_writers.get((pvc, sub_path))
-        modes: list[str] = table(snapshot.get(pvc), "spec").get("accessModes") or []
+        modes: list[str] = mapping_or_empty(snapshot.get(pvc), "spec").get("accessModes") or []
         if (
             former
             and former.total() <= 1 < pods.total()
@@ -293,16 +298,19 @@ def _find_backup_user_mismatches(
 
 def _list_identities(workload: JsonObject, pvc: Ref) -> Iterator[tuple[int | None, set[int]]]:
     """Yield the user ID and the group IDs of each container that mounts a PVC."""
-    pod = template(workload)
-    volumes = tables(table(pod, "spec").get("volumes"))
+    pod = get_pod_template(workload)
+    volumes = filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
     names = {
         volume.get("name")
         for volume in volumes
         if text_at(volume, "persistentVolumeClaim.claimName") == pvc.name
     }
-    for container in containers(pod):
-        if any(mount.get("name") in names for mount in tables(container.get("volumeMounts"))):
-            context = {**table(pod, "spec", "securityContext"), **table(container, "securityContext")}
+    for container in get_containers(pod):
+        if any(mount.get("name") in names for mount in filter_mappings(container.get("volumeMounts"))):
+            context = {
+                **mapping_or_empty(pod, "spec", "securityContext"),
+                **mapping_or_empty(container, "securityContext"),
+            }
             groups: list[int] = context.get("supplementalGroups") or []
             yield (
                 context.get("runAsUser"),

@@ -1,9 +1,10 @@
 """Builds the dependency graph of a cluster: the objects that each object needs.
 
 The graph is saved with each run, so that a failure can be linked to a change in a dependency. It is derived from
-`References`, an index in which `of` holds an object's outgoing references, `to` its incoming references, and `makers`
-the objects that generate it. A reference whose `need` is "perhaps" is only a possible dependency, such as a Service
-hostname in a configuration value. `table` and `tables` read a mapping and a list of mappings from JSON.
+`ReferenceIndex`, an index in which `of` holds an object's outgoing references, `to` its incoming references, and
+`makers` the objects that generate it. A reference whose `need` is "perhaps" is only a possible dependency, such as a
+Service hostname in a configuration value. `mapping_or_empty` and `filter_mappings` read a mapping and a list of
+mappings from JSON.
 """
 
 from __future__ import annotations
@@ -13,30 +14,38 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers, labels, owner, selects, template
+from clusterspec.health.fields import (
+    get_containers,
+    get_labels,
+    get_owner,
+    get_pod_template,
+    matches_label_selector,
+)
 from clusterspec.health.ingress import routes
 from clusterspec.health.network.services import Service
-from clusterspec.health.references.index import ROUTES, References
+from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-CONTROLLING = ("Deployment", "StatefulSet", "DaemonSet")
+CONTROLLER_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 _BUILT_IN_API_GROUP = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")
 _WRITE_VERBS = frozenset({"*", "update", "patch"})
 # Matches a field that selects objects of one kind, such as serviceMonitorSelector or ruleSelector.
 _KIND_SELECTOR_FIELD = re.compile(r"(\w+?)(?<!Namespace)Selector")
 
 
-def group_of(item: JsonObject) -> str:
+def get_custom_api_group(item: JsonObject) -> str:
     """Return the API group of a custom resource; "" for any other object."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
     return "" if _BUILT_IN_API_GROUP.fullmatch(group) else group
 
 
-def words_of_arguments(item: JsonObject) -> set[str]:
+def find_names_in_args(item: JsonObject) -> set[str]:
     """Return possible object names in container args, such as nginx in ``--configmap=ingress/nginx``."""
-    arguments = (word for container in containers(template(item)) for word in container.get("args") or ())
+    arguments = (
+        word for container in get_containers(get_pod_template(item)) for word in container.get("args") or ()
+    )
     return {re.split(r"[=/]", str(word))[-1] for word in arguments}
 
 
@@ -50,18 +59,18 @@ class Dependencies:
 
     def __init__(self, snapshot: Snapshot) -> None:
         self._snapshot = snapshot
-        self._references = snapshot.derived(References)
+        self._references = snapshot.derived(ReferenceIndex)
         self._bindings = defaultdict[Ref, list[Ref]](list)
         self._custom_resources = defaultdict[str, list[Ref]](list)
         for kind in ("RoleBinding", "ClusterRoleBinding"):
             for binding, item in snapshot.of(kind).items():
-                for subject in tables(item.get("subjects")):
+                for subject in filter_mappings(item.get("subjects")):
                     namespace = str(subject.get("namespace") or binding.namespace)
                     self._bindings[Ref(str(subject.get("kind")), namespace, str(subject.get("name")))].append(
                         binding
                     )
         for ref, item in snapshot.objects.items():
-            if group := group_of(item):
+            if group := get_custom_api_group(item):
                 self._custom_resources[group].append(ref)
         self.controllers = self._find_controllers()
 
@@ -81,15 +90,15 @@ class Dependencies:
             if reference.target not in called and reference.role != "prerequisite":
                 yield reference.target
         yield from self._references.makers.get(ref, ())
-        if parent := owner(snapshot, ref):
+        if parent := get_owner(snapshot, ref):
             yield parent
         if ref.kind == "Service":
             yield from Service(snapshot, ref).workloads()
-        elif ref.kind in ROUTES or ref.kind == "Gateway":
+        elif ref.kind in ROUTE_KINDS or ref.kind == "Gateway":
             yield from routes.find_controller_services(snapshot, ref)
         elif ref.kind == "ServiceAccount":
             yield from self._bindings.get(ref, ())
-        if pod := template(item):
+        if pod := get_pod_template(item):
             yield from self._find_workload_dependencies(ref, pod)
         yield from self._find_selected_objects(ref, item)
         yield from self._find_attachments(ref)
@@ -106,7 +115,7 @@ class Dependencies:
             yield from snapshot.of(kind, ref.namespace)
         for kind, field in (("NetworkPolicy", "podSelector"), ("CiliumNetworkPolicy", "endpointSelector")):
             for policy, item in snapshot.of(kind, ref.namespace).items():
-                if selects(table(item, "spec", field), labels(pod)):
+                if matches_label_selector(mapping_or_empty(item, "spec", field), get_labels(pod)):
                     yield policy
 
     def _find_attachments(self, ref: Ref) -> Iterator[Ref]:
@@ -117,8 +126,8 @@ class Dependencies:
 
     def _find_selected_objects(self, ref: Ref, item: JsonObject) -> Iterator[Ref]:
         """Yield the objects that a custom resource selects, such as the rules of a Prometheus."""
-        group = group_of(item)
-        for field, selector in table(item, "spec").items() if group else ():
+        group = get_custom_api_group(item)
+        for field, selector in mapping_or_empty(item, "spec").items() if group else ():
             if (match := _KIND_SELECTOR_FIELD.fullmatch(field)) and isinstance(selector, dict):
                 spans_namespaces = f"{match[1]}NamespaceSelector" in item["spec"]
                 yield from (
@@ -126,14 +135,18 @@ class Dependencies:
                     for other in self._custom_resources[group]
                     if other.kind.lower().endswith(match[1].lower())
                     and (spans_namespaces or other.namespace == ref.namespace)
-                    and selects(table(item, "spec", field), labels(self._snapshot.get(other)))
+                    and matches_label_selector(
+                        mapping_or_empty(item, "spec", field), get_labels(self._snapshot.get(other))
+                    )
                 )
 
     def _find_controllers(self) -> Mapping[str, tuple[Ref, ...]]:
         writers = defaultdict[str, dict[Ref, None]](dict)
-        for kind in CONTROLLING:
+        for kind in CONTROLLER_KINDS:
             for workload, item in self._snapshot.of(kind).items():
-                service_account = table(template(item), "spec").get("serviceAccountName") or "default"
+                service_account = (
+                    mapping_or_empty(get_pod_template(item), "spec").get("serviceAccountName") or "default"
+                )
                 for rule in self._list_rbac_rules(Ref("ServiceAccount", workload.namespace, service_account)):
                     if not _WRITE_VERBS.isdisjoint(rule.get("verbs") or ()):
                         for group in rule.get("apiGroups") or ():
@@ -147,4 +160,4 @@ class Dependencies:
     def _list_rbac_rules(self, service_account: Ref) -> Iterator[JsonObject]:
         for binding in self._bindings.get(service_account, ()):
             for role in self._references.of.get(binding, ()):
-                yield from tables(self._snapshot.get(role.target).get("rules"))
+                yield from filter_mappings(self._snapshot.get(role.target).get("rules"))

@@ -13,15 +13,15 @@ from dataclasses import replace
 
 from clusterspec.changes import fields
 from clusterspec.changes.model import (
-    HIDDEN,
-    PRESENT,
-    Action,
+    HIDDEN_PREFIX,
+    PRESENCE_MARKER,
+    ChangeAction,
+    DesiredState,
     Difference,
-    Field,
+    FieldChange,
     Fingerprint,
     Revision,
-    State,
-    generated_name,
+    strip_kustomize_hash,
 )
 from clusterspec.findings.ref import Ref
 
@@ -31,24 +31,26 @@ _GITOPS_FIELD_MANAGERS = ("kustomize-controller", "argocd")
 _HELM_INPUT_KINDS = frozenset({"ConfigMap", "Secret", "OCIRepository", "HelmRepository", "GitRepository"})
 
 
-def differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ...]:
+def list_differences(before: Fingerprint, after: Fingerprint) -> tuple[Difference, ...]:
     """Return the added, removed and changed objects. Skip objects that either run could not read."""
-    changes = (difference(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
+    changes = (diff_object(before, after, ref) for ref in sorted({*before.objects, *after.objects}))
     return tuple(filter(None, changes))
 
 
-def difference(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference | None:
+def diff_object(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference | None:
     """Return how one object differs; None if it does not, or if that is not known."""
     old, new = before.objects.get(ref), after.objects.get(ref)
-    if not (old and new) and generated_name(ref.name) != ref.name:
+    if not (old and new) and strip_kustomize_hash(ref.name) != ref.name:
         if old and _find_other_generation(after, ref):
             return None
         old = old or _find_other_generation(before, ref)
-    changed_fields: tuple[Field, ...] = ()
-    action: Action = "changed"
+    changed_fields: tuple[FieldChange, ...] = ()
+    action: ChangeAction = "changed"
     if old and new:
         has_digests = bool(before.key) and before.key == after.key
-        if ref.kind == "Secret" and not (fields.WRITTEN in old.fields and fields.WRITTEN in new.fields):
+        if ref.kind == "Secret" and not (
+            fields.DATA_WRITE_TIME_FIELD in old.fields and fields.DATA_WRITE_TIME_FIELD in new.fields
+        ):
             return None
         if old.fields != new.fields:
             same_scrubbing = before.scrubbed == after.scrubbed
@@ -88,7 +90,7 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         # The object is rendered by a chart or an operator, whose output can change without a commit. Blame Git only
         # if an input object changed, or if the chart itself is stored in a GitRepository.
         old, new = (
-            [fingerprint.objects.get(source, State()).fields for source in sources]
+            [fingerprint.objects.get(source, DesiredState()).fields for source in sources]
             for fingerprint in (before, after)
         )
         return not changed.is_by_hand and (old != new or any(ref.kind == "GitRepository" for ref in sources))
@@ -96,22 +98,24 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         return changed.by.startswith(_GITOPS_FIELD_MANAGERS)
     # Flux uses server-side apply, which records the time of every change.
     is_applied_by_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
-    return not (is_applied_by_flux and after.objects.get(changed.object, State()).written)
+    return not (is_applied_by_flux and after.objects.get(changed.object, DesiredState()).written)
 
 
-def _find_other_generation(fingerprint: Fingerprint, ref: Ref) -> State | None:
+def _find_other_generation(fingerprint: Fingerprint, ref: Ref) -> DesiredState | None:
     """Return the newest version of a generated ConfigMap that has a different hash suffix."""
-    name = generated_name(ref.name)
+    name = strip_kustomize_hash(ref.name)
     others = (
         state
         for other, state in fingerprint.objects.items()
         if (other.kind, other.namespace) == (ref.kind, ref.namespace)
-        and name == generated_name(other.name) != other.name
+        and name == strip_kustomize_hash(other.name) != other.name
     )
     return max(others, key=lambda state: state.written, default=None)
 
 
-def _diff_fields(old: State, new: State, *, has_digests: bool, same_scrubbing: bool) -> Iterator[Field]:
+def _diff_fields(
+    old: DesiredState, new: DesiredState, *, has_digests: bool, same_scrubbing: bool
+) -> Iterator[FieldChange]:
     """Yield the changed fields, metadata last.
 
     Args:
@@ -126,30 +130,30 @@ def _diff_fields(old: State, new: State, *, has_digests: bool, same_scrubbing: b
         old_value, new_value = old.fields.get(path), new.fields.get(path)
         if old_value is None or new_value is None:
             if same_scrubbing:
-                yield Field(
+                yield FieldChange(
                     path,
                     "added" if old_value is None else "removed",
                     _format_value(old_value),
                     _format_value(new_value),
                 )
         elif old_value != new_value:
-            hidden_count = old_value.startswith(HIDDEN) + new_value.startswith(HIDDEN)
+            hidden_count = old_value.startswith(HIDDEN_PREFIX) + new_value.startswith(HIDDEN_PREFIX)
             # If only one side hides the value, either the value or the redaction rules changed.
             was_written = (old.version, old.written) != (new.version, new.written)
             if (same_scrubbing and was_written) if hidden_count == 1 else (has_digests or not hidden_count):
-                is_secret_write_time = path == fields.WRITTEN
+                is_secret_write_time = path == fields.DATA_WRITE_TIME_FIELD
                 yield (
-                    Field("data", "changed")
+                    FieldChange("data", "changed")
                     if is_secret_write_time
-                    else Field(path, "changed", _format_value(old_value), _format_value(new_value))
+                    else FieldChange(path, "changed", _format_value(old_value), _format_value(new_value))
                 )
 
 
 def _format_value(value: str | None) -> str:
-    return "" if value is None or value == PRESENT or value.startswith(HIDDEN) else value
+    return "" if value is None or value == PRESENCE_MARKER or value.startswith(HIDDEN_PREFIX) else value
 
 
-def _has_new_version(old: State, new: State) -> bool:
+def _has_new_version(old: DesiredState, new: DesiredState) -> bool:
     """Return whether the object's version changed, so that a value that was not recorded may differ."""
     return bool(old.version and new.version) and old.version != new.version
 
@@ -158,7 +162,7 @@ def _trace_origin(fingerprint: Fingerprint, ref: Ref) -> tuple[tuple[Ref, ...], 
     """Return the objects whose manifests define an object, and their Kustomization or Application."""
     declared_by = [ref]
     for _ in range(_MAX_OWNER_DEPTH):
-        state = fingerprint.objects.get(ref, State())
+        state = fingerprint.objects.get(ref, DesiredState())
         if ref.kind == "HelmRelease" and len(declared_by) > 1:
             declared_by += (used for used in state.uses if used.kind in _HELM_INPUT_KINDS)
         if state.applier and state.applier.kind != "HelmRelease":

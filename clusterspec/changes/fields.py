@@ -15,12 +15,12 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import Any, cast
 
-from clusterspec.changes.key import Key
-from clusterspec.changes.model import HIDDEN, PRESENT, generated_name
+from clusterspec.changes.key import HmacKey
+from clusterspec.changes.model import HIDDEN_PREFIX, PRESENCE_MARKER, strip_kustomize_hash
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-WRITTEN = "data (last written)"
+DATA_WRITE_TIME_FIELD = "data (last written)"
 """The pseudo-field whose timestamp represents all the values of a Secret."""
 _MAX_FIELDS = 400
 _DEPTHS = (12, 6, 3, 1)
@@ -75,21 +75,23 @@ _LETTERS_PER_WORD = 3
 """The minimum average word length of an identifier. Random text, such as a token, splits into shorter words."""
 
 
-def flatten_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
+def flatten_object(ref: Ref, item: JsonObject, key: HmacKey) -> dict[str, str]:
     """Map the field paths of an object, as the API server returned it, to plain or hashed values.
 
     `key` is the HMAC key for the digests, and the object's identity `ref` salts them.
     """
-    metadata = table(item, "metadata")
+    metadata = mapping_or_empty(item, "metadata")
     declared = {name: value for name, value in item.items() if name not in _NON_SPEC_FIELDS}
     annotations = {
-        name: value for name, value in table(metadata, "annotations").items() if not _BOOKKEEPING.match(name)
+        name: value
+        for name, value in mapping_or_empty(metadata, "annotations").items()
+        if not _BOOKKEEPING.match(name)
     }
     if ref.kind == "Secret":
         return _flatten_secret(item)
     if ref.kind == "Node":
         return _flatten_node(ref, item, key)
-    declared["metadata"] = {"labels": table(metadata, "labels"), "annotations": annotations}
+    declared["metadata"] = {"labels": mapping_or_empty(metadata, "labels"), "annotations": annotations}
     fields: dict[str, str] = {}
     for depth in _DEPTHS:
         fields = dict(_Flattener(ref, key, depth).mapping((), declared))
@@ -98,11 +100,11 @@ def flatten_object(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
     return fields
 
 
-def last_write(item: JsonObject) -> tuple[str, str]:
+def find_last_write(item: JsonObject) -> tuple[str, str]:
     """Return the time and field manager of the last write outside metadata and status."""
     writes = [
         (str(entry.get("time") or ""), str(entry.get("manager") or ""))
-        for entry in tables(table(item, "metadata").get("managedFields"))
+        for entry in filter_mappings(mapping_or_empty(item, "metadata").get("managedFields"))
         if entry.get("subresource") != "status" and _owns_declared_fields(entry)
     ]
     return max(writes, default=("", ""))
@@ -110,25 +112,32 @@ def last_write(item: JsonObject) -> tuple[str, str]:
 
 def _owns_declared_fields(entry: JsonObject) -> bool:
     # The API lists managed fields under `fieldsV1`; a saved snapshot lists their names under `fields`.
-    top_level_fields = [*(top[2:] for top in table(entry, "fieldsV1")), *(entry.get("fields") or ())]
+    top_level_fields = [
+        *(top[2:] for top in mapping_or_empty(entry, "fieldsV1")),
+        *(entry.get("fields") or ()),
+    ]
     return any(str(top).partition(".")[0] not in _NON_SPEC_FIELDS for top in top_level_fields)
 
 
 def _flatten_secret(item: JsonObject) -> dict[str, str]:
     """Return a Secret's keys and write time. Annotations may leak values or hashes and are omitted."""
-    fields = {f"data.{name}": PRESENT for name in table(item, "data") if is_name(name)}
-    if "data" in item and (written := last_write(item)[0]):
-        fields[WRITTEN] = written
+    fields = {f"data.{name}": PRESENCE_MARKER for name in mapping_or_empty(item, "data") if is_name(name)}
+    if "data" in item and (written := find_last_write(item)[0]):
+        fields[DATA_WRITE_TIME_FIELD] = written
     return fields
 
 
-def _flatten_node(ref: Ref, item: JsonObject, key: Key) -> dict[str, str]:
+def _flatten_node(ref: Ref, item: JsonObject, key: HmacKey) -> dict[str, str]:
     """Return a node's versions, labels and scheduling settings, without Kubernetes' own state taints."""
-    spec, node_info = table(item, "spec"), table(item, "status", "nodeInfo")
-    taints = [taint for taint in tables(spec.get("taints")) if not str(taint.get("key")).startswith("node.")]
+    spec, node_info = mapping_or_empty(item, "spec"), mapping_or_empty(item, "status", "nodeInfo")
+    taints = [
+        taint
+        for taint in filter_mappings(spec.get("taints"))
+        if not str(taint.get("key")).startswith("node.")
+    ]
     declared = {
         "spec": {"unschedulable": spec.get("unschedulable"), "taints": taints},
-        "metadata": {"labels": table(item, "metadata", "labels")},
+        "metadata": {"labels": mapping_or_empty(item, "metadata", "labels")},
     }
     versions = ("kubeletVersion", "osImage", "kernelVersion", "containerRuntimeVersion")
     return {
@@ -154,8 +163,8 @@ def _is_sensitive_name(name: str) -> bool:
 class _Flattener:
     """Yields (path, value) pairs. `names` holds the keys leading to a value; list keys are in brackets."""
 
-    def __init__(self, ref: Ref, key: Key, depth: int) -> None:
-        self._object, self._key, self._depth = generated_name(str(ref)), key, depth
+    def __init__(self, ref: Ref, key: HmacKey, depth: int) -> None:
+        self._object, self._key, self._depth = strip_kustomize_hash(str(ref)), key, depth
 
     def mapping(self, names: tuple[str, ...], mapping: JsonObject) -> Iterator[tuple[str, str]]:
         entries_with_unsafe_keys = {
@@ -173,7 +182,7 @@ class _Flattener:
         if not isinstance(value, dict | list):
             yield self._flatten_scalar(names, value)
         elif not value:
-            yield _join_path(names), PRESENT
+            yield _join_path(names), PRESENCE_MARKER
         elif len(names) >= self._depth or self._may_have_secret_keys(names):
             yield self._hash_value(names, cast("object", value))
         elif isinstance(value, dict):
@@ -192,7 +201,7 @@ class _Flattener:
 
     def _flatten_list(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
         """Flatten a list. Entries are keyed by name if possible, so an insertion does not shift the rest."""
-        own_names = [str(table(entry).get("name", "")) for entry in entries]
+        own_names = [str(mapping_or_empty(entry).get("name", "")) for entry in entries]
         if all(map(is_name, own_names)) and len({*own_names}) == len(entries):
             for name, entry in zip(own_names, entries, strict=True):
                 rest = {field: value for field, value in entry.items() if field != "name"}
@@ -226,7 +235,7 @@ class _Flattener:
             yield (
                 self._flatten_scalar(option_path, ", ".join(values))
                 if values
-                else (_join_path(option_path), PRESENT)
+                else (_join_path(option_path), PRESENCE_MARKER)
             )
         if others:
             yield self._hash_value(names, others)
@@ -244,7 +253,7 @@ class _Flattener:
     def _hash_value(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
         path = _join_path(names)
         serialized = value if isinstance(value, str) else json.dumps(value, sort_keys=True, default=str)
-        return path, HIDDEN + self._key.digest(self._object, path, serialized)
+        return path, HIDDEN_PREFIX + self._key.digest(self._object, path, serialized)
 
 
 def _join_path(names: tuple[str, ...]) -> str:

@@ -15,7 +15,7 @@ from typing import Any
 
 from pydantic import TypeAdapter
 
-from clusterspec.changes.model import Fingerprint, State
+from clusterspec.changes.model import DesiredState, Fingerprint
 from clusterspec.findings.ref import Ref
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
@@ -59,8 +59,8 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
         atomic.write(file, gzip.compress(content.encode(), compresslevel=6, mtime=0))
 
 
-def _serialize_state(state: State) -> dict[str, object]:
-    stored = {name: value for name in State.__slots__ if (value := getattr(state, name))}
+def _serialize_state(state: DesiredState) -> dict[str, object]:
+    stored = {name: value for name in DesiredState.__slots__ if (value := getattr(state, name))}
     return {**stored, "volume": asdict(state.volume)} if state.volume else stored
 
 
@@ -86,7 +86,7 @@ def load(file: Path) -> Fingerprint:
     return FORMAT.read(file, lambda document: _adapter().validate_python(_parse_refs(document)))
 
 
-def of_run(folder: Path) -> Fingerprint | None:
+def load_run_fingerprint(folder: Path) -> Fingerprint | None:
     """Return a saved run's fingerprint; None if it is unreadable or missing, as in older releases."""
     try:
         return load(folder / FILE)

@@ -14,16 +14,16 @@ from datetime import datetime
 
 from clusterspec import text
 from clusterspec.changes import data_locations, dependencies, fields, key, revisions
-from clusterspec.changes.dependencies import CONTROLLING, Dependencies, group_of
-from clusterspec.changes.key import Key
-from clusterspec.changes.model import Fingerprint, Revision, State
+from clusterspec.changes.dependencies import CONTROLLER_KINDS, Dependencies, get_custom_api_group
+from clusterspec.changes.key import HmacKey
+from clusterspec.changes.model import DesiredState, Fingerprint, Revision
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import is_scratch, owner
-from clusterspec.health.references.index import ROUTES, References
+from clusterspec.health.fields import get_owner, is_scratch
+from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots import files, live
-from clusterspec.health.snapshots.live import Secrets
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.health.snapshots.live import SecretDetail
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import flux, routes
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.rollouts import RolloutStatus
@@ -35,13 +35,13 @@ _CONTROLLER_INTERNAL_KINDS = frozenset(
 """Kinds that controllers write for themselves."""
 _KINDS_RECORDED_WHEN_OWNED = frozenset(
     {"Certificate", "ConfigMap", "CronJob", "DaemonSet", "Deployment", "ExternalSecret", "Secret", "Service"}
-    | {"StatefulSet", "PersistentVolumeClaim", "ServiceAccount", "NetworkPolicy", "Application", *ROUTES}
+    | {"StatefulSet", "PersistentVolumeClaim", "ServiceAccount", "NetworkPolicy", "Application", *ROUTE_KINDS}
 )
 """Kinds that are recorded even if they have an owner. Other owned objects, such as pods, are transient."""
 
 
-def take(
-    api: Api, namespace: str = "", *, secrets: Secrets = "names", logs: bool = False
+def take_with_snapshot(
+    api: Api, namespace: str = "", *, secrets: SecretDetail = "names", logs: bool = False
 ) -> tuple[Snapshot, Fingerprint]:
     """Return a snapshot as `health.take` does, and from the same requests its fingerprint.
 
@@ -50,13 +50,15 @@ def take(
 
     """
     builder = _FingerprintBuilder(key.load_key(api))
-    snapshot = live.take(api, namespace, secrets=secrets, logs=logs, before_scrubbing=builder.read)
+    snapshot = live.capture_snapshot(
+        api, namespace, secrets=secrets, logs=logs, before_scrubbing=builder.read
+    )
     return snapshot, builder.fingerprint(snapshot)
 
 
-def of_objects(
+def build_from_objects(
     items: Sequence[JsonObject],
-    secret: Key,
+    secret: HmacKey,
     taken: datetime | None = None,
     complete: Mapping[str, Iterable[str]] | None = None,
 ) -> Fingerprint:
@@ -71,12 +73,12 @@ def of_objects(
     """
     builder = _FingerprintBuilder(secret)
     builder.read(items)
-    return builder.fingerprint(files.of_objects(items, (), taken, complete))
+    return builder.fingerprint(files.snapshot_from_objects(items, (), taken, complete))
 
 
-def of_snapshot(snapshot: Snapshot) -> Fingerprint:
+def build_from_snapshot(snapshot: Snapshot) -> Fingerprint:
     """Return a snapshot's fingerprint. Changes to scrubbed values show only as a new object version."""
-    builder = _FingerprintBuilder(Key())
+    builder = _FingerprintBuilder(HmacKey())
     builder.read(list(snapshot.objects.values()))
     return builder.fingerprint(snapshot, scrubbed=True)
 
@@ -84,7 +86,7 @@ def of_snapshot(snapshot: Snapshot) -> Fingerprint:
 class _FingerprintBuilder:
     """Collects the data that is only available before the objects are scrubbed."""
 
-    def __init__(self, secret: Key) -> None:
+    def __init__(self, secret: HmacKey) -> None:
         self._key = secret
         self._fields: dict[tuple[str, Ref], Mapping[str, str]] = {}
         self._configs_in_args: dict[Ref, list[Ref]] = {}
@@ -97,23 +99,23 @@ class _FingerprintBuilder:
         config_refs = {ref for ref, _ in declared_objects if ref.kind in {"ConfigMap", "Secret"}}
         by_ref = dict(declared_objects)
         for ref, item in declared_objects:
-            if ref.kind in CONTROLLING and self._key.secret:
+            if ref.kind in CONTROLLER_KINDS and self._key.secret:
                 self._data_settings[ref] = data_locations.read_data_settings(ref, item, by_ref, self._key)
             elif ref.kind == "HelmRelease" and (digest := _read_values_digest(item)):
                 self._values_digests[ref] = self._key.digest(ref, digest)
             self._fields[str(item.get("apiVersion")), ref] = fields.flatten_object(ref, item, self._key)
-            words = sorted(dependencies.words_of_arguments(item))
+            words = sorted(dependencies.find_names_in_args(item))
             candidates = (
                 Ref(kind, ref.namespace, word) for word in words for kind in ("ConfigMap", "Secret")
             )
             self._configs_in_args[ref] = [
                 config_ref for config_ref in candidates if config_ref in config_refs
             ]
-        self._revisions = revisions.of_objects(items)
+        self._revisions = revisions.list_revisions(items)
 
     def fingerprint(self, snapshot: Snapshot, *, scrubbed: bool = False) -> Fingerprint:
-        edges, appliers = Dependencies(snapshot), revisions.appliers(snapshot)
-        objects: dict[Ref, State] = {}
+        edges, appliers = Dependencies(snapshot), revisions.map_gitops_owners(snapshot)
+        objects: dict[Ref, DesiredState] = {}
         for ref, item in sorted(snapshot.objects.items(), key=lambda entry: entry[0]):
             declared = self._fields.get((str(item.get("apiVersion")), ref_of(item)))
             if declared is None or is_scratch(snapshot, ref):
@@ -123,28 +125,28 @@ class _FingerprintBuilder:
             # does not count, because it only passes manifests on.
             release = [applier] if applier and applier.kind == "HelmRelease" else []
             uses = dict.fromkeys((*edges.uses(ref), *self._configs_in_args.get(ref, ()), *release))
-            written, manager = fields.last_write(item)
-            objects[ref] = State(
+            written, manager = fields.find_last_write(item)
+            objects[ref] = DesiredState(
                 fields=_drop_autoscaled_replicas(snapshot, ref, declared),
                 version=str(metadata.get("generation") or written),
                 written=written,
                 by=manager,
                 applier=applier,
-                owner=owner(snapshot, ref),
+                owner=get_owner(snapshot, ref),
                 uses=tuple(
                     other for other in uses if other != ref and other.kind not in _CONTROLLER_INTERNAL_KINDS
                 ),
                 calls=tuple(dict.fromkeys(edges.calls(ref))),
                 hosts=tuple(dict.fromkeys(map(str, _list_hosts(ref, item)))),
-                group=group_of(item),
+                group=get_custom_api_group(item),
                 rollout=RolloutStatus("Deployment", item).revision,
                 volume=data_locations.read_bound_volume(snapshot, ref),
-                mounts=data_locations.read_mounts(ref, item) if ref.kind in CONTROLLING else {},
+                mounts=data_locations.read_mounts(ref, item) if ref.kind in CONTROLLER_KINDS else {},
                 data_settings=self._data_settings.get(ref, {}),
                 values_digest=self._values_digests.get(ref, ""),
             )
         return Fingerprint(
-            taken=text.timestamp(snapshot.taken),
+            taken=text.format_timestamp(snapshot.taken),
             key=self._key.name,
             objects=objects,
             complete={
@@ -154,14 +156,16 @@ class _FingerprintBuilder:
             controllers=edges.controllers,
             scrubbed=scrubbed,
             records_volumes=True,
-            cluster=str(table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")),
+            cluster=str(
+                mapping_or_empty(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
+            ),
         )
 
 
 def _is_declared(item: JsonObject) -> bool:
     """Return whether an object is part of the desired state, rather than transient controller output."""
-    metadata, kind = table(item, "metadata"), item["kind"]
-    owners = {owner.get("kind") for owner in tables(metadata.get("ownerReferences"))}
+    metadata, kind = mapping_or_empty(item, "metadata"), item["kind"]
+    owners = {owner.get("kind") for owner in filter_mappings(metadata.get("ownerReferences"))}
     if kind in _CONTROLLER_INTERNAL_KINDS or metadata.get("generateName"):
         return False
     is_static_pod = kind == "Pod" and owners == {"Node"}
@@ -170,19 +174,20 @@ def _is_declared(item: JsonObject) -> bool:
 
 def _read_values_digest(release: JsonObject) -> str:
     released = (
-        flux.field(entry, "configDigest") for entry in tables(table(release, "status").get("history"))
+        flux.get_string(entry, "configDigest")
+        for entry in filter_mappings(mapping_or_empty(release, "status").get("history"))
     )
-    return flux.field(release, "status", "lastAttemptedConfigDigest") or next(released, "")
+    return flux.get_string(release, "status", "lastAttemptedConfigDigest") or next(released, "")
 
 
 def _list_hosts(ref: Ref, item: JsonObject) -> list[str]:
     if ref.kind == "Service":
         return routes.list_status_addresses(item)
-    return routes.hosts(item) if ref.kind in ROUTES else []
+    return routes.list_hostnames(item) if ref.kind in ROUTE_KINDS else []
 
 
 def _drop_autoscaled_replicas(snapshot: Snapshot, ref: Ref, declared: Mapping[str, str]) -> Mapping[str, str]:
     """Remove `spec.replicas` if an autoscaler manages it."""
-    if any(use.role == "scale-target" for _, use in snapshot.derived(References).to.get(ref, ())):
+    if any(use.role == "scale-target" for _, use in snapshot.derived(ReferenceIndex).to.get(ref, ())):
         return {path: value for path, value in declared.items() if path != "spec.replicas"}
     return declared

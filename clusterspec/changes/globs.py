@@ -19,7 +19,7 @@ def matches(pattern: str, path: str) -> bool:
     return bool(re.fullmatch(_translate_glob(pattern), path, re.DOTALL))
 
 
-def covers(pattern: str, path: str) -> bool:
+def matches_path_or_parent(pattern: str, path: str) -> bool:
     """Whether a pattern matches a path, or a folder above it."""
     return pattern in {".", path} or path.startswith(f"{pattern}/") or matches(f"{pattern}/**", path)
 

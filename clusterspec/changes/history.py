@@ -12,7 +12,7 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.changes import files
-from clusterspec.changes.diff import difference
+from clusterspec.changes.diff import diff_object
 from clusterspec.changes.model import Difference, Fingerprint
 from clusterspec.reports import history, store
 from clusterspec.reports.model import Run, Verdict
@@ -22,7 +22,7 @@ _MAX_RUNS_BETWEEN = 50
 
 
 @dataclass(frozen=True, slots=True)
-class Onset:
+class FailureOnset:
     """The two runs between which a failure began.
 
     Attributes:
@@ -53,7 +53,7 @@ class PastRuns:
 
     def onset(
         self, scenario: str, was_absent: Callable[[PastRun], bool], was_there: Callable[[PastRun], bool]
-    ) -> Onset | None:
+    ) -> FailureOnset | None:
         """Return when a scenario's failure began, or None if no run without the failure has a fingerprint.
 
         Args:
@@ -69,7 +69,7 @@ class PastRuns:
                 continue
             if was_absent(past):
                 if before := self._load_fingerprint(past.id):
-                    return Onset(past, before, bad)
+                    return FailureOnset(past, before, bad)
                 is_failure_continuous = False
             elif was_there(past) and is_failure_continuous:
                 bad = past
@@ -77,11 +77,11 @@ class PastRuns:
                 is_failure_continuous = False
         return None
 
-    def first_with(self, onset: Onset) -> Fingerprint:
+    def first_with(self, onset: FailureOnset) -> Fingerprint:
         """Return the fingerprint of the first failing run, or the current fingerprint if that run has none."""
         return (self._load_fingerprint(onset.bad.id) if onset.bad else None) or self.now
 
-    def narrow_change(self, changed: Difference, onset: Onset) -> Difference | None:
+    def narrow_change(self, changed: Difference, onset: FailureOnset) -> Difference | None:
         """Narrow a change to the closest runs before and after it; None if it came after the failure.
 
         All kinds of runs count, so per-commit checks narrow the range between two nightly runs.
@@ -89,7 +89,7 @@ class PastRuns:
         ref, last = changed.object, self.now
         until = self._run.id
         if onset.bad and (first_failing := self._load_fingerprint(onset.bad.id)):
-            if difference(onset.before, first_failing, ref):
+            if diff_object(onset.before, first_failing, ref):
                 last, until = first_failing, onset.bad.id
             elif not _is_before_run_end(changed.at, onset.bad):
                 return None
@@ -104,17 +104,17 @@ class PastRuns:
         ):  # the newest first
             if ref not in intermediate.objects and not intermediate.lacks(ref):
                 continue
-            if not difference(onset.before, intermediate, ref):
+            if not diff_object(onset.before, intermediate, ref):
                 first = intermediate if intermediate.key == onset.before.key else first
                 break
-            if not difference(intermediate, last, ref) and intermediate.key == last.key:
+            if not diff_object(intermediate, last, ref) and intermediate.key == last.key:
                 last = intermediate
-        return difference(first, last, ref) or changed
+        return diff_object(first, last, ref) or changed
 
     def _load_fingerprint(self, run_id: str) -> Fingerprint | None:
         """Load a run's fingerprint; None if the cluster has since been rebuilt, which changes everything."""
         if run_id not in self._fingerprints:
-            fingerprint = files.of_run(store.run_folder(self._runs_dir, run_id))
+            fingerprint = files.load_run_fingerprint(store.run_folder(self._runs_dir, run_id))
             self._fingerprints[run_id] = (
                 fingerprint if fingerprint and fingerprint.cluster == self.now.cluster else None
             )
@@ -123,7 +123,7 @@ class PastRuns:
 
 def _is_before_run_end(stamp: str, run: PastRun) -> bool:
     """Whether a time precedes the end of a run. A change can break a run after it took its fingerprint."""
-    changed_at, began = text.moment(stamp), text.moment(run.started)
+    changed_at, began = text.parse_utc_time(stamp), text.parse_utc_time(run.started)
     return (
         changed_at is not None and began is not None and (changed_at - began).total_seconds() <= run.seconds
     )

@@ -15,13 +15,13 @@ import os
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import sent
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 
-VARIABLE = "CLUSTERSPEC_FINGERPRINT_KEY"
-SHORTEST_CHARACTERS = 32
+KEY_ENV_VAR = "CLUSTERSPEC_FINGERPRINT_KEY"
+MIN_KEY_LENGTH = 32
 _DIGEST_CHARACTERS = 10
 _KEY_OBJECT_PATHS = (
     "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager",
@@ -30,7 +30,7 @@ _KEY_OBJECT_PATHS = (
 
 
 @dataclass(frozen=True, slots=True)
-class Key:
+class HmacKey:
     """An HMAC key. An empty key produces no digests."""
 
     secret: bytes = field(default=b"", repr=False)
@@ -48,20 +48,20 @@ class Key:
         return hmac.digest(self.secret, message, hashlib.sha256).hex()[:_DIGEST_CHARACTERS]
 
 
-def load_key(api: Api) -> Key:
+def load_key(api: Api) -> HmacKey:
     """Return the key from the environment variable if it is long enough, otherwise from the cluster."""
-    secret = os.environ.get(VARIABLE, "").strip()
-    if len(secret) < SHORTEST_CHARACTERS:
+    secret = os.environ.get(KEY_ENV_VAR, "").strip()
+    if len(secret) < MIN_KEY_LENGTH:
         secret = _read_cluster_key(api.unrecorded())
     if secret:
-        sent.announce("the key of the fingerprint", secret)
-    return Key(secret.encode(errors="backslashreplace"))
+        sent.announce_secret("the key of the fingerprint", secret)
+    return HmacKey(secret.encode(errors="backslashreplace"))
 
 
 def _read_cluster_key(api: Api) -> str:
     for path in _KEY_OBJECT_PATHS:
         with suppress(CannotObserve):
             holder = api.get("the key of the fingerprint", path, optional=True)
-            if uid := part(holder or {}, "metadata").get("uid"):
+            if uid := get_mapping(holder or {}, "metadata").get("uid"):
                 return str(uid)
     return ""

@@ -14,18 +14,18 @@ from typing import Any, cast
 
 from clusterspec.changes.artifacts import Artifact
 from clusterspec.changes.checkout import Checkout, Commit
-from clusterspec.changes.model import Difference, generated_name
+from clusterspec.changes.model import Difference, strip_kustomize_hash
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+KUSTOMIZATION_FILE_NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _PATH_LIST_FIELDS = ("resources", "bases", "components", "generators", "transformers")
 _MANIFEST_SUFFIXES = (".yaml", ".yml", ".json")
 _GENERATORS = ("configMapGenerator", "secretGenerator")
 _DOCUMENTATION_SUFFIXES = (".md", ".rst", ".adoc")
 
 
-class Touch(IntEnum):
+class Affected(IntEnum):
     """Whether a commit affects an object."""
 
     NO = 0
@@ -34,7 +34,7 @@ class Touch(IntEnum):
     YES = 2
 
 
-class Inputs:
+class KustomizeInputs:
     """The input files of a directory at the given commits, found by following its kustomizations.
 
     Attributes:
@@ -61,7 +61,9 @@ class Inputs:
             return
         self._seen.add((commit, path, namespace))
         prefix = "" if path == "." else f"{path}/"
-        kustomization_file = next((prefix + name for name in KUSTOMIZATIONS if prefix + name in tree), None)
+        kustomization_file = next(
+            (prefix + name for name in KUSTOMIZATION_FILE_NAMES if prefix + name in tree), None
+        )
         if kustomization_file is None and f"{prefix}Chart.yaml" in tree:
             self._add_chart(commit, prefix, namespace)
             return
@@ -71,7 +73,7 @@ class Inputs:
             nested_folders = {
                 posixpath.dirname(file)
                 for file in contained_files
-                if posixpath.basename(file) in KUSTOMIZATIONS
+                if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES
             }
             for file in contained_files:
                 if not any(file.startswith(f"{folder}/") for folder in nested_folders):
@@ -92,7 +94,7 @@ class Inputs:
             self.namespaces.setdefault(file, set()).add(namespace)
         for chart in self._checkout.manifests(commit, f"{prefix}Chart.yaml") or ():
             for address in (
-                str(dependency.get("repository")) for dependency in tables(chart.get("dependencies"))
+                str(dependency.get("repository")) for dependency in filter_mappings(chart.get("dependencies"))
             ):
                 if address.startswith("file://"):
                     self._add(commit, _resolve_path(prefix, address.removeprefix("file://")), namespace)
@@ -115,13 +117,16 @@ class Inputs:
             )
             if kustomization.get("helmCharts"):
                 chart_home = _resolve_path(
-                    path, str(table(kustomization, "helmGlobals").get("chartHome") or "charts")
+                    path, str(mapping_or_empty(kustomization, "helmGlobals").get("chartHome") or "charts")
                 )
                 charts = tuple(
-                    f"{chart_home}/{chart.get('name')}/" for chart in tables(kustomization["helmCharts"])
+                    f"{chart_home}/{chart.get('name')}/"
+                    for chart in filter_mappings(kustomization["helmCharts"])
                 )
                 referenced_files.update(file for file in tree if file.startswith(charts))
-            for generator in (entry for field in _GENERATORS for entry in tables(kustomization.get(field))):
+            for generator in (
+                entry for field in _GENERATORS for entry in filter_mappings(kustomization.get(field))
+            ):
                 for path_entry in _walk_strings([generator.get("files"), generator.get("envs")]):
                     self.generated.setdefault(_resolve_path(path, path_entry), set()).add(
                         str(generator.get("name"))
@@ -144,42 +149,46 @@ def _walk_strings(value: object) -> Iterator[str]:
             yield from _walk_strings(element)
 
 
-def touch(checkout: Checkout, commit: Commit, inputs: Inputs, changed: Difference) -> Touch:
+def assess_commit(
+    checkout: Checkout, commit: Commit, inputs: KustomizeInputs, changed: Difference
+) -> Affected:
     """Return whether a commit has changed the manifests of an object."""
     files = (
         file for file in commit.files if file in inputs.files and not file.endswith(_DOCUMENTATION_SUFFIXES)
     )
-    return max((_classify_file(checkout, commit, file, inputs, changed) for file in files), default=Touch.NO)
+    return max(
+        (_classify_file(checkout, commit, file, inputs, changed) for file in files), default=Affected.NO
+    )
 
 
 def _classify_file(
-    checkout: Checkout, commit: Commit, file: str, inputs: Inputs, changed: Difference
-) -> Touch:
+    checkout: Checkout, commit: Commit, file: str, inputs: KustomizeInputs, changed: Difference
+) -> Affected:
     if file in inputs.generated:
-        return Touch.NO if inputs.generated[file].isdisjoint(_list_base_names(changed)) else Touch.YES
+        return Affected.NO if inputs.generated[file].isdisjoint(_list_base_names(changed)) else Affected.YES
     before, after = (checkout.manifests(version, file) for version in (commit.parents[0], commit.id))
     if before is None or after is None:
-        return Touch.PERHAPS
-    if posixpath.basename(file) in KUSTOMIZATIONS:
+        return Affected.PERHAPS
+    if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES:
         if _changes_inclusion(checkout, commit, file, inputs, changed):
-            return Touch.YES
+            return Affected.YES
         return _classify_kustomization(next(iter(before), {}), next(iter(after), {}), changed)
     differing = [manifest for manifest in (*before, *after) if (manifest in before) != (manifest in after)]
     namespaces = inputs.namespaces.get(file, {""})
     return max(
-        (_classify_manifest(manifest, namespaces, changed) for manifest in differing), default=Touch.NO
+        (_classify_manifest(manifest, namespaces, changed) for manifest in differing), default=Affected.NO
     )
 
 
 def _changes_inclusion(
-    checkout: Checkout, commit: Commit, kustomization: str, inputs: Inputs, changed: Difference
+    checkout: Checkout, commit: Commit, kustomization: str, inputs: KustomizeInputs, changed: Difference
 ) -> bool:
     """Whether the commit added a new object to a kustomization, or dropped a removed object from it."""
 
     def includes_object(version: str) -> bool:
-        files = Inputs(checkout, posixpath.dirname(kustomization), [version]).namespaces
+        files = KustomizeInputs(checkout, posixpath.dirname(kustomization), [version]).namespaces
         return any(
-            _classify_manifest(manifest, inputs.namespaces[file], changed) is Touch.YES
+            _classify_manifest(manifest, inputs.namespaces[file], changed) is Affected.YES
             for file in files.keys() & inputs.namespaces.keys()
             for manifest in checkout.manifests(version, file) or ()
         )
@@ -193,11 +202,11 @@ def _changes_inclusion(
     return includes_object(commit_with_object) and not includes_object(commit_without_object)
 
 
-def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Difference) -> Touch:
-    kind, name = manifest.get("kind"), table(manifest, "metadata").get("name")
+def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Difference) -> Affected:
+    kind, name = manifest.get("kind"), mapping_or_empty(manifest, "metadata").get("name")
     if not isinstance(kind, str) or not isinstance(name, str):
-        return Touch.PERHAPS
-    manifest_namespace = str(table(manifest, "metadata").get("namespace", ""))
+        return Affected.PERHAPS
+    manifest_namespace = str(mapping_or_empty(manifest, "metadata").get("namespace", ""))
     return max(
         _match_ref(Ref(kind, namespace or manifest_namespace, name), ref)
         for namespace in namespaces
@@ -205,10 +214,10 @@ def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Diff
     )
 
 
-def _match_ref(manifest_ref: Ref, ref: Ref) -> Touch:
+def _match_ref(manifest_ref: Ref, ref: Ref) -> Affected:
     """Rate whether the object named in a manifest is the cluster object `ref`."""
     if manifest_ref.kind != ref.kind.partition(".")[0]:
-        return Touch.NO
+        return Affected.NO
     if manifest_ref.name == ref.name:
         # A Kustomization's targetNamespace may put the object into a different namespace.
         is_elsewhere = (
@@ -216,14 +225,14 @@ def _match_ref(manifest_ref: Ref, ref: Ref) -> Touch:
             and manifest_ref.namespace not in {"", ref.namespace}
             and "${" not in manifest_ref.namespace
         )
-        return Touch.PERHAPS if is_elsewhere else Touch.YES
+        return Affected.PERHAPS if is_elsewhere else Affected.YES
     # The name in the cluster may result from variable substitution, a namePrefix or a nameSuffix.
     has_affix = ref.name.startswith(f"{manifest_ref.name}-") or ref.name.endswith(f"-{manifest_ref.name}")
-    return Touch.PERHAPS if "${" in manifest_ref.name or has_affix else Touch.NO
+    return Affected.PERHAPS if "${" in manifest_ref.name or has_affix else Affected.NO
 
 
-def _classify_kustomization(before: JsonObject, after: JsonObject, changed: Difference) -> Touch:
-    strongest = Touch.NO
+def _classify_kustomization(before: JsonObject, after: JsonObject, changed: Difference) -> Affected:
+    strongest = Affected.NO
     for field in {*before, *after} - {"apiVersion", "kind"}:
         old, new = (_as_list(version.get(field)) for version in (before, after))
         for entry in (entry for entry in (*old, *new) if (entry in old) != (entry in new)):
@@ -235,10 +244,10 @@ def _as_list(value: object) -> list[object]:
     return cast("list[object]", value) if isinstance(value, list) else [] if value is None else [value]
 
 
-def _classify_entry(field: str, entry: object, changed: Difference) -> Touch:
+def _classify_entry(field: str, entry: object, changed: Difference) -> Affected:
     if field in {"resources", "bases"}:
-        return Touch.NO if changed.action == "changed" else Touch.PERHAPS
-    name = table(entry).get("name") or table(entry, "target").get("name")
+        return Affected.NO if changed.action == "changed" else Affected.PERHAPS
+    name = mapping_or_empty(entry).get("name") or mapping_or_empty(entry, "target").get("name")
     if field == "images":
         images = [
             value
@@ -246,14 +255,14 @@ def _classify_entry(field: str, entry: object, changed: Difference) -> Touch:
             for value in (changed_field.before, changed_field.after)
             if value
         ]
-        names = {str(name), str(table(entry).get("newName"))}
+        names = {str(name), str(mapping_or_empty(entry).get("newName"))}
         is_named = any(re.split(r"@|:(?!.*/)", image)[0] in names for image in images)
-        return Touch.YES if is_named else Touch.NO
+        return Affected.YES if is_named else Affected.NO
     if isinstance(name, str) and re.fullmatch(r"[\w.-]+", name):
-        kind = table(entry, "target").get("kind")
+        kind = mapping_or_empty(entry, "target").get("kind")
         is_of_kind = not kind or any(kind == ref.kind for ref in changed.declared_by)
-        return Touch.YES if name in _list_base_names(changed) and is_of_kind else Touch.NO
-    return Touch.PERHAPS
+        return Affected.YES if name in _list_base_names(changed) and is_of_kind else Affected.NO
+    return Affected.PERHAPS
 
 
 def _list_base_names(changed: Difference) -> set[str]:
@@ -261,6 +270,6 @@ def _list_base_names(changed: Difference) -> set[str]:
     generated = (
         changed_field.after
         for changed_field in changed.fields
-        if generated_name(changed_field.after) != changed_field.after
+        if strip_kustomize_hash(changed_field.after) != changed_field.after
     )
-    return {generated_name(name) for name in (*(ref.name for ref in changed.declared_by), *generated)}
+    return {strip_kustomize_hash(name) for name in (*(ref.name for ref in changed.declared_by), *generated)}

@@ -12,21 +12,21 @@ from typing import Literal
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
-from clusterspec.kube.objects import EVERYWHERE
+from clusterspec.kube.objects import ALL_NAMESPACES
 
-HIDDEN = "#"
+HIDDEN_PREFIX = "#"
 """The prefix of a hidden value. The keyed digest follows if a key was available."""
-PRESENT = "+"
+PRESENCE_MARKER = "+"
 """The placeholder for a field whose presence alone is recorded."""
-SHORT_COMMIT = 10
+SHORT_COMMIT_LENGTH = 10
 _FIELDS_SHOWN = 4
-Action = Literal["added", "removed", "changed"]
+ChangeAction = Literal["added", "removed", "changed"]
 _INTERACTIVE_FIELD_MANAGERS = ("kubectl", "k9s", "headlamp", "node-fetch", "Mozilla")
 """Field manager prefixes of interactive tools."""
 _HASH_SUFFIX = re.compile(r"-[2456789bcdfghkmt]{10}$")
 
 
-def generated_name(name: str) -> str:
+def strip_kustomize_hash(name: str) -> str:
     """Return the name of a ConfigMap or a Secret without the hash that kustomize appends to it."""
     return _HASH_SUFFIX.sub("", name)
 
@@ -45,7 +45,7 @@ class BoundVolume:
 
 
 @dataclass(frozen=True, slots=True)
-class State:
+class DesiredState:
     """The desired state of one object.
 
     Attributes:
@@ -118,13 +118,13 @@ class Fingerprint:
         controllers: the workloads that act on the custom resources of each API group.
         scrubbed: whether the fingerprint was built from a snapshot, from which most values have been removed.
         cluster: the UID of the namespace kube-system; "" if the user cannot read it.
-        records_volumes: false for the fingerprints of older releases, which lack `State.volume`.
+        records_volumes: false for the fingerprints of older releases, which lack `DesiredState.volume`.
 
     """
 
     taken: str
     key: str = ""
-    objects: Mapping[Ref, State] = field(default_factory=dict[Ref, State])
+    objects: Mapping[Ref, DesiredState] = field(default_factory=dict[Ref, DesiredState])
     complete: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
     revisions: tuple[Revision, ...] = ()
     controllers: Mapping[str, tuple[Ref, ...]] = field(default_factory=dict[str, tuple[Ref, ...]])
@@ -135,18 +135,18 @@ class Fingerprint:
     def lacks(self, ref: Ref) -> bool:
         """Whether an object is known not to exist."""
         namespaces = self.complete.get(ref.kind, ())
-        return ref not in self.objects and (EVERYWHERE in namespaces or ref.namespace in namespaces)
+        return ref not in self.objects and (ALL_NAMESPACES in namespaces or ref.namespace in namespaces)
 
     def __repr__(self) -> str:
         return f"Fingerprint({len(self.objects)} objects at {self.taken})"
 
 
 @dataclass(frozen=True, slots=True)
-class Field:
+class FieldChange:
     """A changed field. `before` and `after` are "" if the value is absent or hidden."""
 
     path: str
-    action: Action
+    action: ChangeAction
     before: str = ""
     after: str = ""
 
@@ -181,8 +181,8 @@ class Difference:
     """
 
     object: Ref
-    action: Action
-    fields: tuple[Field, ...] = ()
+    action: ChangeAction
+    fields: tuple[FieldChange, ...] = ()
     between: tuple[str, str] = ("", "")
     at: str = ""
     by: str = ""

@@ -13,20 +13,20 @@ from dataclasses import dataclass
 from clusterspec.changes import commits, diff, fields, paths
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
-from clusterspec.changes.key import Key
-from clusterspec.changes.model import Difference, Field, Fingerprint
+from clusterspec.changes.key import HmacKey
+from clusterspec.changes.model import Difference, FieldChange, Fingerprint
 from clusterspec.changes.suspect_fields import filter_relevant, is_inert
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.reports.model import Cause
 
 _APPLIERS = frozenset({"Application", "Kustomization"})
-_COMPARISON_KEY = Key(b"these digests are compared, and not kept")
+_COMPARISON_KEY = HmacKey(b"these digests are compared, and not kept")
 
 
 @dataclass(frozen=True, slots=True)
-class Origin:
+class FindingOrigin:
     """The changes behind a finding, reduced to their relevant fields, and their combined blame."""
 
     changes: tuple[Difference, ...] = ()
@@ -40,44 +40,46 @@ def find_changes(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[
     """Return all changes to a finding's dependencies, and to the referrers of a broken reference."""
     if not cause.object:
         return []
-    subject = as_ref(cause.object)
-    changes = [*paths.changed_on_path(before, after, [subject])]
-    rule = findings_catalogue.rule_of(cause.reason)
+    subject = parse_finding_object(cause.object)
+    changes = [*paths.list_changes_on_path(before, after, [subject])]
+    rule = findings_catalogue.find_rule(cause.reason)
     if rule and rule.check == "references":
         referrers = (ref for ref, state in after.objects.items() if subject in state.uses)
-        changes += filter(None, (diff.difference(before, after, referrer) for referrer in referrers))
+        changes += filter(None, (diff.diff_object(before, after, referrer) for referrer in referrers))
     return list({changed.object: changed for changed in changes}.values())
 
 
-def as_ref(name: str) -> Ref:
+def parse_finding_object(name: str) -> Ref:
     """Return the object of a finding, which may also be a bare host name."""
     ref = Ref.read(name)
     return ref if ref.name else Ref("Host", "", name)
 
 
-def origin(before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None = None) -> Origin:
+def trace_finding(
+    before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None = None
+) -> FindingOrigin:
     """Return a finding's likely origin. A commit is named only if it made all relevant changes."""
     if cause.object and (failed := trace_failed_apply(before, after, cause, checkout)):
         return failed
     all_changes = find_changes(before, after, cause)
     changes = filter_relevant(all_changes, cause.reason, cause.message, after) or all_changes
-    return Origin(tuple(changes), blame_of(changes, checkout))
+    return FindingOrigin(tuple(changes), blame_changes(changes, checkout))
 
 
-def blame_of(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
+def blame_changes(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
     """Return the combined blame of the changes. It names a commit only if that commit made them all."""
     return _merge_blames([_blame(changed, checkout) for changed in changes])
 
 
 def trace_failed_apply(
     before: Fingerprint, after: Fingerprint, cause: Cause, checkout: Checkout | None
-) -> Origin | None:
+) -> FindingOrigin | None:
     """Return the commits behind a revision that failed to apply, or None if the finding has another cause.
 
     Such a revision leaves no changed object to trace. If the error message names the objects that were rejected, the
     commits that edited those objects are blamed; otherwise the commits that edited the applied directory.
     """
-    applier = as_ref(cause.object)
+    applier = parse_finding_object(cause.object)
     revisions = diff.find_revision_change(before, after, applier) if applier.kind in _APPLIERS else None
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
         return None
@@ -89,13 +91,17 @@ def trace_failed_apply(
         Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in mentioned_refs
     ]
     if rejected_changes:
-        return Origin(blame=_merge_blames([commits.blame(changed, checkout) for changed in rejected_changes]))
-    return Origin(blame=commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout))
+        return FindingOrigin(
+            blame=_merge_blames([commits.blame_change(changed, checkout) for changed in rejected_changes])
+        )
+    return FindingOrigin(
+        blame=commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout)
+    )
 
 
 def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     """Blame a change. If several commits edited the manifest, choose the last writer of each field."""
-    blame = commits.blame(changed, checkout)
+    blame = commits.blame_change(changed, checkout)
     if blame.commit or not (checkout and blame.candidates and changed.fields):
         return blame
     try:
@@ -112,7 +118,7 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     effective_fields = [field for field in changed.fields if not is_inert(changed, field)]
     if not all(written_paths for _, written_paths in written):
         return (
-            commits.blame(changed, checkout, cleared=cosmetic_commits)
+            commits.blame_change(changed, checkout, cleared=cosmetic_commits)
             if effective_fields and cosmetic_commits
             else blame
         )
@@ -127,11 +133,11 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
 
 def _is_cosmetic_commit(checkout: Checkout, commit: Commit, changed: Difference, written: set[str]) -> bool:
     """Whether a commit changed only plain manifests, and only fields with no effect on this object."""
-    if not (written and all(is_inert(changed, Field(path, "changed")) for path in written)):
+    if not (written and all(is_inert(changed, FieldChange(path, "changed")) for path in written)):
         return False
     parsed_files = (checkout.manifests(commit.id, file) for file in commit.files)
     return all(
-        documents and all(table(manifest, "metadata").get("name") for manifest in documents)
+        documents and all(mapping_or_empty(manifest, "metadata").get("name") for manifest in documents)
         for documents in parsed_files
     )
 
@@ -158,7 +164,7 @@ def _flatten_manifests(
     for manifest in (
         manifest for file in commit.files for manifest in checkout.manifests(revision, file) or ()
     ):
-        if (manifest.get("kind"), table(manifest, "metadata").get("name")) == (ref.kind, ref.name):
+        if (manifest.get("kind"), mapping_or_empty(manifest, "metadata").get("name")) == (ref.kind, ref.name):
             yield (
                 _flatten_secret(manifest)
                 if ref.kind == "Secret"
@@ -167,7 +173,7 @@ def _flatten_manifests(
 
 
 def _flatten_secret(manifest: JsonObject) -> dict[str, str]:
-    values = {**table(manifest, "data"), **table(manifest, "stringData")}
+    values = {**mapping_or_empty(manifest, "data"), **mapping_or_empty(manifest, "stringData")}
     return {**{f"data.{name}": "" for name in values}, "data": _COMPARISON_KEY.digest(str(values))}
 
 
@@ -187,4 +193,9 @@ def _merge_blames(blames: Sequence[Blame]) -> Blame:
 def _build_blame(
     revision_range: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool
 ) -> Blame:
-    return Blame(revision_range, candidates, candidates[0] if is_known else None, commits.revert(candidates))
+    return Blame(
+        revision_range,
+        candidates,
+        candidates[0] if is_known else None,
+        commits.format_revert_command(candidates),
+    )

@@ -11,11 +11,11 @@ from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from clusterspec.changes.dependencies import CONTROLLING
-from clusterspec.changes.diff import difference
-from clusterspec.changes.model import Difference, Fingerprint, State
+from clusterspec.changes.dependencies import CONTROLLER_KINDS
+from clusterspec.changes.diff import diff_object
+from clusterspec.changes.model import DesiredState, Difference, Fingerprint
 from clusterspec.findings.ref import Ref
-from clusterspec.kube.routes import covers
+from clusterspec.kube.routes import matches_hostname
 
 _MAX_SERVICE_CALLS = 2
 """Maximum number of Service calls to follow. With more, nearly every object would be on the path."""
@@ -23,7 +23,7 @@ _GITOPS_KINDS = frozenset({"Application", "HelmRelease", "Kustomization"})
 
 
 @dataclass(frozen=True, slots=True)
-class Start:
+class PathStart:
     """An object from which dependencies are followed.
 
     Attributes:
@@ -40,23 +40,23 @@ class Start:
     is_subject: bool = False
 
 
-def path(fingerprint: Fingerprint, *starts: Ref) -> dict[Ref, int]:
+def find_dependencies(fingerprint: Fingerprint, *starts: Ref) -> dict[Ref, int]:
     """Return the objects that serve these objects or hosts, each with its distance, the nearest first."""
-    return distances(fingerprint, [*map(Start, starts)])
+    return measure_distances(fingerprint, [*map(PathStart, starts)])
 
 
-def distances(fingerprint: Fingerprint, starts: Sequence[Start]) -> dict[Ref, int]:
+def measure_distances(fingerprint: Fingerprint, starts: Sequence[PathStart]) -> dict[Ref, int]:
     """Return each object on the dependency path with its distance from the starts, nearest first."""
     distance_by_ref = _merge_distances(_walk_dependencies(fingerprint, start) for start in starts)
     return dict(sorted(distance_by_ref.items(), key=lambda entry: entry[1]))
 
 
-def _walk_dependencies(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]:
+def _walk_dependencies(fingerprint: Fingerprint, start: PathStart) -> dict[Ref, int]:
     distance_by_ref = {start.ref: start.distance}
     queue = deque([(start.ref, 0)] if start.ref.kind == "Host" or not start.alone else [])
     while queue:
         ref, calls = queue.popleft()
-        state = fingerprint.objects.get(ref, State())
+        state = fingerprint.objects.get(ref, DesiredState())
         neighbours = [(used, calls) for used in state.uses]
         if ref == start.ref:
             neighbours += (
@@ -77,7 +77,7 @@ def _walk_dependencies(fingerprint: Fingerprint, start: Start) -> dict[Ref, int]
     return distance_by_ref
 
 
-def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: State) -> Iterator[Ref]:
+def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: DesiredState) -> Iterator[Ref]:
     """Yield dependencies that are followed only from the start, such as a shared controller."""
     objects = fingerprint.objects
     if ref.kind == "Host":
@@ -85,11 +85,11 @@ def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: State) -
         yield from exact_routes or (
             route
             for route, other_state in objects.items()
-            if any(covers(host, ref.name) for host in other_state.hosts)
+            if any(matches_hostname(host, ref.name) for host in other_state.hosts)
         )
     elif ref.kind in _GITOPS_KINDS:
         yield from (applied for applied, other_state in objects.items() if other_state.applier == ref)
-    elif ref.kind in CONTROLLING:
+    elif ref.kind in CONTROLLER_KINDS:
         # A controller is configured by its custom resources that are cluster-scoped or in its own namespace.
         # Resources in other namespaces belong to applications.
         groups = {group for group, workloads in fingerprint.controllers.items() if ref in workloads}
@@ -104,17 +104,21 @@ def _list_start_dependencies(fingerprint: Fingerprint, ref: Ref, state: State) -
         yield from fingerprint.controllers.get(state.group, ())
 
 
-def changed_on_path(before: Fingerprint, after: Fingerprint, starts: Sequence[Ref]) -> tuple[Difference, ...]:
+def list_changes_on_path(
+    before: Fingerprint, after: Fingerprint, starts: Sequence[Ref]
+) -> tuple[Difference, ...]:
     """Return the changes on the old or the new dependency path of the starts, nearest first."""
-    return tuple(change for change, _ in with_distances(before, after, [*map(Start, starts)]))
+    return tuple(
+        change for change, _ in list_changes_with_distances(before, after, [*map(PathStart, starts)])
+    )
 
 
-def with_distances(
-    before: Fingerprint, after: Fingerprint, starts: Sequence[Start]
+def list_changes_with_distances(
+    before: Fingerprint, after: Fingerprint, starts: Sequence[PathStart]
 ) -> list[tuple[Difference, int]]:
     """Return the changes on the dependency path with their distances, nearest first."""
-    on_path = _merge_distances((distances(after, starts), distances(before, starts)))
-    changes = ((difference(before, after, ref), distance) for ref, distance in on_path.items())
+    on_path = _merge_distances((measure_distances(after, starts), measure_distances(before, starts)))
+    changes = ((diff_object(before, after, ref), distance) for ref, distance in on_path.items())
     return sorted(((changed, distance) for changed, distance in changes if changed), key=lambda pair: pair[1])
 
 

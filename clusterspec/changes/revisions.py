@@ -17,26 +17,26 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots import free_text
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import argocd, flux
-from clusterspec.kube.flux_artifacts import GENERATOR, Derived, Generator, Operation
+from clusterspec.kube.flux_artifacts import GENERATOR_KIND, Derived, Generator, Operation
 from clusterspec.kube.gitops import commit_of
-from clusterspec.kube.objects import kind_of, ref_of
+from clusterspec.kube.objects import qualify_kind, ref_of
 
 _URL_CREDENTIALS = re.compile(r"(?<=://)[^/]*@")
 
 
-def of_objects(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
+def list_revisions(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
     """Return the revisions of all Kustomizations and Applications among these objects."""
-    sources = {ref_of(item): item for item in items if flux.is_source(item) or item["kind"] == GENERATOR}
+    sources = {ref_of(item): item for item in items if flux.is_source(item) or item["kind"] == GENERATOR_KIND}
     revisions: list[Revision] = []
     for item in items:
         if argocd.is_application(item):
             revisions += _read_application_revisions(item)
-        elif kind_of(item["kind"], item.get("apiVersion")) == "Kustomization":
+        elif qualify_kind(item["kind"], item.get("apiVersion")) == "Kustomization":
             revisions.append(_read_kustomization_revision(item, sources))
     return tuple(sorted(revisions, key=lambda revision: revision.applier))
 
 
-def without_login(url: object) -> str:
+def strip_credentials(url: object) -> str:
     """Return a repository URL without credentials."""
     return (
         _URL_CREDENTIALS.sub("", free_text.redact_field(str(url or ""))).partition("?")[0].partition("#")[0]
@@ -60,7 +60,7 @@ def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObj
     # Flux reports the commit from which an OCI artifact was built only after applying the artifact.
     if origin := commit_of(kustomization.applied_origin):
         applied, attempted = origin, origin if attempted == applied else attempted
-    generator = Generator(sources.get(source.maker, {}) if source.maker.kind == GENERATOR else {})
+    generator = Generator(sources.get(source.maker, {}) if source.maker.kind == GENERATOR_KIND else {})
     copies = [*generator.operations(source)]
     if len({copy.source for copy in copies}) != 1:
         return _build_revision(ref_of(item), applied, attempted, source.url, kustomization.path)
@@ -90,16 +90,16 @@ def _read_application_revisions(item: JsonObject) -> Iterator[Revision]:
 
 def _build_revision(applier: Ref, applied: str, attempted: str, url: str, path: str) -> Revision:
     succeeded, last_attempt = (
-        commit_of(revision) or free_text.without_assigned(revision)
+        commit_of(revision) or free_text.redact_assignments(revision)
         for revision in (applied, attempted or applied)
     )
-    address = without_login(url)
+    address = strip_credentials(url)
     return Revision(
         applier, succeeded, last_attempt, "" if address.startswith("[redacted") else address, path
     )
 
 
-def appliers(snapshot: Snapshot) -> dict[Ref, Ref]:
+def map_gitops_owners(snapshot: Snapshot) -> dict[Ref, Ref]:
     """Return for each object the Kustomization, HelmRelease or Application that applies it."""
     applier_by_ref = {
         applied: application
@@ -109,6 +109,10 @@ def appliers(snapshot: Snapshot) -> dict[Ref, Ref]:
     }
     for ref, item in snapshot.objects.items():
         # Skip owned objects: controllers copy labels, including Flux's, to the objects that they create.
-        if (applier := flux.applier(item)) and applier != ref and not item["metadata"].get("ownerReferences"):
+        if (
+            (applier := flux.get_flux_owner(item))
+            and applier != ref
+            and not item["metadata"].get("ownerReferences")
+        ):
             applier_by_ref[ref] = applier
     return applier_by_ref

@@ -19,18 +19,18 @@ from clusterspec.reports import store
 from clusterspec.reports.model import Run
 
 
-def keep(fingerprint: Fingerprint, folder: Path, redactor: Redactor) -> None:
+def save_fingerprint(fingerprint: Fingerprint, folder: Path, redactor: Redactor) -> None:
     """Save the fingerprint in the run directory. On failure, later runs compare with an earlier one."""
     with suppress(OSError, SecretFound):
         files.save(fingerprint, folder / store.FINGERPRINT_FILE, redactor)
 
 
-def with_changes(
+def annotate_with_changes(
     run: Run,
     fingerprint: Fingerprint,
     out: Path,
     checkouts: Sequence[Path] = (Path(),),
-    starts_of: suspects.Starts = lambda _: (),
+    starts_of: suspects.PathStartFinder = lambda _: (),
 ) -> Run:
     """Annotate each failed scenario with the changes to its dependencies since earlier runs.
 

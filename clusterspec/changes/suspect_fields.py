@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
-from clusterspec.changes.model import Difference, Field, Fingerprint
+from clusterspec.changes.model import Difference, FieldChange, Fingerprint
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
 from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, CREATE_CONTAINER_ERROR
@@ -18,9 +18,9 @@ from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF, INVALID_IMA
 from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
-from clusterspec.kube.quantities import quantity
+from clusterspec.kube.quantities import parse_quantity
 
-_FieldFilter = Callable[[Difference, Field], bool]
+_FieldFilter = Callable[[Difference, FieldChange], bool]
 
 _IMAGE_FIELDS = re.compile(r"\.image$|imagePullPolicy")
 _PULL_FIELDS = re.compile(r"\.image$|imagePull|serviceAccount")
@@ -53,7 +53,7 @@ _REDACTED = re.compile(r"\[redacted: [^]]*]")
 _PROBE_TARGET_FIELD = re.compile(r"Probe\.\w+\.(?:port|path)$")
 
 
-def is_inert(changed: Difference, field: Field) -> bool:
+def is_inert(changed: Difference, field: FieldChange) -> bool:
     """Whether a field has no effect on behaviour, such as a label on the Deployment itself."""
     ignores_metadata = changed.object.kind in _KINDS_UNAFFECTED_BY_METADATA
     is_own_label = field.path.startswith("metadata.labels")
@@ -104,7 +104,7 @@ def _build_filters(
     changes: Sequence[Difference], reason: str, message: str, now: Fingerprint | None
 ) -> Iterator[_FieldFilter]:
     """Yield the filters for suspect fields. The caller skips a filter that would remove every change."""
-    rule = findings_catalogue.rule_of(reason)
+    rule = findings_catalogue.find_rule(reason)
     if rule is None:
         return
     # These failures come from Kubernetes itself, so the fields that can cause them are known.
@@ -131,7 +131,7 @@ def _match_paths(pattern: re.Pattern[str], data_filter: _FieldFilter = lambda *_
     The data keys of ConfigMaps and Secrets are passed to `data_filter` instead.
     """
 
-    def test(changed: Difference, field: Field) -> bool:
+    def test(changed: Difference, field: FieldChange) -> bool:
         if field.path.startswith("data"):
             return data_filter(changed, field)
         return changed.object.kind == "Node" or pattern.search(field.path) is not None
@@ -148,18 +148,18 @@ def _is_pull_secret(ref: Ref, now: Fingerprint | None) -> bool:
     )
 
 
-def _adds_capacity(field: Field) -> bool:
+def _adds_capacity(field: FieldChange) -> bool:
     """Whether a change adds replicas or raises a resource limit."""
     if field.action != "changed" or not (field.path == "spec.replicas" or _LIMIT.search(field.path)):
         return False
     try:
         # Scaling up from zero remains a possible cause, because it may start a workload that was already broken.
-        return 0 < quantity(field.before) < quantity(field.after)
+        return 0 < parse_quantity(field.before) < parse_quantity(field.after)
     except ValueError:
         return False
 
 
-def _is_mentioned(field: Field, message: str) -> bool:
+def _is_mentioned(field: FieldChange, message: str) -> bool:
     """Whether a failure names a changed option or variable, a new container, or the new target of a probe."""
     message = _REDACTED.sub("", message)
     match = _OPTION_OR_VARIABLE.search(field.path)

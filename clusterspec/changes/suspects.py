@@ -3,9 +3,9 @@
 If a failure has a diagnosed cause, the relevant change and its commit are added to that cause. Otherwise the nearest
 change is reported as a suspect: a possible but unconfirmed cause. A cause marked `blamed` is also unconfirmed; its
 object was only named by the failed step.
-Dependencies are followed from `Start` objects. The objects reached form the dependency path, and a distance counts
-the links followed. An `Onset` holds the last run without a failure and the first run with it. A `Blame` names the
-commit, or the range of commits, that made a change.
+Dependencies are followed from `PathStart` objects. The objects reached form the dependency path, and a distance counts
+the links followed. An `FailureOnset` holds the last run without a failure and the first run with it. A `Blame` names
+the commit, or the range of commits, that made a change.
 """
 
 from __future__ import annotations
@@ -19,9 +19,9 @@ from clusterspec import text
 from clusterspec.changes import diff, origin, paths, suspect_fields
 from clusterspec.changes.checkout import Checkout
 from clusterspec.changes.commits import Blame
-from clusterspec.changes.history import Onset, PastRuns
-from clusterspec.changes.model import Difference, Field, generated_name
-from clusterspec.changes.paths import Start
+from clusterspec.changes.history import FailureOnset, PastRuns
+from clusterspec.changes.model import Difference, FieldChange, strip_kustomize_hash
+from clusterspec.changes.paths import PathStart
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.reports import findings
@@ -38,7 +38,7 @@ CHANGED = Rule(
     harmless="A ConfigMap was edited, but the website does not depend on it.",
 )
 
-Starts = Callable[[Scenario], Sequence[Start]]
+PathStartFinder = Callable[[Scenario], Sequence[PathStart]]
 """A function that returns the objects from which a scenario's dependencies are followed."""
 _OTHERS_SHOWN = 3
 _COSMETIC_PENALTY = 100
@@ -71,7 +71,10 @@ class _Lead:
 
 
 def annotate_failures(
-    scenarios: Sequence[Scenario], earlier: PastRuns, starts_of: Starts, checkouts: Sequence[Path] = ()
+    scenarios: Sequence[Scenario],
+    earlier: PastRuns,
+    starts_of: PathStartFinder,
+    checkouts: Sequence[Path] = (),
 ) -> tuple[Scenario, ...]:
     """Return the scenarios annotated with changes. `checkouts` may contain the applied commits."""
     finder = _ChangeFinder(earlier, [Checkout(folder) for folder in checkouts])
@@ -114,12 +117,12 @@ class _ChangeFinder:
     def __init__(self, earlier: PastRuns, checkouts: Sequence[Checkout]) -> None:
         self._earlier, self._checkouts = earlier, checkouts
 
-    def with_change(self, scenario: str, cause: Cause, starts: Sequence[Start]) -> Cause:
+    def with_change(self, scenario: str, cause: Cause, starts: Sequence[PathStart]) -> Cause:
         """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess."""
-        keys = findings.identities(cause)
+        keys = findings.get_finding_keys(cause)
 
         def had_cause(past: PastRun) -> bool:
-            return any(findings.identity(finding) in keys for finding in past.findings)
+            return any(findings.get_finding_key(finding) in keys for finding in past.findings)
 
         def lacked_cause(past: PastRun) -> bool:
             is_confirmed = not (cause.suspect or cause.blamed)
@@ -135,8 +138,8 @@ class _ChangeFinder:
             )
         related_names = (*cause.effects, *(path_entry.name for path_entry in cause.path))
         cause_starts = [
-            Start(Ref.read(cause.object)),
-            *(Start(Ref.read(name), 1, alone=True) for name in related_names),
+            PathStart(Ref.read(cause.object)),
+            *(PathStart(Ref.read(name), 1, alone=True) for name in related_names),
         ]
         # An object that a step merely blames does not narrow down the dependency or the field.
         others = (start for start in starts if start.is_subject or cause.blamed)
@@ -147,7 +150,7 @@ class _ChangeFinder:
         change = f"{first.edited}.{first.effects}{_describe_other_leads(leads)}"
         return _attach_blame(replace(cause, change=f"{change} {_describe_blame(blame)}".strip()), blame)
 
-    def _blame_failed_apply(self, cause: Cause, onset: Onset) -> Blame | None:
+    def _blame_failed_apply(self, cause: Cause, onset: FailureOnset) -> Blame | None:
         """Return the commits of a revision that a Kustomization or an Application cannot apply."""
         after = self._earlier.first_with(onset)
         revisions = diff.find_revision_change(onset.before, after, Ref.read(cause.object))
@@ -155,7 +158,7 @@ class _ChangeFinder:
         apply_origin = origin.trace_failed_apply(onset.before, after, cause, checkout)
         return apply_origin.blame if apply_origin else None
 
-    def suspects(self, scenario: str, starts: Sequence[Start]) -> list[_Lead]:
+    def suspects(self, scenario: str, starts: Sequence[PathStart]) -> list[_Lead]:
         """Return the edits to a scenario's dependencies since the scenario last passed."""
         onset = self._earlier.onset(
             scenario,
@@ -194,9 +197,11 @@ class _ChangeFinder:
         )
         return _attach_blame(suspect, blame)
 
-    def _find_leads(self, onset: Onset, starts: Sequence[Start], cause: Cause | None = None) -> list[_Lead]:
+    def _find_leads(
+        self, onset: FailureOnset, starts: Sequence[PathStart], cause: Cause | None = None
+    ) -> list[_Lead]:
         """Return the edits on the dependency path, nearest first; with `cause`, only the relevant ones."""
-        on_path = paths.with_distances(onset.before, self._earlier.now, starts)
+        on_path = paths.list_changes_with_distances(onset.before, self._earlier.now, starts)
         distances = {changed.object: distance for changed, distance in on_path}
         changes = [*filter(None, (self._earlier.narrow_change(changed, onset) for changed, _ in on_path))]
         if cause and cause.reason:
@@ -216,7 +221,7 @@ class _ChangeFinder:
         return sorted(_group_by_edit(ranked_changes), key=lambda lead: lead.distance)
 
     def _blame(self, changes: Sequence[Difference]) -> Blame:
-        return origin.blame_of(changes, self._checkout(changes[0].range))
+        return origin.blame_changes(changes, self._checkout(changes[0].range))
 
     def _checkout(self, revisions: Sequence[str] | None) -> Checkout | None:
         return next((checkout for checkout in self._checkouts if checkout.has(revisions)), None)
@@ -254,8 +259,10 @@ def is_slight(changed: Difference) -> bool:
     )
 
 
-def _is_renamed(field: Field) -> bool:
-    return field.before != field.after and generated_name(field.before) == generated_name(field.after)
+def _is_renamed(field: FieldChange) -> bool:
+    return field.before != field.after and strip_kustomize_hash(field.before) == strip_kustomize_hash(
+        field.after
+    )
 
 
 def _describe_other_leads(leads: Sequence[_Lead]) -> str:

@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from clusterspec import paths
 from clusterspec.cli import output, parsing
 
-GROUPS = {
+COMMAND_GROUPS = {
     "that need only a kubeconfig": (
         "check",
         "verify",
@@ -31,7 +31,7 @@ GROUPS = {
     "that need root, on Linux": ("lab",),
 }
 """The subcommand modules, grouped by prerequisite, in the order in which ``--help`` lists them."""
-COMMANDS = tuple(name for names in GROUPS.values() for name in names)
+COMMANDS = tuple(name for names in COMMAND_GROUPS.values() for name in names)
 _SHELLS = ("bash", "fish", "zsh")
 
 
@@ -77,10 +77,10 @@ def _build_parser(modules: Sequence[str]) -> parsing.Parser:
         choices=_SHELLS,
         help='print the shell completion script: eval "$(clusterspec --completion bash)"',
     )
-    commands = parsing.commands(root_parser)
+    commands = parsing.add_subcommands(root_parser)
     for name in modules:
         importlib.import_module(f"{__name__}.{name}").add(commands)
-    parsing.list_in_groups(root_parser, commands, GROUPS)
+    parsing.list_in_groups(root_parser, commands, COMMAND_GROUPS)
     return root_parser
 
 

@@ -32,7 +32,7 @@ this exact PVC. To verify that a backup can be restored, set up a restore test (
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "backups",
         "list each PVC and database with its backups; needs no inventory",
@@ -43,13 +43,13 @@ def add(commands: parsing.Commands) -> None:
     check.add_scope(parser, secrets="names")
     parser.add_argument(
         "--snapshot",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="read a snapshot file instead of the cluster, as `clusterspec check` does",
     )
     parser.add_argument(
         "--accepted",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="a TOML file, such as an inventory, with [[accepted]] findings and [[cluster.promised_backups]]",
     )
@@ -72,7 +72,7 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
     from clusterspec.health.backups import table
     from clusterspec.health.settings import unmatched
     from clusterspec.reports import console
-    from clusterspec.reports.causes import cause_of
+    from clusterspec.reports.causes import finding_to_cause
     from clusterspec.text import pluralize
 
     live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
@@ -87,14 +87,14 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
             findings = health.evaluate_scenario(
                 snapshot, "backups", settings.accepted, datetime.now(UTC).date()
             )
-            rows = table.rows(snapshot)
+            rows = table.build_rows(snapshot)
         except health.MALFORMED_OBJECT_ERRORS as error:
             if not args.snapshot:
                 raise
             raise Failure(
                 f"{args.snapshot} cannot be read: it contains a malformed Kubernetes object"
             ) from error
-    notes, gaps = [*notes, *unmatched.notes(snapshot)], _describe_gaps(snapshot, rows)
+    notes, gaps = [*notes, *unmatched.describe_unmatched_settings(snapshot)], _describe_gaps(snapshot, rows)
     status = Status.RED if findings.open else Status.UNKNOWN if gaps else Status.OK
     style, summary = (
         console.Style.for_stream(sys.stdout),
@@ -104,7 +104,10 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
         style.headline(name, summary, status.colour),
         backups_table.format_table(rows, snapshot.taken, style),
         console.format_findings(findings.open, findings.warnings, style, snapshot.taken),
-        [*style.accepted(cause_of(*pair) for pair in findings.accepted), *style.notes((*notes, *gaps))],
+        [
+            *style.accepted(finding_to_cause(*pair) for pair in findings.accepted),
+            *style.notes((*notes, *gaps)),
+        ],
     )
     document = {
         "headline": summary,
@@ -163,17 +166,19 @@ def _take_snapshot(
     api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
     # Velero and Longhorn keep the backup objects for all namespaces in their own namespace. Therefore read every
     # permitted namespace, even with --namespace.
-    take_snapshot = partial(health.take, api, secrets=args.secrets or "names", logs=not args.no_logs)
+    take_snapshot = partial(
+        health.capture_snapshot, api, secrets=args.secrets or "names", logs=not args.no_logs
+    )
     snapshot, notes = read_permitted_scope(
         take_snapshot, api, access.path, "", otherwise=args.namespace or ""
     )
     if args.namespace and snapshot.lacks(health.Ref("Namespace", "", args.namespace)):
         raise Failure(f"there is no namespace {args.namespace}")
     snapshot.namespace = args.namespace or snapshot.namespace
-    runs_dir = args.run_dir or paths.runs(Path.cwd())
+    runs_dir = args.run_dir or paths.default_runs_dir(Path.cwd())
     return (
         access.cluster_name,
-        memory.recall(snapshot.with_expectations(expectations), runs_dir, args.forget),
+        memory.sync_backup_history(snapshot.with_expectations(expectations), runs_dir, args.forget),
         notes,
     )
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from clusterspec.health.backups.model import CLAIM, INLINE_VOLUME
+from clusterspec.health.backups.model import INLINE_VOLUME, PVC_KIND
 from clusterspec.health.backups.table import Copy, Row
 from clusterspec.reports import columns
 from clusterspec.reports.columns import Column
 from clusterspec.reports.console import Style
-from clusterspec.text import age, join_with_and, moment
+from clusterspec.text import format_age, join_with_and, parse_utc_time
 
 _COLUMNS = (
     Column("DATA"),
@@ -44,7 +44,7 @@ def format_table(rows: Sequence[Row], now: datetime, style: Style) -> list[str]:
         *leading_lines, last = _format_cells(row, now)
         remarks = dict.fromkeys(remark for backup in row.backups for remark in _describe_limits(backup))
         table += (*map(columns.Row, leading_lines), columns.Row(last, (*row.findings, *row.notes, *remarks)))
-    return columns.lines(_COLUMNS, table, style)
+    return columns.format_table(_COLUMNS, table, style)
 
 
 def _describe_limits(backup: Copy) -> Iterator[str]:
@@ -63,7 +63,7 @@ def _format_cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
     """Yield the table cells of a PVC or database, one line per backup."""
     name = f"{row.namespace}/{row.name}" if row.namespace else row.name
     data_cells = (
-        name if row.kind in {CLAIM, INLINE_VOLUME} else f"{name} (database)",
+        name if row.kind in {PVC_KIND, INLINE_VOLUME} else f"{name} (database)",
         join_with_and([application.partition(" ")[2] for application in row.applications], 2)
         if row.applications
         else "-",
@@ -75,11 +75,11 @@ def _format_cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
         (*_format_backup(backup, now), backup.where or "?") for backup in row.backups
     ] or [("-",) * 4]
     restore = row.last_proven_restore
-    restored_at = moment(restore.at) if restore else None
+    restored_at = parse_utc_time(restore.at) if restore else None
     yield (
         *data_cells,
         *first,
-        f"{age(restored_at, now)} ago, in {restore.seconds:.0f} s" if restore and restored_at else "-",
+        f"{format_age(restored_at, now)} ago, in {restore.seconds:.0f} s" if restore and restored_at else "-",
     )
     yield from ((*[""] * len(data_cells), *cells, "") for cells in other_backups)
 
@@ -87,7 +87,7 @@ def _format_cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
 def _format_backup(backup: Copy, now: datetime) -> tuple[str, str, str]:
     name = backup.object.rpartition("/")[2]
     schedule = "suspended" if backup.suspended else backup.schedule or "none"
-    last = moment(backup.last_success or "")
+    last = parse_utc_time(backup.last_success or "")
     if last is None:
         return f"{backup.tool} {name}", schedule, "?" if backup.last_success is None else "never"
-    return f"{backup.tool} {name}", schedule, f"{age(last, now)} ago"
+    return f"{backup.tool} {name}", schedule, f"{format_age(last, now)} ago"

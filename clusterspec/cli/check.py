@@ -27,7 +27,7 @@ A problem makes the result red. A warning is based only on a log or a heuristic,
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "check",
         "check the health of the cluster in your kubeconfig and report root causes; needs no inventory",
@@ -38,7 +38,7 @@ def add(commands: parsing.Commands) -> None:
     add_scope(parser, secrets="names")
     parser.add_argument(
         "--snapshot",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="check a file instead of the cluster: output of `clusterspec snapshot`, JSON or YAML from `kubectl get`, "
         "or a support bundle; `example` selects a bundled snapshot with three faults",
@@ -67,7 +67,7 @@ def add_expectations(parser: argparse.ArgumentParser) -> None:
     """Add the options with which the user declares that a state is intended."""
     parser.add_argument(
         "--accepted",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help=f"a TOML file, such as an inventory, with [[accepted]] findings to ignore (default: {INVENTORY})",
     )
@@ -82,7 +82,7 @@ def add_expectations(parser: argparse.ArgumentParser) -> None:
         "--operators",
         action="append",
         default=[],
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="a file that describes which status fields report an operator's health (repeatable)",
     )
@@ -92,7 +92,7 @@ def add_ca_file(parser: argparse.ArgumentParser) -> None:
     """Declare ``--ca-file``."""
     parser.add_argument(
         "--ca-file",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="with --network: a PEM file of CA certificates to trust in addition to the system's",
     )

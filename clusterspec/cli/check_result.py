@@ -19,11 +19,11 @@ from clusterspec import paths, text
 from clusterspec.cli.output import CommandResult, Status
 from clusterspec.health.scenarios import overview, verdicts
 from clusterspec.health.settings import unmatched
-from clusterspec.health.settings.acceptance import Acceptance, label
+from clusterspec.health.settings.acceptance import Acceptance, describe_entry
 from clusterspec.health.settings.suppression import suppress_causes
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import brief, console, results
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 from clusterspec.reports.run_evaluation import RunEvaluation
 
@@ -65,7 +65,7 @@ def evaluate_snapshot(
             suppress_causes(_add_slugs(scenario), snapshot.expectations, accepted, now.date()),
             started=run.started,
         )
-        for scenario in (*verdicts.scenarios(snapshot, accepted, now.date()), *asked)
+        for scenario in (*verdicts.evaluate_scenarios(snapshot, accepted, now.date()), *asked)
     )
     return replace(
         run,
@@ -75,19 +75,19 @@ def evaluate_snapshot(
         provider="existing",
         selection=HEALTH,
         namespace=snapshot.namespace,
-        finished=text.timestamp(now),
+        finished=text.format_timestamp(now),
         scenarios=scenarios,
         nodes=tuple(node.name for node in snapshot.of("Node")),
-        acceptances=tuple(map(label, accepted)),
-        notes=(*run.notes, *snapshot.expectations.notes, *unmatched.notes(snapshot)),
+        acceptances=tuple(map(describe_entry, accepted)),
+        notes=(*run.notes, *snapshot.expectations.notes, *unmatched.describe_unmatched_settings(snapshot)),
         limits=_LIMITATIONS_WITH_NETWORK if asked else _LIMITATIONS,
         versions={**run.versions, "specification": paths.version()},
     )
 
 
-def with_applications(run: Run, snapshot: Snapshot) -> Run:
+def add_application_overview(run: Run, snapshot: Snapshot) -> Run:
     """Add the application overview, which only the HTML report needs, to the run."""
-    applications = overview.applications(snapshot, run.scenarios)
+    applications = overview.list_applications(snapshot, run.scenarios)
     if any(scenario.id not in verdicts.load_health_scenarios() for scenario in run.scenarios):
         from clusterspec.websites.checking import mark_down_websites
 
@@ -99,9 +99,9 @@ def _add_slugs(scenario: Scenario) -> Scenario:
     """Add known-issue slugs to a scenario's causes, because JSON consumers identify causes by them."""
     if not scenario.diagnosis:
         return scenario
-    from clusterspec.diagnosis.traced_issues import with_slug
+    from clusterspec.diagnosis.traced_issues import attach_slug
 
-    causes = tuple(map(with_slug, scenario.diagnosis))
+    causes = tuple(map(attach_slug, scenario.diagnosis))
     names = tuple(dict.fromkeys(name for cause in causes for name in (cause.name, cause.reason)))
     return replace(scenario, diagnosis=causes, causes=names, root=names[0])
 
@@ -123,7 +123,7 @@ def build_result(
         page: The path of the HTML report, if one was written.
 
     """
-    run_digest = digest(run, judged)
+    run_digest = build_digest(run, judged)
     status = (
         Status.INTERRUPTED
         if run.interrupted.startswith("KeyboardInterrupt")
@@ -131,15 +131,19 @@ def build_result(
     )
     report = {"report": str(page)} if page else {}
     if args and args.short:
-        return CommandResult(data={**brief.document(run_digest), **report}, status=status, compact=True)
+        return CommandResult(data={**brief.build_document(run_digest), **report}, status=status, compact=True)
     style = console.Style.for_stream(sys.stdout, verbose=bool(args and args.verbose))
-    lines = console.lines(run_digest, style, text.moment(run.started))
+    lines = console.format_digest(run_digest, style, text.parse_utc_time(run.started))
     if page:
         lines.append(format_report_line(page))
-    document = {**results.results(run, judged), **report, **more} if not args or args.output == "json" else {}
+    document = (
+        {**results.build_document(run, judged), **report, **more} if not args or args.output == "json" else {}
+    )
     return CommandResult("\n".join(lines), document, status)
 
 
 def format_report_line(page: Path) -> str:
     """Format the last line of the output, which gives the path of the HTML report."""
-    return text.clean(f"report: {page.relative_to(Path.cwd()) if page.is_relative_to(Path.cwd()) else page}")
+    return text.sanitize_text(
+        f"report: {page.relative_to(Path.cwd()) if page.is_relative_to(Path.cwd()) else page}"
+    )

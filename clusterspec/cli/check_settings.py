@@ -13,24 +13,24 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from clusterspec.cli.checking import Check
+    from clusterspec.cli.checking import ClusterCheck
     from clusterspec.cli.user_settings import UserSettings
     from clusterspec.health import Snapshot
     from clusterspec.inventory import Inventory
 
 
 def discover_settings(
-    args: argparse.Namespace, check: Check, snapshot: Snapshot, version: str
+    args: argparse.Namespace, check: ClusterCheck, snapshot: Snapshot, version: str
 ) -> dict[str, str]:
     """Return the flattened inventory. No verdict needs it, so it is discovered only for full JSON output."""
     if args.output != "json" or args.short:
         return {}
     from clusterspec.discovery import survey
-    from clusterspec.discovery.draft import Sources
+    from clusterspec.discovery.draft import DiscoverySources
     from clusterspec.inventory import InventoryErrors
     from clusterspec.inventory.write import flatten_inventory
 
-    sources = Sources(check.access.path, check.api.vantage, Path("check.toml").absolute())
+    sources = DiscoverySources(check.access.path, check.api.vantage, Path("check.toml").absolute())
     try:
         return flatten_inventory(
             apply_user_settings(survey.infer_inventory(sources, snapshot, version), check.owner)

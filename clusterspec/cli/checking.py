@@ -24,7 +24,7 @@ from clusterspec.cli.user_settings import UserSettings
 from clusterspec.discovery.scope import find_permitted_scope, read_permitted_scope
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.backups import memory
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.probes.vantage import LocalVantage
@@ -39,7 +39,7 @@ from clusterspec.reports.run_evaluation import RunEvaluation
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.list_cache import ListCache
-    from clusterspec.websites.visitor import Visitor
+    from clusterspec.websites.visitor import WebsiteClient
 
 WORKSTATION = "the operator's workstation"
 
@@ -65,7 +65,7 @@ class RecordedCheck:
         return self.folder and self.folder / PAGE
 
 
-class Check:
+class ClusterCheck:
     """A health check of the part of a cluster that the user may read.
 
     Methods raise CannotObserve if the cluster cannot be read. The `roots` argument is the CA bundle for website
@@ -89,11 +89,11 @@ class Check:
         redactor: Redactor,
         roots: Path | None,
     ) -> None:
-        self._start_monotonic, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
+        self._start_monotonic, self._started = time.monotonic(), text.format_timestamp(datetime.now(UTC))
         self._args, self.redactor, self._ca_bundle = args, redactor, roots
         self.owner, self.access = owner, access
         self.api = Api(access.path, LocalVantage(WORKSTATION))
-        self.out = (args.run_dir or paths.runs(Path.cwd())).absolute()
+        self.out = (args.run_dir or paths.default_runs_dir(Path.cwd())).absolute()
         self.lists: ListCache | None = None
         self._scope: tuple[str, list[str]] | None = None
 
@@ -121,7 +121,9 @@ class Check:
             if cache:
                 self.lists = cache(namespace)
                 self.api = self.api.caching(self.lists)
-            return changes.take(self.api, namespace, secrets=args.secrets or "names", logs=not args.no_logs)
+            return changes.take_with_snapshot(
+                self.api, namespace, secrets=args.secrets or "names", logs=not args.no_logs
+            )
 
         if self._scope:
             snapshot, fingerprint = snapshot_namespace(self.namespace)
@@ -130,17 +132,19 @@ class Check:
                 snapshot_namespace, self.api, self.access.path, args.namespace or ""
             )
             self._scope = snapshot.namespace, remarks
-        return memory.recall(snapshot.with_expectations(self.owner.expectations), self.out), fingerprint
+        return memory.sync_backup_history(
+            snapshot.with_expectations(self.owner.expectations), self.out
+        ), fingerprint
 
     def version(self) -> str:
         """Return the API server's version, or "" if it does not report one."""
         return str((self.api.get("the version", "/version", optional=True) or {}).get("gitVersion") or "")
 
-    def visitor(self) -> Visitor:
+    def visitor(self) -> WebsiteClient:
         """Return the HTTP client for the website checks."""
-        from clusterspec.websites.visitor import Visitor
+        from clusterspec.websites.visitor import WebsiteClient
 
-        return Visitor.of(self.api, self._ca_bundle)
+        return WebsiteClient.of(self.api, self._ca_bundle)
 
     def keep_lists(self) -> None:
         """Start caching API list responses, so that each resource kind is requested only once."""
@@ -154,7 +158,7 @@ class Check:
         from clusterspec.verify import earlier
 
         return self.websites_since(
-            snapshot, earlier.last_served(self.out, snapshot, self.access.cluster_name)
+            snapshot, earlier.find_last_served_result(self.out, snapshot, self.access.cluster_name)
         )
 
     def websites_since(
@@ -171,17 +175,17 @@ class Check:
         from clusterspec.discovery import login_starts
         from clusterspec.health.logs.requests import ApiLogs, NoLogs
         from clusterspec.regressions.checking import compare_with_earlier_run
-        from clusterspec.regressions.context import Context
+        from clusterspec.regressions.context import SignalContext
         from clusterspec.regressions.scope import ChangeScope
         from clusterspec.websites import checking, survey
 
-        site_survey = survey.Survey(snapshot, self.visitor())
+        site_survey = survey.WebsiteSurvey(snapshot, self.visitor())
         logs = NoLogs() if self._args.no_logs else ApiLogs(self.api.unrecorded(), snapshot)
-        context = Context(site_survey, self.api.unrecorded(), logs, ChangeScope(before, after))
+        context = SignalContext(site_survey, self.api.unrecorded(), logs, ChangeScope(before, after))
         return checking.check_websites_and_logins(
             site_survey,
             self.owner.accepted,
-            login_starts.by_host(snapshot),
+            login_starts.map_login_paths(snapshot),
             served,
             partial(compare_with_earlier_run, context, served),
         )
@@ -216,22 +220,24 @@ class Check:
             self.access.cluster_name,
             "",
             self._started,
-            identity=str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")),
+            identity=str(
+                get_mapping(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
+            ),
             command=_format_command_line(self._args),
             facts=facts or {},
             versions={"kubernetes": version} if version else {},
-            notes=tuple(map(text.sentence, self.remarks)),
+            notes=tuple(map(text.ensure_full_stop, self.remarks)),
         )
-        run = check_result.with_applications(
+        run = check_result.add_application_overview(
             check_result.evaluate_snapshot(snapshot, self.owner.accepted, run, asked), snapshot
         )
         checkout = getattr(self._args, "repository", None) or Path()
-        run = runs.with_changes(run, fingerprint, self.out, [checkout])
+        run = runs.annotate_with_changes(run, fingerprint, self.out, [checkout])
         recorder = Recorder(self.out, self.redactor)
         evaluation, saved = recorder.whole_run(replace(run, seconds=time.monotonic() - self._start_monotonic))
         if saved:
-            runs.keep(fingerprint, recorder.folder, self.redactor)
-        self._start_monotonic, self._started = time.monotonic(), text.timestamp(datetime.now(UTC))
+            runs.save_fingerprint(fingerprint, recorder.folder, self.redactor)
+        self._start_monotonic, self._started = time.monotonic(), text.format_timestamp(datetime.now(UTC))
         return RecordedCheck(recorder.run, evaluation, recorder.folder if saved else None)
 
 

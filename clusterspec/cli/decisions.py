@@ -34,11 +34,11 @@ In a pull request, --against origin/main needs no baseline."""
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     help_text = "check a GitOps repository against architecture rules; needs no cluster"
-    parser = parsing.command(commands, "decisions", help_text, _run_decisions, more=_HELP_DETAILS)
+    parser = parsing.add_command(commands, "decisions", help_text, _run_decisions, more=_HELP_DETAILS)
     parser.add_argument(
         "repository",
         nargs="?",
-        type=parsing.path,
+        type=parsing.parse_path,
         default=Path(),
         metavar="FOLDER",
         help="the checkout (default: .)",
@@ -70,7 +70,7 @@ def add(commands: parsing.Commands) -> None:
         ("--baseline", "known findings to ignore (default: FOLDER/clusterspec-baseline.toml)"),
         ("--sarif", "write the findings as SARIF 2.1.0"),
     ):
-        parser.add_argument(option, type=parsing.path, metavar="FILE", help=help_text)
+        parser.add_argument(option, type=parsing.parse_path, metavar="FILE", help=help_text)
     baseline_group = parser.add_mutually_exclusive_group()
     baseline_group.add_argument("--write-baseline", action="store_true", help="accept all current findings")
     baseline_group.add_argument(
@@ -111,11 +111,11 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
 
     _validate_args(args)
     root: Path = args.repository.absolute()
-    baseline_file = (args.baseline or root / baseline.NAME).absolute()
+    baseline_file = (args.baseline or root / baseline.FILE_NAME).absolute()
     try:
         audit_config = checking.load_audit_config(
             root,
-            (args.waivers or root / waivers.NAME).absolute(),
+            (args.waivers or root / waivers.WAIVERS_FILE_NAME).absolute(),
             None if args.write_baseline or args.no_baseline else baseline_file,
             (*args.enable, *checking.rules_enabled_by_baseline(baseline_file)),
         )
@@ -123,9 +123,9 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
         raise Failure(str(error)) from None
     if args.rules:
         return decisions_output.list_rules(audit_config.rules)
-    for stale_folder in process_locks.find_orphaned_folders(checking.STAGED):
+    for stale_folder in process_locks.find_orphaned_folders(checking.STAGING_LABEL):
         process_locks.remove(stale_folder)
-    with process_locks.folder(checking.STAGED, "command") as folder:
+    with process_locks.create_locked_folder(checking.STAGING_LABEL, "command") as folder:
         if args.against is None:
             audit, base_commit = audit_config.run_audit(audit_config.read(folder)), ""
         else:
@@ -135,7 +135,7 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
         audit = checking.with_baseline(audit_config, baseline_file).run_audit(audit.repository)
     if args.sarif:
         decisions_output.write_sarif(audit, args.sarif)
-    new_baseline = args.baseline or args.repository / baseline.NAME if args.write_baseline else None
+    new_baseline = args.baseline or args.repository / baseline.FILE_NAME if args.write_baseline else None
     return decisions_output.build_result(
         audit,
         args.repository,
@@ -167,9 +167,9 @@ def _write_baseline(audit: Audit, file: Path) -> None:
     for unread in audit.unread:
         # These errors describe this machine, not the repository. Accepting them would hide findings on other
         # machines.
-        if programs.INSTALL in unread.why or unread.place.file == ".":
+        if programs.INSTALL_HINT in unread.why or unread.place.file == ".":
             raise Failure(f"no baseline is written: {unread.why}")
-    entries = [baseline.build_entry(waivers.UNREAD, unread) for unread in audit.unread]
+    entries = [baseline.build_entry(waivers.UNREAD_RULE, unread) for unread in audit.unread]
     for slug, judgement in audit.judgements.items():
         # The entry for an unreadable file already covers the violation that makes it unreadable.
         findings = (finding for finding in judgement.findings if finding.unread is None)

@@ -1,6 +1,6 @@
 """Formats the findings, rule list and rule explanations of ``clusterspec decisions``.
 
-The command checks a GitOps repository against architecture rules. A `Decision` is one rule, a `Judgement` is the
+The command checks a GitOps repository against architecture rules. A `Decision` is one rule, a `RuleResult` is the
 result of one rule, and an `Audit` holds all results. A finding is `waived` if it is ignored: because of a waiver (an
 exception with an expiry date), the baseline file of known findings, an excluded path, or because it predates the
 change under review.
@@ -22,9 +22,9 @@ from clusterspec.cli.output import CommandResult, Status
 from clusterspec.reports import columns, model, sarif
 from clusterspec.reports.console import Style
 from clusterspec.repository import audit, catalogue, checking, listing, settings, waivers
-from clusterspec.repository.audit import Audit, Judgement, Verdict
+from clusterspec.repository.audit import Audit, RuleResult, Verdict
 from clusterspec.repository.decision import Decision, discover
-from clusterspec.text import clean, pluralize
+from clusterspec.text import pluralize, sanitize_text
 
 _OFF = "off"
 _VERDICT_LABELS = {
@@ -36,7 +36,7 @@ _VERDICT_LABELS = {
     _OFF: "are off",
 }
 CHECKS_WITHOUT_SCENARIO = {
-    waivers.UNREAD: (
+    waivers.UNREAD_RULE: (
         "Everything in the repository can be read and rendered",
         "A file that was not read may hide a violation, so the run is not green. Fix the file, or accept the finding.",
     ),
@@ -84,7 +84,7 @@ def build_result(
     status = Status.RED if violations else Status.UNKNOWN if has_unresolved else Status.OK
     lines = [
         *map(_format_finding, relative_findings),
-        *(sarif.github(relative_findings) if annotations else ()),
+        *(sarif.format_github_annotations(relative_findings) if annotations else ()),
     ]
     if verbose:
         relative_out_of_scope = (
@@ -110,7 +110,7 @@ def build_result(
         notes.append(
             f"Paths in the manifests are relative to {manifest_root}: run `clusterspec decisions "
             f"{shlex.quote(manifest_root)}`. "
-            f"To skip other folders, set `exclude` in its {settings.NAME}."
+            f"To skip other folders, set `exclude` in its {settings.FILE_NAME}."
         )
     lines += _format_summary(checked, all_findings, verdicts, written, notes)
     data = {
@@ -122,13 +122,15 @@ def build_result(
         **({"top": manifest_root} if manifest_root else {}),
         "outside": [asdict(finding) for finding in out_of_scope],
         "waived": [
-            asdict(finding) for finding in all_findings if finding.waived and finding.waived != audit.EARLIER
+            asdict(finding)
+            for finding in all_findings
+            if finding.waived and finding.waived != audit.PREEXISTING
         ],
         **({"against": compared} if compared else {}),
     }
     encoding = sys.stdout.encoding or "utf-8"
     return CommandResult(
-        clean("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status
+        sanitize_text("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status
     )
 
 
@@ -159,10 +161,10 @@ def _is_folder(path: Path) -> bool:
     return os.path.isdir(path)  # noqa: PTH112 - never raises, whatever a manifest calls its path
 
 
-def _get_verdict(judgement: Judgement) -> str:
+def _get_verdict(judgement: RuleResult) -> str:
     if judgement.warns and judgement.findings and judgement.verdict is Verdict.PASS:
         return listing.WARNING
-    return _OFF if judgement.rule.applies is settings.switched_off else judgement.verdict.value
+    return _OFF if judgement.rule.applies is settings.disabled_reason else judgement.verdict.value
 
 
 def _format_finding(finding: model.Violation, label: str = "unknown") -> str:
@@ -171,7 +173,7 @@ def _format_finding(finding: model.Violation, label: str = "unknown") -> str:
         message += f". Expected: {finding.would_satisfy}"
     elif finding.level == listing.WARNING:
         message = f"warning: {message}. Expected: {finding.would_satisfy}"
-    elif finding.rule != waivers.UNREAD:
+    elif finding.rule != waivers.UNREAD_RULE:
         message = f"{label}: {message}"
     line = " ".join(f"{finding.file}:{finding.line}: {finding.rule} {message}".split("\n"))
     # CI runners interpret "::" and "##[" as workflow commands.
@@ -200,7 +202,7 @@ def _format_summary(
     violations = sum(finding.level == "violation" for finding in open_findings)
     reasons = Counter(finding.waived for finding in all_findings if finding.waived)
     baseline_count, excluded = reasons.pop(audit.IN_BASELINE, 0), reasons.pop(audit.EXCLUDED, 0)
-    preexisting_count = reasons.pop(audit.EARLIER, 0)
+    preexisting_count = reasons.pop(audit.PREEXISTING, 0)
     counts = Counter(verdicts.values())
     yield f"Read: {audit_result.summary or 'nothing'}."
     yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _VERDICT_LABELS.items() if counts[key])}."
@@ -237,13 +239,13 @@ def write_sarif(checked: Audit, file: Path) -> None:
     """Write the findings that are not waived as SARIF. Raises ``OSError``."""
     enabled_rules = [
         decision
-        for decision in checking.decisions(checked)
+        for decision in checking.to_report_results(checked)
         if _get_verdict(checked.judgements[decision.rule]) != _OFF
     ]
     open_findings = [finding for finding in listing.list_findings(checked) if not finding.waived]
     sarif.write(
         file,
-        sarif.document(
+        sarif.build_document(
             enabled_rules, open_findings, paths.version(), unjudged=listing.explain_incomplete_rules(checked)
         ),
     )
@@ -254,9 +256,9 @@ def list_rules(decisions: Iterable[Decision]) -> CommandResult:
     rows = [
         {
             "rule": decision.slug,
-            "on": decision.applies is not settings.switched_off,
+            "on": decision.applies is not settings.disabled_reason,
             "warns": decision.warns,
-            "decision": catalogue.decisions()[decision.slug][0],
+            "decision": catalogue.read_rule_descriptions()[decision.slug][0],
         }
         for decision in decisions
     ]
@@ -270,14 +272,16 @@ def list_rules(decisions: Iterable[Decision]) -> CommandResult:
         )
         for row in rows
     ]
-    lines = columns.lines([columns.Column()] * 3, cells, Style.for_stream(sys.stdout))
+    lines = columns.format_table([columns.Column()] * 3, cells, Style.for_stream(sys.stdout))
     return CommandResult("\n".join(lines), {"rules": rows})
 
 
 def explain_rule(slug: str) -> CommandResult:
     """Explain a rule: its requirement, its rationale, and how to enable or disable it."""
     rule = discover().get(slug)
-    title, rationale = CHECKS_WITHOUT_SCENARIO[slug] if rule is None else catalogue.decisions()[slug]
+    title, rationale = (
+        CHECKS_WITHOUT_SCENARIO[slug] if rule is None else catalogue.read_rule_descriptions()[slug]
+    )
     fields = {"Why": rationale}
     if rule is not None:
         from clusterspec.diagnosis import causes
@@ -296,14 +300,16 @@ def explain_rule(slug: str) -> CommandResult:
         fields |= {
             "Symptom": known_issue.symptom,
             "Cure": known_issue.remediation,
-            "Not covered": catalogue.not_covered(slug),
-            "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.NAME}.',
+            "Not covered": catalogue.read_not_covered_note(slug),
+            "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.FILE_NAME}.',
         }
     if slug in catalogue.CHANGE_RULES:
         fields["By default"] = "on with --against."
-        fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}.'
+        fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.WAIVERS_FILE_NAME}.'
     elif slug != listing.WAIVERS:
-        fields["Exception"] = f'a [[waiver]] with rule = "{slug}" in {waivers.NAME}, or --write-baseline.'
+        fields["Exception"] = (
+            f'a [[waiver]] with rule = "{slug}" in {waivers.WAIVERS_FILE_NAME}, or --write-baseline.'
+        )
     lines = Style.for_stream(sys.stdout).fields(fields)
     data = {
         "rule": slug,

@@ -30,7 +30,7 @@ Accepted settings are stored without secrets in INVENTORY.settings.json; commit 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "drift",
         "list the settings that changed outside Git, or accept them",
@@ -51,24 +51,26 @@ def add(commands: parsing.Commands) -> None:
 def _run_drift(args: argparse.Namespace) -> CommandResult:
     run.locate_inventory(args)
     from clusterspec.cli import cluster
-    from clusterspec.probes.settings.holdings import HOLDINGS, find_losses
-    from clusterspec.probes.settings.recorded import differences
+    from clusterspec.probes.settings.holdings import TRACKED_OBJECTS_KEY, find_losses
+    from clusterspec.probes.settings.recorded import find_drift
     from clusterspec.provisioning.private_ca import trust_ca
-    from clusterspec.provisioning.provider import Options, provider_for
+    from clusterspec.provisioning.provider import ProviderOptions, provider_for
     from clusterspec.resources import baseline
     from clusterspec.runner.options import add_tools_to_path
 
     add_tools_to_path()
     inventory = cluster.load_inventory(args, args.inventory)
-    provider = provider_for(inventory, Options())
-    file = baseline.file_of(Path(getattr(provider, "attached_inventory", args.inventory)))
+    provider = provider_for(inventory, ProviderOptions())
+    file = baseline.locate_baseline(Path(getattr(provider, "attached_inventory", args.inventory)))
     with trust_ca(inventory.cluster.ca_file):
         accepted, current = baseline.read(file), baseline.read_current_settings(provider.attach())
     findings = [
         finding
         for source, settings in current.settings.items()
         if source in accepted
-        for finding in (find_losses if source == HOLDINGS else differences)(accepted[source], settings)
+        for finding in (find_losses if source == TRACKED_OBJECTS_KEY else find_drift)(
+            accepted[source], settings
+        )
     ]
     new_sources = [source for source in current.settings if source not in accepted]
     if args.accept is not None:
@@ -82,7 +84,9 @@ def _run_drift(args: argparse.Namespace) -> CommandResult:
     else:
         summary = "" if findings else f"no change in {', '.join(current.settings)}"
     # Files written by earlier releases have no object list, but still count as complete.
-    has_unaccepted_source = args.accept is None and any(source != HOLDINGS for source in new_sources)
+    has_unaccepted_source = args.accept is None and any(
+        source != TRACKED_OBJECTS_KEY for source in new_sources
+    )
     status = Status.UNKNOWN if current.unread or has_unaccepted_source else Status.OK
     data = {"file": file, "changes": [finding.as_json() for finding in findings], "unread": current.unread}
     lines = _format_changes(
@@ -115,13 +119,13 @@ def _format_changes(
 ) -> list[str]:
     """Format the changes. ``has_unaccepted`` means that some settings have not been accepted."""
     from clusterspec.reports import console
-    from clusterspec.reports.digest import Step
+    from clusterspec.reports.digest import NextStep
 
     style = console.Style.for_stream(sys.stdout, verbose=True)
     # The evidence lists every changed value, so the message is redundant. The advice is printed once.
     changes = [replace(finding, message="", remediation="") for finding in findings]
     remarks = [*(f"{source} could not be read: {reason}" for source, reason in unread.items()), summary]
-    step = Step("To accept all changes", "clusterspec drift --accept") if has_unaccepted else Step()
+    step = NextStep("To accept all changes", "clusterspec drift --accept") if has_unaccepted else NextStep()
     footer_lines = (line for remark in remarks if remark for line in style.paragraph(remark, "", ""))
     return console.join_blocks(
         (console.format_findings(changes, (), style), [*footer_lines, *style.next_step(step, "")])

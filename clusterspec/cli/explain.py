@@ -15,7 +15,7 @@ from clusterspec.cli.output import CommandResult, Failure
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "explain",
         "print a scenario, why it matters and what it needs",
@@ -27,15 +27,17 @@ def add(commands: parsing.Commands) -> None:
     id_argument = parser.add_argument(
         "id", nargs="?", metavar="ID", help="a scenario id or rule name, as printed in a report"
     )
-    parsing.offer_scenarios(id_argument)
+    parsing.enable_scenario_completion(id_argument)
     parser.add_argument("--steps", action="store_true", help="list the shared steps for your own features")
-    parsing.add(parser, "--inventory", help="also print the expected result from this inventory's pins file")
+    parsing.add_shared_option(
+        parser, "--inventory", help="also print the expected result from this inventory's pins file"
+    )
     run.add_suite(parser)
 
 
 def _run_explain(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import rules
-    from clusterspec.findings.catalogue import reasons
+    from clusterspec.findings.catalogue import list_reasons
 
     if args.id and not args.steps and (explanation := rules.explain_reason(args.id)):
         return explanation
@@ -44,12 +46,12 @@ def _run_explain(args: argparse.Namespace) -> CommandResult:
 
     if args.steps:
         return explanations.list_shared_steps()
-    file = parsing.inventory_file(args)
+    file = parsing.find_inventory_file(args)
     if file is not None and not file.is_file():
         raise Failure(f"the inventory {file} does not exist")
     scenarios = explanations.load_scenarios(suites.find_suites(args.suite, file))
     name = (args.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
-    repository_rules = [*catalogue.decisions(), *catalogue.CHANGE_RULES, "unread", "waivers"]
+    repository_rules = [*catalogue.read_rule_descriptions(), *catalogue.CHANGE_RULES, "unread", "waivers"]
     if name in repository_rules and name not in scenarios:
         from clusterspec.cli import decisions_output
 
@@ -57,13 +59,15 @@ def _run_explain(args: argparse.Namespace) -> CommandResult:
     if name in scenarios:
         return explanations.explain_scenario(scenarios[name], file)
     if matches := [
-        scenario for scenario in scenarios.values() if not name or suites.selects(name, scenario.name)
+        scenario
+        for scenario in scenarios.values()
+        if not name or suites.matches_selector(name, scenario.name)
     ]:
         return explanations.list_scenarios(matches)
     explainers = explanations.build_explainers()
     if name in explainers:
         return explainers[name]()
-    suggestion = parsing.suggest_similar(name, [*scenarios, *explainers, *repository_rules, *reasons()])
+    suggestion = parsing.suggest_similar(name, [*scenarios, *explainers, *repository_rules, *list_reasons()])
     raise Failure(
         f"no scenario, finding, fault or cause is called {name}{suggestion}{rules.format_reason_hint(name)}"
     )

@@ -185,7 +185,7 @@ def list_shared_steps() -> CommandResult:
         "Most Then steps may end in `within 30 seconds` or `within 5 minutes`.",
         (
             "Before `within`, a step about a URL, hostname or certificate may add `from` and one of: "
-            f"{', '.join(sentences.PLACES)}."
+            f"{', '.join(sentences.VANTAGE_BY_PHRASE)}."
         ),
         "In quotation marks, {KEY} is replaced with an inventory value: {cluster.domain}, {extra.wiki.host}.",
         "Comparisons: is, is not, contains, matches, is at least, is at most, is empty, exists; see docs/steps.md.",

@@ -16,14 +16,14 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser, subcommands = parsing.group(
+    parser, subcommands = parsing.add_command_group(
         commands, "faults", "list the injectable faults, or revert faults left behind by a killed run"
     )
     parser.epilog = "To inject one: clusterspec lab run --fault NAME"
-    parsing.command(
+    parsing.add_command(
         subcommands, "list", "list the faults, and the scenarios that fail with each", list_faults
     )
-    revert_parser = parsing.command(
+    revert_parser = parsing.add_command(
         subcommands,
         "revert",
         "revert the faults left behind by a killed run",
@@ -31,7 +31,7 @@ def add(commands: parsing.Commands) -> None:
         *("--kubeconfig", "--context"),
         aliases=["mend"],
     )
-    parsing.add(
+    parsing.add_shared_option(
         revert_parser,
         "--inventory",
         help=f"the cluster's inventory (default: {suites.INVENTORY}, or else the lab)",
@@ -60,10 +60,10 @@ def revert(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import cluster
     from clusterspec.faults.injection import CannotInject, get_journal_dir, revert_leftovers
     from clusterspec.provisioning.private_ca import trust_ca
-    from clusterspec.provisioning.provider import Options, provider_for
+    from clusterspec.provisioning.provider import ProviderOptions, provider_for
 
-    inventory = cluster.load_inventory(args, parsing.inventory_file(args) or paths.LAB_INVENTORY)
-    target = provider_for(inventory, Options()).attach()
+    inventory = cluster.load_inventory(args, parsing.find_inventory_file(args) or paths.LAB_INVENTORY)
+    target = provider_for(inventory, ProviderOptions()).attach()
     try:
         with trust_ca(inventory.cluster.ca_file):
             reverted = revert_leftovers(target, get_journal_dir(target), progress=_print_progress)

@@ -15,7 +15,7 @@ from clusterspec.probes.workloads.availability import Unhealthy
 from clusterspec.reports import store
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.text import sentence
+from clusterspec.text import ensure_full_stop
 
 
 def build_result(
@@ -31,13 +31,13 @@ def build_result(
 
     """
     run = store.load(folder)
-    run = replace(run, notes=(*run.notes, *map(sentence, discovered.notes)))
+    run = replace(run, notes=(*run.notes, *map(ensure_full_stop, discovered.notes)))
     steps = (step for scenario in run.scenarios for step in scenario.steps)
     recorded_facts = [observation.fact for step in steps for observation in step.observations]
     extra_keys = {
         "changes": session_result.results.get("changes"),
         "namespace": discovered.namespace or None,
         "remarks": discovered.notes,
-        "unavailable": [asdict(workload) for workload in facts.facts(recorded_facts, Unhealthy)],
+        "unavailable": [asdict(workload) for workload in facts.find_instances(recorded_facts, Unhealthy)],
     }
     return check_result.build_result(args, run, evaluate_run(run), extra_keys, folder / PAGE)

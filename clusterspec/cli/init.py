@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
 _GITIGNORE = ".gitignore"
-FILES = {
+SCAFFOLD_FILES = {
     "conftest.py": "conftest.py.txt",
     "features/example.feature": "example.feature.txt",
     "steps/example.py": "example.py.txt",
@@ -37,7 +37,7 @@ FILES = {
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "init",
         "generate an inventory from the running cluster, and draft a feature for each published application",
@@ -49,12 +49,14 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument(
         "folder",
         nargs="?",
-        type=parsing.path,
+        type=parsing.parse_path,
         default=Path(),
         metavar="FOLDER",
         help="the output folder (default: .)",
     )
-    parsing.add(parser, "--inventory", help=f"the inventory to write (default: FOLDER/{suites.INVENTORY})")
+    parsing.add_shared_option(
+        parser, "--inventory", help=f"the inventory to write (default: FOLDER/{suites.INVENTORY})"
+    )
     parser.add_argument("--print", action="store_true", help="only print the inventory")
     add_sources(parser)
 
@@ -63,13 +65,13 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
     """Add the options that give discovery additional sources."""
     parser.add_argument(
         "--repository",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FOLDER",
         help="the Git checkout of the cluster's manifests",
     )
     parser.add_argument(
         "--talosconfig",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="also discover settings through the Talos API",
     )
@@ -83,7 +85,7 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
 
 def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
     """Draft the inventory that will be written to ``file``. Raises ``UserError`` and ``CannotObserve``."""
-    from clusterspec.discovery.draft import Sources, draft
+    from clusterspec.discovery.draft import DiscoverySources, build_draft
     from clusterspec.inventory import VantageSpec
     from clusterspec.inventory.problem import UserError
     from clusterspec.probes.vantage import LocalVantage
@@ -102,7 +104,7 @@ def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path 
     vps = (
         vantages.open_vantage("vps", VantageSpec(kind="ssh", host=host, user=user or None)) if host else None
     )
-    sources = Sources(
+    sources = DiscoverySources(
         kubeconfig=kubeconfig_path or kubeconfig.find(args.kubeconfig, args.context).path,
         workstation=LocalVantage(vantages.DISPLAY_NAMES["workstation"]),
         path=file,
@@ -111,7 +113,7 @@ def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path 
         ssh=ssh or "",
         vps=vps,
     )
-    return draft(sources)
+    return build_draft(sources)
 
 
 def list_draft_notes(draft: Draft) -> list[str]:
@@ -209,14 +211,14 @@ def _draft_features(args: argparse.Namespace, file: Path) -> FeatureDrafts:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.outcomes import CannotObserve
     from clusterspec.provisioning import vantages
-    from clusterspec.provisioning.credentials import access, apply_kubeconfig_overrides
+    from clusterspec.provisioning.credentials import apply_kubeconfig_overrides, load_kube_context
     from clusterspec.provisioning.private_ca import trust_ca
 
     inventory, _ = _load_existing(file)
     if inventory is None or inventory.cluster.provider == "lab":
         return FeatureDrafts()
     try:
-        source = access(apply_kubeconfig_overrides(inventory, args.kubeconfig, args.context))
+        source = load_kube_context(apply_kubeconfig_overrides(inventory, args.kubeconfig, args.context))
         workstation = vantages.open_with_internet_fallback(inventory)["workstation"]
         with trust_ca(inventory.cluster.ca_file):
             cluster = Cluster.of(Api(source.path, workstation), KINDS)
@@ -274,17 +276,17 @@ def _complete_inventory(
     import tomllib
 
     from clusterspec.discovery import completion
-    from clusterspec.provisioning.credentials import access, apply_kubeconfig_overrides
+    from clusterspec.provisioning.credentials import apply_kubeconfig_overrides, load_kube_context
     from clusterspec.provisioning.private_ca import trust_ca
 
     if not completion.is_incomplete(existing):
         return None, []
     cluster = existing.cluster
-    source = access(apply_kubeconfig_overrides(existing, args.kubeconfig, args.context))
+    source = load_kube_context(apply_kubeconfig_overrides(existing, args.kubeconfig, args.context))
     other_file = args.kubeconfig and cluster.kubeconfig
     if cluster.context not in {None, source.context} or (
         other_file
-        and access(apply_kubeconfig_overrides(existing, context=source.context)).destination
+        and load_kube_context(apply_kubeconfig_overrides(existing, context=source.context)).destination
         != source.destination
     ):
         raise Failure(
@@ -297,7 +299,7 @@ def _complete_inventory(
         raise Failure(
             f"the context {source.context} does not match cluster.identity in {file}", Status.REFUSED
         )
-    original = userfiles.text(file)
+    original = userfiles.read_text(file)
     completed, conflicts = completion.complete_inventory(original, draft.text, file)
     if tomllib.loads(completed) == tomllib.loads(original):
         return None, conflicts
@@ -338,7 +340,7 @@ def _load_suite_templates(folder: Path) -> dict[Path, str]:
     has_features = any((folder / suites.FEATURES).rglob("*.feature"))
     return {
         folder / name: (TEMPLATES / template).read_text(encoding="utf-8")
-        for name, template in FILES.items()
+        for name, template in SCAFFOLD_FILES.items()
         if not (has_features and "example" in name and not (folder / name).exists())
     }
 

@@ -20,24 +20,24 @@ from typing import TYPE_CHECKING, NoReturn
 
 from clusterspec import extras, paths
 from clusterspec.cli import lab_cache, lab_purge, lab_run, parsing
-from clusterspec.cli.output import CommandResult, Failure, Handler, Status
+from clusterspec.cli.output import CommandHandler, CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.provider import LabProvider
 
-INTERRUPTED = "`clusterspec lab down` removes the partial lab"
+INTERRUPT_HINT = "`clusterspec lab down` removes the partial lab"
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    _, subcommands = parsing.group(
+    _, subcommands = parsing.add_command_group(
         commands, "lab", "build and inspect the lab, a small copy of the platform on this machine"
     )
 
-    def add_lab_command(name: str, help_text: str, handler: Handler) -> parsing.Parser:
-        parser = parsing.command(subcommands, name, help_text, handler)
+    def add_lab_command(name: str, help_text: str, handler: CommandHandler) -> parsing.Parser:
+        parser = parsing.add_command(subcommands, name, help_text, handler)
         lab_run.add_inventory(parser)
-        parser.set_defaults(interrupted=INTERRUPTED)
+        parser.set_defaults(interrupted=INTERRUPT_HINT)
         return parser
 
     lab_run.add(subcommands)
@@ -54,7 +54,7 @@ def add(commands: parsing.Commands) -> None:
     add_lab_command(
         "plan", "print the bootstrap units by layer, with dependencies and readiness checks", plan
     )
-    parsing.command(
+    parsing.add_command(
         subcommands, "list", "list the labs on this machine, complete or not", list_labs, aliases=["labs"]
     )
     add_layers(
@@ -64,9 +64,9 @@ def add(commands: parsing.Commands) -> None:
     lab_cache.add(subcommands)
     lab_purge.add(subcommands)
     add_image(
-        parsing.command(subcommands, "image", "build the OCI image for nightly runs in Kubernetes", image)
+        parsing.add_command(subcommands, "image", "build the OCI image for nightly runs in Kubernetes", image)
     )
-    bench_parser = parsing.command(
+    bench_parser = parsing.add_command(
         subcommands, "bench", "benchmark builds and outages; needs a source checkout", bench
     )
     bench_parser.add_argument(
@@ -108,11 +108,11 @@ def _create_provider(args: argparse.Namespace) -> LabProvider:
     from clusterspec.inventory import load
     from clusterspec.provisioning.events import Console
     from clusterspec.provisioning.lab.provider import LabProvider
-    from clusterspec.provisioning.provider import Options
+    from clusterspec.provisioning.provider import ProviderOptions
 
     # SIGTERM cleans up like Ctrl-C.
     signal.signal(signal.SIGTERM, _interrupt)
-    return LabProvider(load(lab_run.resolve_inventory(args)), Options(build="up", listener=Console()))
+    return LabProvider(load(lab_run.resolve_inventory(args)), ProviderOptions(build="up", listener=Console()))
 
 
 def _interrupt(_signal: int, _frame: object) -> NoReturn:
@@ -130,7 +130,7 @@ def up(args: argparse.Namespace) -> CommandResult:
     provider.check()
     with progress_display.show_lab_progress(provider) as details:
         target = provider.build()
-    if variants.standalone(provider.variants):
+    if variants.find_standalone(provider.variants):
         seconds, workstation = time.monotonic() - started, provider.state / "workstation"
         return CommandResult(
             f"the lab {provider.name} is up after {seconds:.1f} s\n"
@@ -201,7 +201,7 @@ def list_labs(_args: argparse.Namespace) -> CommandResult:
     """List the labs on this machine."""
     from clusterspec.provisioning.lab import machine, sweep
 
-    running_by_lab = {lab: len(machine.list_running(lab)) for lab in sweep.labs()}
+    running_by_lab = {lab: len(machine.list_running(lab)) for lab in sweep.list_labs()}
     return CommandResult(
         "\n".join(f"{lab}: {number} machines running" for lab, number in running_by_lab.items()),
         {"labs": [{"lab": lab, "running": number} for lab, number in running_by_lab.items()]},
@@ -241,7 +241,7 @@ def status(args: argparse.Namespace) -> CommandResult:
         lines.append(
             f"{host.name:<15} {host.address:<15} {f'pid {pids[host.name]}' if host.name in pids else 'off'}"
         )
-        states = tuple(supervisor.states(lab.root(host.name)))
+        states = tuple(supervisor.list_program_states(lab.root(host.name)))
         for state in states:
             exits = f", exited {state.deaths} times ({state.last_exit})" if state.deaths else ""
             lines.append(f"    {state.name:<26} {'up' if state.up else 'DOWN':<5} {state.seconds} s{exits}")
@@ -271,7 +271,7 @@ def shell(args: argparse.Namespace) -> NoReturn:
         host_names = ", ".join(host.name for host in lab.topology.hosts)
         raise UserError(f"the lab has no host {args.host!r}", f"use one of: {host_names}") from None
     pids = {process.host: process.pid for process in machine.list_running(provider.name)}
-    netns = network.NETNS / network.namespace(provider.name, args.host)
+    netns = network.NETNS / network.netns_name(provider.name, args.host)
     if not netns.exists():
         raise UserError(f"{args.host} is powered off", "start the lab: `clusterspec lab up`")
     command = args.words or ["/bin/sh", "-i"]

@@ -23,16 +23,19 @@ Set CLUSTERSPEC_CACHE to change the location of the cache."""
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     help_text = "build the programs and images of the lab; list, save or restore them"
-    parser = parsing.command(commands, "cache", help_text, _run_cache, more=_HELP_DETAILS)
+    parser = parsing.add_command(commands, "cache", help_text, _run_cache, more=_HELP_DETAILS)
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--list", action="store_true", help="list the artifacts without building them")
     choice.add_argument("--only", metavar="NAME", help="build or download the programs of one artifact")
     choice.add_argument("--source", metavar="NAME", help="create the folder in which a Go artifact is built")
     choice.add_argument(
-        "--save", metavar="FILE", type=parsing.path, help="write the cache to a file; print its hash"
+        "--save", metavar="FILE", type=parsing.parse_path, help="write the cache to a file; print its hash"
     )
     choice.add_argument(
-        "--restore", metavar="FILE", type=parsing.path, help="import a file written by --save into the cache"
+        "--restore",
+        metavar="FILE",
+        type=parsing.parse_path,
+        help="import a file written by --save into the cache",
     )
     parser.add_argument("--sha256", metavar="HASH", help="with --restore: the hash that the file must have")
 

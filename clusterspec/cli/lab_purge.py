@@ -17,7 +17,7 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     help_text = "remove every lab on this machine, including persistent state (layer 00) and the cache"
-    parser = parsing.command(commands, "purge", help_text, _run_purge)
+    parser = parsing.add_command(commands, "purge", help_text, _run_purge)
     parser.add_argument(
         "--yes", action="store_true", help="confirm the removal; by default, only list what would be removed"
     )
@@ -27,10 +27,10 @@ def _run_purge(args: argparse.Namespace) -> CommandResult:
     if sys.platform != "linux" or os.geteuid() != 0:
         raise Failure("removing labs requires root on Linux\n  to do: run the command as root")
     from clusterspec.provisioning.lab import purge, sweep
-    from clusterspec.text import clean, join_with_and
+    from clusterspec.text import join_with_and, sanitize_text
 
-    labs, folders, preserved_paths = sweep.labs(), purge.paths_to_remove(), purge.paths_to_keep()
-    names = clean(join_with_and([entry.name for entry in preserved_paths]))
+    labs, folders, preserved_paths = sweep.list_labs(), purge.paths_to_remove(), purge.paths_to_keep()
+    names = sanitize_text(join_with_and([entry.name for entry in preserved_paths]))
     kept_note = (
         f"\nkept in {preserved_paths[0].parent}, which is not only a cache: {names}"
         if preserved_paths

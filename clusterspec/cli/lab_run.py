@@ -27,7 +27,7 @@ By default, runs the conformance scenarios and the bootstrap scenarios that do n
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     help_text = "install missing dependencies, build the lab from scratch, test it, and write the report"
-    parser = parsing.command(commands, "run", help_text, _run_lab, "--run-dir", more=_HELP_DETAILS)
+    parser = parsing.add_command(commands, "run", help_text, _run_lab, "--run-dir", more=_HELP_DETAILS)
     add_inventory(parser)
     run.add_selection(parser, "all")
     parser.set_defaults(workers=_WORKERS)
@@ -36,7 +36,9 @@ def add(commands: parsing.Commands) -> None:
 
 def add_inventory(parser: argparse.ArgumentParser) -> None:
     """Add the options that select the lab."""
-    parsing.add(parser, "--inventory", default=paths.LAB_INVENTORY, help="use a different lab inventory")
+    parsing.add_shared_option(
+        parser, "--inventory", default=paths.LAB_INVENTORY, help="use a different lab inventory"
+    )
     help_text = "a variant of the lab, such as `owner`; may be repeated"
     parser.add_argument("--variant", action="append", default=[], metavar="NAME", help=help_text)
 
@@ -47,7 +49,7 @@ def resolve_inventory(args: argparse.Namespace) -> Path:
         return args.inventory
     from clusterspec.provisioning.lab.variants import composition
 
-    return composition.inventory(args.variant, args.inventory)
+    return composition.compose_inventory(args.variant, args.inventory)
 
 
 def build_selection_options(args: argparse.Namespace) -> list[str]:

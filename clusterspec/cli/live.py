@@ -29,7 +29,7 @@ def check_cluster(args: argparse.Namespace, owner: UserSettings) -> CommandResul
     with checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle):
         access = kubeconfig.find(args.kubeconfig, args.context)
         with _show_progress(f"checking {access.cluster_name}"):
-            check = checking.Check(args, owner, access, redactor, ca_bundle)
+            check = checking.ClusterCheck(args, owner, access, redactor, ca_bundle)
             version = check.version()
             # Alert sources are discovered from pod arguments, which a snapshot does not keep.
             snapshot, fingerprint = check.take_snapshot(
@@ -53,9 +53,9 @@ def _list_unavailable_workloads(
 ) -> list[dict[str, object]]:
     if args.output != "json" or args.short:
         return []
-    from clusterspec.health.scenarios.facts import availability
+    from clusterspec.health.scenarios.facts import summarize_availability
 
-    return [asdict(workload) for workload in availability(snapshot).unavailable]
+    return [asdict(workload) for workload in summarize_availability(snapshot).unavailable]
 
 
 @contextlib.contextmanager
@@ -90,7 +90,7 @@ def check_with_network(args: argparse.Namespace, owner: UserSettings) -> Command
         tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
         _show_progress(f"checking {access.cluster_name}"),
     ):
-        check = checking.Check(args, owner, access, redactor, ca_bundle)
+        check = checking.ClusterCheck(args, owner, access, redactor, ca_bundle)
         snapshot, fingerprint = check.take_snapshot(ListCache)
         network_scenarios = (*check.check_websites(snapshot), check.check_alerts(snapshot))
         results_plugin = temporary_inventory.build_handover(check, snapshot, fingerprint, network_scenarios)

@@ -19,7 +19,7 @@ The kubeconfig context is fixed when the server starts; no tool can select anoth
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "mcp",
         "run a read-only MCP server for coding agents",
@@ -30,7 +30,7 @@ def add(commands: parsing.Commands) -> None:
     parsing.add_checkout(parser)
     parser.add_argument(
         "--accepted",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help=f"a TOML file with [[accepted]] findings, as for check (default: the checkout's {INVENTORY})",
     )
@@ -71,7 +71,7 @@ def _run_mcp(args: argparse.Namespace) -> CommandResult:
         mcp_tools.ServerConfig(
             kubeconfig.find(args.kubeconfig, args.context),
             folder,
-            (args.run_dir or paths.runs(folder)).absolute(),
+            (args.run_dir or paths.default_runs_dir(folder)).absolute(),
             accepted=(args.accepted or folder / INVENTORY).absolute() if has_settings else None,
             network=args.network,
             secrets=args.secrets,

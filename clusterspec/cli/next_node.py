@@ -53,7 +53,7 @@ class _Poll(NamedTuple):
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "next-node",
         "check whether it is safe to drain and restart the next node; needs no inventory",
@@ -70,7 +70,7 @@ def add(commands: parsing.Commands) -> None:
     )
     parser.add_argument(
         "--accepted",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="a TOML file with [[accepted]] findings, as for check",
     )
@@ -135,11 +135,12 @@ def _poll_cluster(api: Api, settings: UserSettings) -> _Poll:
     from clusterspec.health.nodes.next_node import ANALYZERS
     from clusterspec.health.settings import unmatched
 
-    snapshot = health.take(api, secrets="names").with_expectations(
+    snapshot = health.capture_snapshot(api, secrets="names").with_expectations(
         replace(settings.expectations, before_drain=True)
     )
     return _Poll(
-        [_evaluate_check(snapshot, check, settings) for check in ANALYZERS], unmatched.notes(snapshot)
+        [_evaluate_check(snapshot, check, settings) for check in ANALYZERS],
+        unmatched.describe_unmatched_settings(snapshot),
     )
 
 
@@ -180,7 +181,7 @@ def _format_results(cluster: str, results: Sequence[_Result], remarks: Sequence[
     return console.join_blocks(
         (
             style.headline(cluster, f"{safety} to drain the next node", status.colour),
-            columns.lines((verdict, columns.Column()), rows, style),
+            columns.format_table((verdict, columns.Column()), rows, style),
             console.format_findings(
                 (problem for result in results for problem in result.problems), (), style
             ),

@@ -23,7 +23,7 @@ from clusterspec.nightly.profiles import PROFILES
 
 if TYPE_CHECKING:
     from clusterspec.nightly.install.cronjob import CronJob
-    from clusterspec.nightly.install.plan import Plan
+    from clusterspec.nightly.install.plan import InstallPlan
 
 _INSTALL_HELP = """\
 Writes a systemd service and timer, or applies a CronJob to the cluster. Nightly runs are scheduled only after the
@@ -33,9 +33,9 @@ service or a pod has reached the cluster and every notification channel, and has
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     help_text = "run the specification unattended, and report the outcome"
-    parser, subcommands = parsing.group(commands, "nightly", help_text)
+    parser, subcommands = parsing.add_command_group(commands, "nightly", help_text)
     parser.implied = lambda words: "run" if not words or re.match("--(?!help$)", words[0]) else None
-    run_parser = parsing.command(
+    run_parser = parsing.add_command(
         subcommands,
         "run",
         "start a nightly run now (the default)",
@@ -49,7 +49,7 @@ def add(commands: parsing.Commands) -> None:
     parser.default_command = run_parser
     shared = ("--inventory", "--context", "--confirm-target")
     _add_install_options(
-        parsing.command(
+        parsing.add_command(
             subcommands,
             "install",
             "schedule nightly runs, and wait for a first heartbeat",
@@ -72,7 +72,7 @@ def _add_scenario_options(parser: parsing.Parser) -> None:
 
 
 def _add_run_options(parser: parsing.Parser) -> None:
-    parsing.add(parser, "--inventory", action="append")
+    parsing.add_shared_option(parser, "--inventory", action="append")
     _add_scenario_options(parser)
     mode_group = parser.add_mutually_exclusive_group()
     mode_group.add_argument(
@@ -125,7 +125,7 @@ def _add_install_options(parser: parsing.Parser) -> None:
     )
     parser.add_argument(
         "--write-to",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FOLDER",
         help="only write the units or manifests to this folder",
     )
@@ -190,13 +190,15 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
     from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
     from clusterspec.provisioning.credentials import refuse_outside_its_lab
     from clusterspec.provisioning.private_ca import trust_ca
-    from clusterspec.provisioning.provider import Options, provider_for
+    from clusterspec.provisioning.provider import ProviderOptions, provider_for
     from clusterspec.reports import gitignore
 
     try:
         index = command.parse_shard(args.shard) if args.shard else None
         file, shard, runs_dir = command.select_inventory(
-            args.inventory or [_default_inventory()], index, args.run_dir or paths.runs(Path.cwd())
+            args.inventory or [_default_inventory()],
+            index,
+            args.run_dir or paths.default_runs_dir(Path.cwd()),
         )
     except ValueError as error:
         raise Failure(str(error)) from None
@@ -204,7 +206,7 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
     original_inventory = load(file)
     inventory = with_fixed_context(original_inventory, args.context)
     refuse_outside_its_lab(inventory)
-    provider = provider_for(inventory, Options())
+    provider = provider_for(inventory, ProviderOptions())
     config = NightlyConfig(
         inventory=inventory,
         file=file.absolute(),
@@ -264,20 +266,20 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
     return CommandResult(plan.advice, {"installed": True, "scheduler": args.scheduler})
 
 
-def _build_plan(args: argparse.Namespace) -> Plan:
+def _build_plan(args: argparse.Namespace) -> InstallPlan:
     """Collect and validate the settings of the schedule to install."""
     from clusterspec.inventory import load
     from clusterspec.nightly.configuration import with_fixed_context
     from clusterspec.nightly.install import systemd
-    from clusterspec.nightly.install.plan import Plan
+    from clusterspec.nightly.install.plan import InstallPlan
 
     file = Path(os.path.normpath((args.inventory or _default_inventory()).absolute()))
     if args.scheduler == "systemd":
         systemd.use_owner_home(file)
     original_inventory = load(file)
     inventory = with_fixed_context(original_inventory, args.context)
-    name = args.name or (file.stem if file.parent == systemd.CONFIGURATION else inventory.cluster.name)
-    plan = Plan(
+    name = args.name or (file.stem if file.parent == systemd.CONFIG_DIR else inventory.cluster.name)
+    plan = InstallPlan(
         inventory=inventory,
         file=file,
         name=name,
@@ -306,9 +308,9 @@ def _build_plan(args: argparse.Namespace) -> Plan:
 def _apply_cronjob(schedule: CronJob) -> Iterator[str]:
     from clusterspec.nightly.install import kubernetes
     from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.provisioning.provider import Options, provider_for
+    from clusterspec.provisioning.provider import ProviderOptions, provider_for
 
-    target = provider_for(schedule.plan.inventory, Options()).attach()
+    target = provider_for(schedule.plan.inventory, ProviderOptions()).attach()
     yield f"installing the CronJob in cluster {target.name} (identity {target.identity})"
     yield from kubernetes.install(schedule, Api(target.kubeconfig, target.vantages["workstation"]))
 

@@ -48,7 +48,7 @@ def check_snapshot(
         name = "standard input" if str(file) == "-" else file.name
         title = f"{name} ({text.pluralize(len(snapshot.objects), 'object')} as of {snapshot.taken:%Y-%m-%d %H:%M %Z})"
         run = check_result.evaluate_snapshot(
-            snapshot, accepted, Run(store.new_run_id(), title, "", text.timestamp(snapshot.taken))
+            snapshot, accepted, Run(store.new_run_id(), title, "", text.format_timestamp(snapshot.taken))
         )
     except health.Unreadable as error:
         raise Failure(f"{file} cannot be read: {error}") from None
@@ -72,7 +72,7 @@ def check_snapshot(
     if runs_dir is None:
         return check_result.build_result(args, run, evaluate_run(run), extra_keys)
     command = shlex.join(["clusterspec", *getattr(args, "typed", ())])
-    run = replace(check_result.with_applications(run, snapshot), cluster=name, command=command)
+    run = replace(check_result.add_application_overview(run, snapshot), cluster=name, command=command)
     run, evaluation, report_path = _save_run(
         replace(run, seconds=time.monotonic() - started), runs_dir.absolute()
     )
@@ -81,9 +81,9 @@ def check_snapshot(
 
 def _prepare_example_folder() -> Path:
     """Return a separate folder for the example, so that it never becomes the user's newest run."""
-    runs = paths.runs(Path.cwd())
+    runs = paths.default_runs_dir(Path.cwd())
     gitignore.create_ignored_folder(runs)
-    return runs / parsing.EXAMPLE
+    return runs / parsing.EXAMPLE_SNAPSHOT_NAME
 
 
 def _save_run(run: Run, runs_dir: Path) -> tuple[Run, RunEvaluation, Path | None]:

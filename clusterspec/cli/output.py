@@ -30,7 +30,7 @@ class Status(IntEnum):
         return {Status.OK: "green", Status.RED: "red"}.get(self, "unknown")
 
 
-MEANINGS = {
+EXIT_STATUS_DESCRIPTIONS = {
     Status.OK: "green, or done",
     Status.RED: "red: a check failed",
     Status.UNKNOWN: "unknown: the cluster could not be observed",
@@ -59,20 +59,22 @@ class Failure(Exception):
         self.status = status
 
 
-Handler = Callable[[argparse.Namespace], "CommandResult | int"]
+CommandHandler = Callable[[argparse.Namespace], "CommandResult | int"]
 
 
 def format_exit_statuses() -> str:
     """Format the exit statuses for ``--help``."""
-    return "\n".join(["exit status:", *(f"  {status:<4d} {text}" for status, text in MEANINGS.items())])
+    return "\n".join(
+        ["exit status:", *(f"  {status:<4d} {text}" for status, text in EXIT_STATUS_DESCRIPTIONS.items())]
+    )
 
 
-def run_handler(handler: Handler, args: argparse.Namespace) -> int:
+def run_handler(handler: CommandHandler, args: argparse.Namespace) -> int:
     """Run a command, print its result or error, and return the exit status."""
     return int(run_and_print(handler, args).status)
 
 
-def run_and_print(handler: Handler, args: argparse.Namespace) -> CommandResult:
+def run_and_print(handler: CommandHandler, args: argparse.Namespace) -> CommandResult:
     """Run a command, print its result or error, and return the result."""
     as_json = getattr(args, "output", "") == "json" or getattr(args, "short", False)
     command_result = CommandResult(status=Status.INTERRUPTED)  # used if the pipe breaks early
@@ -100,7 +102,7 @@ def format_json(answer: CommandResult) -> str:
     return json.dumps(data, indent=1, default=str)
 
 
-def _call_handler(handler: Handler, args: argparse.Namespace) -> CommandResult:
+def _call_handler(handler: CommandHandler, args: argparse.Namespace) -> CommandResult:
     try:
         handler_result = handler(args)
     except BrokenPipeError:
@@ -108,7 +110,7 @@ def _call_handler(handler: Handler, args: argparse.Namespace) -> CommandResult:
     except KeyboardInterrupt:
         return _report_error("interrupted", getattr(args, "interrupted", ""), Status.INTERRUPTED)
     except ImportError as error:
-        if not (missing := extras.explain(error)):
+        if not (missing := extras.explain_import_error(error)):
             raise
         return _report_error("error", missing, Status.USAGE)
     except Exception as error:

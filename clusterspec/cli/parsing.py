@@ -11,21 +11,21 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn, TypeAlias
 
 from clusterspec import durations, paths
-from clusterspec.cli.output import CommandResult, Handler, Status, format_json
-from clusterspec.suites import INVENTORY, names
+from clusterspec.cli.output import CommandHandler, CommandResult, Status, format_json
+from clusterspec.suites import INVENTORY, list_selectors
 
 if TYPE_CHECKING:
     Commands: TypeAlias = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
 else:
     Commands = Any
 
-EXAMPLE = "example"
+EXAMPLE_SNAPSHOT_NAME = "example"
 """The name of the bundled snapshot. A file of this name in the working directory takes precedence."""
 _MAX_SECONDS = 2**31
 """The maximum duration. Larger values overflow clocks and timers."""
 
 
-def path(text: str) -> Path:
+def parse_path(text: str) -> Path:
     """Parse a path argument and expand ``~``, which the shell does not do in ``--option=~/file``."""
     if not text:
         raise argparse.ArgumentTypeError("the path is empty")
@@ -37,7 +37,7 @@ def path(text: str) -> Path:
 
 def resolve_snapshot(file: Path) -> Path:
     """Resolve the value of ``--snapshot`` to a file."""
-    return paths.EXAMPLE if str(file) == EXAMPLE and not file.exists() else file
+    return paths.EXAMPLE_SNAPSHOT if str(file) == EXAMPLE_SNAPSHOT_NAME and not file.exists() else file
 
 
 def parse_seconds(text: str) -> float:
@@ -58,14 +58,14 @@ def _validate_request_timeout(text: str) -> str:
     return text
 
 
-SHARED: Mapping[str, Mapping[str, Any]] = {
+SHARED_OPTIONS: Mapping[str, Mapping[str, Any]] = {
     "--inventory": {
-        "type": path,
+        "type": parse_path,
         "metavar": "FILE",
         "help": f"the file that describes the cluster (default: {INVENTORY})",
     },
     "--kubeconfig": {
-        "type": path,
+        "type": parse_path,
         "metavar": "FILE",
         "help": "the kubeconfig file (default: $KUBECONFIG, ~/.kube/config)",
     },
@@ -76,7 +76,7 @@ SHARED: Mapping[str, Mapping[str, Any]] = {
         "help": "the time limit of one Kubernetes API request, such as 2m; 0 for no limit",
     },
     "--run-dir": {
-        "type": path,
+        "type": parse_path,
         "metavar": "FOLDER",
         "help": "the folder of saved runs (default: reports/out)",
     },
@@ -125,7 +125,7 @@ class Parser(argparse.ArgumentParser):
         if not self.subcommands:
             return self._parse_options(words)
         leading_options: list[str] = []
-        while words and (option := words[0].partition("=")[0]) in {*SHARED, *_SHORT_OPTIONS.values()}:
+        while words and (option := words[0].partition("=")[0]) in {*SHARED_OPTIONS, *_SHORT_OPTIONS.values()}:
             length = 2 if option == words[0] else 1
             leading_options, words = [*leading_options, *words[:length]], words[length:]
         if words and words[0] in self.subcommands:
@@ -191,7 +191,7 @@ def suggest_similar(word: str, known: Iterable[str]) -> str:
     return f"; did you mean {' or '.join(matches)}?" if matches else ""
 
 
-def commands(parser: Parser) -> Commands:
+def add_subcommands(parser: Parser) -> Commands:
     """Add subcommand support to a parser."""
     subparsers = parser.add_subparsers(
         title="commands", metavar="COMMAND", parser_class=Parser, prog=parser.prog
@@ -220,20 +220,20 @@ def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequenc
     sections += options
 
 
-def group(below: Commands, name: str, about: str) -> tuple[Parser, Commands]:
+def add_command_group(below: Commands, name: str, about: str) -> tuple[Parser, Commands]:
     """Add a command that has subcommands of its own, and return its parser and its subcommand collection.
 
     `below` is the parent's collection of subcommands, and `about` is the one-line summary for ``--help``.
     """
     parser = below.add_parser(name, help=about, description=_format_sentence(about))
-    return parser, commands(parser)
+    return parser, add_subcommands(parser)
 
 
-def command(
+def add_command(
     below: Commands,
     name: str,
     about: str,
-    handler: Handler,
+    handler: CommandHandler,
     *shared: str,
     more: str = "",
     aliases: Sequence[str] = (),
@@ -255,16 +255,16 @@ def command(
     parser = below.add_parser(name, help=about, description=description, aliases=aliases)
     parser.set_defaults(handler=handler)
     for option in (*shared, "--output"):
-        add(parser, option)
+        add_shared_option(parser, option)
         if option == "--kubeconfig":
-            add(parser, "--request-timeout")
+            add_shared_option(parser, "--request-timeout")
     return parser
 
 
-def add(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
+def add_shared_option(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
     """Add an option from ``SHARED``, optionally overriding its help or default."""
     letter = [_SHORT_OPTIONS[option]] if option in _SHORT_OPTIONS else []
-    argument = parser.add_argument(*letter, option, **{**SHARED[option], **changed})
+    argument = parser.add_argument(*letter, option, **{**SHARED_OPTIONS[option], **changed})
     if option == "--context":
         argument.completer = _complete_contexts  # pyright: ignore[reportAttributeAccessIssue]
 
@@ -273,7 +273,7 @@ def add_checkout(parser: argparse.ArgumentParser) -> None:
     """Add ``--repository`` to a command that verifies commits."""
     parser.add_argument(
         "--repository",
-        type=path,
+        type=parse_path,
         metavar="FOLDER",
         help="the Git checkout used to resolve commits (default: .)",
     )
@@ -286,16 +286,16 @@ def _complete_contexts(parsed_args: argparse.Namespace, **_: object) -> list[str
     return list_contexts(getattr(parsed_args, "kubeconfig", None))
 
 
-def offer_scenarios(argument: argparse.Action) -> None:
+def enable_scenario_completion(argument: argparse.Action) -> None:
     """Enable shell completion of scenario ids and categories for an argument."""
 
     def complete_scenarios(**_: object) -> list[str]:
-        return names()
+        return list_selectors()
 
     argument.completer = complete_scenarios  # pyright: ignore[reportAttributeAccessIssue]
 
 
-def inventory_file(args: argparse.Namespace) -> Path | None:
+def find_inventory_file(args: argparse.Namespace) -> Path | None:
     """Return the ``--inventory`` file, or else the inventory in the working directory, or else None."""
     return args.inventory or (Path(INVENTORY) if Path(INVENTORY).is_file() else None)
 

@@ -18,7 +18,7 @@ from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import ScenarioCollector
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.private_ca import trust_ca
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.reports.console import Style
 from clusterspec.runner.options import add_tools_to_path
 
@@ -27,7 +27,7 @@ def run_preflight(args: argparse.Namespace) -> CommandResult:
     """Test the API, vantage points, programs, credentials and permissions that the inventory requires."""
     inventory = cluster.load_inventory(args, args.inventory)
     if inventory.cluster.provider == "lab":
-        provider_for(inventory, Options()).check()
+        provider_for(inventory, ProviderOptions()).check()
         return CommandResult(
             "the lab can be built here; its dependencies are built automatically during the run",
             {"missing": []},

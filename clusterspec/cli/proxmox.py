@@ -12,15 +12,15 @@ import os
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Failure
 
-VARIABLE = "PROXMOX_VE_API_TOKEN"
+TOKEN_ENV_VAR = "PROXMOX_VE_API_TOKEN"  # noqa: S105 - not a secret
 _HELP_DETAILS = f"""\
 `off` is a power cut, not a shutdown. Each action prints the resulting state, `on` or `off`. The API token,
-USER@REALM!NAME=SECRET, is read from --token-file or ${VARIABLE}; it needs VM.Audit and VM.PowerMgmt."""
+USER@REALM!NAME=SECRET, is read from --token-file or ${TOKEN_ENV_VAR}; it needs VM.Audit and VM.PowerMgmt."""
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "proxmox",
         "power a Proxmox VE virtual machine on or off, for [power]",
@@ -40,13 +40,13 @@ def add(commands: parsing.Commands) -> None:
     )
     parser.add_argument(
         "--token-file",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
-        help=f"the file with the API token; default: ${VARIABLE}",
+        help=f"the file with the API token; default: ${TOKEN_ENV_VAR}",
     )
     parser.add_argument(
         "--roots",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="the API's CA certificate; default: the system trust store",
     )
@@ -64,12 +64,12 @@ def _run_proxmox(args: argparse.Namespace) -> CommandResult:
     from clusterspec.provisioning.secret import Secret
 
     file = args.token_file
-    token = (file.read_text("utf-8", "replace") if file else os.environ.get(VARIABLE, "")).strip()
+    token = (file.read_text("utf-8", "replace") if file else os.environ.get(TOKEN_ENV_VAR, "")).strip()
     if not token:
         raise Failure(
             f"{file} is empty"
             if file
-            else f"no Proxmox API token was provided: use --token-file, or set {VARIABLE}"
+            else f"no Proxmox API token was provided: use --token-file, or set {TOKEN_ENV_VAR}"
         )
     proxmox = Proxmox(args.url, args.host, args.ids, Secret("proxmox", token), args.roots)
     if args.action == "status":

@@ -1,7 +1,7 @@
 """``clusterspec rebuild``: destroy and rebuild your cluster with your own Terraform layers or commands.
 
 A layer is a Terraform or OpenTofu root module, and the procedure is the user's own command that builds the cluster.
-Both are configured in the inventory, the TOML file that describes the cluster. An `Agreement` is the destruction plan
+Both are configured in the inventory, the TOML file that describes the cluster. An `RebuildPlan` is the destruction plan
 that the user must confirm by its hash, and `Consent` holds the confirmations from the command line. Progress is
 written to a journal, so that `--resume` can continue an interrupted rebuild.
 """
@@ -21,10 +21,10 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from clusterspec.inventory import Inventory
-    from clusterspec.provisioning.rebuild.agreement import Agreement
-    from clusterspec.provisioning.rebuild.run import Run
+    from clusterspec.provisioning.rebuild.agreement import RebuildPlan
+    from clusterspec.provisioning.rebuild.run import RebuildRun
 
-INTERRUPTED = "if something was destroyed, repeat the command with --resume"
+INTERRUPT_HINT = "if something was destroyed, repeat the command with --resume"
 _CONFIRMATION_LENGTH = 8
 _HELP_DETAILS = """\
 The first run only plans. It prints what would be deleted and lost, and the command that confirms the plan.
@@ -34,7 +34,7 @@ With --plan, it only checks a Terraform or OpenTofu plan before you apply it, an
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
     add_arguments(
-        parsing.command(
+        parsing.add_command(
             commands,
             "rebuild",
             "destroy and rebuild your cluster with your own Terraform layers or commands",
@@ -47,9 +47,13 @@ def add(commands: parsing.Commands) -> None:
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     """Add the options. For safety, the inventory in the working directory is never used implicitly."""
-    parser.set_defaults(interrupted=INTERRUPTED)
-    parsing.add(parser, "--inventory", help="the cluster's inventory file; required without --plan")
-    parsing.add(parser, "--confirm-target", help="the cluster name, to confirm that it may be destroyed")
+    parser.set_defaults(interrupted=INTERRUPT_HINT)
+    parsing.add_shared_option(
+        parser, "--inventory", help="the cluster's inventory file; required without --plan"
+    )
+    parsing.add_shared_option(
+        parser, "--confirm-target", help="the cluster name, to confirm that it may be destroyed"
+    )
     parser.add_argument(
         "--confirm-plan", metavar="SHA256", help="the plan hash, as printed by a run without this option"
     )
@@ -64,7 +68,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument(
         "--draft",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FOLDER",
         help="print a draft of the inventory's [rebuild] section for this Git checkout",
     )
@@ -76,7 +80,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument(
         "--plan",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="only check this output of `tofu show -json`: red if it destroys a machine, a disk or a key",
     )
@@ -150,22 +154,22 @@ def _draft_config(root: Path, ephemeral: Sequence[str], inventory: Inventory) ->
 
     if not root.is_dir():
         raise Failure(f"{root} is not a folder")
-    text = draft.draft(root, ephemeral, inventory.rebuild)
+    text = draft.draft_rebuild_section(root, ephemeral, inventory.rebuild)
     return CommandResult(text, {"cluster": inventory.cluster.name, "draft": text})
 
 
-def _report_destroyed(run: Run) -> CommandResult:
+def _report_destroyed(run: RebuildRun) -> CommandResult:
     from clusterspec.provisioning.rebuild import recovery_advice
 
     name, resume_command = (
         run.site.name,
-        recovery_advice.command(run.site, run.file, run.agreement.digest, "--resume"),
+        recovery_advice.format_rebuild_command(run.site, run.file, run.agreement.digest, "--resume"),
     )
     data = {"cluster": name, "destroyed": True, "rebuilt": False}
     return CommandResult(f"{name} was destroyed. To build it:\n    {resume_command}", data)
 
 
-def _report_rebuilt(run: Run) -> CommandResult:
+def _report_rebuilt(run: RebuildRun) -> CommandResult:
     """Report a completed rebuild. The result is red if the procedure built everything but still failed."""
     from clusterspec.provisioning.rebuild import procedure
 
@@ -180,7 +184,7 @@ def _report_rebuilt(run: Run) -> CommandResult:
     )
 
 
-def _confirm_plan(agreement: Agreement) -> bool:
+def _confirm_plan(agreement: RebuildPlan) -> bool:
     """Ask the user to confirm the plan. Return False if there is no terminal."""
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         return False

@@ -16,7 +16,7 @@ from clusterspec.cli.output import CommandResult, Status
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.provisioning.rebuild import everyday, gate
 from clusterspec.provisioning.rebuild.everyday import Loss
-from clusterspec.text import clean, pluralize
+from clusterspec.text import pluralize, sanitize_text
 
 _VERDICTS = {Status.OK: "green", Status.RED: "red", Status.UNKNOWN: "unknown"}
 
@@ -26,7 +26,7 @@ def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> C
     machines = [rebuild.machines.resources] if rebuild and rebuild.machines else []
     assessment = everyday.evaluate_plan(everyday.load(file), rebuild.protected if rebuild else (), machines)
     relevant_losses = [loss for loss in assessment.losses if loss.what or not loss.judged]
-    allowed_losses = [loss for loss in relevant_losses if gate.matches(loss.address, allowed)]
+    allowed_losses = [loss for loss in relevant_losses if gate.matches_any_glob(loss.address, allowed)]
     blocking_losses = [loss for loss in relevant_losses if loss.judged and loss not in allowed_losses]
     unchecked = [loss for loss in relevant_losses if not loss.judged and loss not in allowed_losses]
     harmless_losses = [loss for loss in assessment.losses if loss not in relevant_losses]
@@ -63,7 +63,7 @@ def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> C
         "others": list(map(asdict, harmless_losses)),
         "doubts": assessment.doubts,
     }
-    return CommandResult(clean("\n".join(lines)), data, status)
+    return CommandResult(sanitize_text("\n".join(lines)), data, status)
 
 
 def _format_loss(loss: Loss) -> str:

@@ -40,25 +40,25 @@ _OBJECTS_TITLE = "Objects"
 _SCENARIOS_TITLE = "Requests, probes and scenarios"
 
 
-def scenario_of(rule: Rule) -> str:
+def get_rule_scenario(rule: Rule) -> str:
     """Return the id of the scenario that reports a rule's findings, or "" if they are only root causes."""
     return "" if rule.check == "other" else definitions.scenario_of(rule.check).id
 
 
-def level_of(rule: Rule) -> str:
+def get_rule_level(rule: Rule) -> str:
     """Return the rule's level: "problem", "warning" or "on a path".
 
     "On a path" means that the rule is reported only as the root cause of another failure.
     """
-    is_root_cause_only = not scenario_of(rule) and rule.reason in catalogue.load_snapshot_rules()
+    is_root_cause_only = not get_rule_scenario(rule) and rule.reason in catalogue.load_snapshot_rules()
     return "on a path" if is_root_cause_only else rule.level
 
 
 def describe_rule(rule: Rule) -> dict[str, str]:
     """Return a rule's attributes other than its summary, keyed by label."""
     attributes = {
-        "Level": level_of(rule),
-        "Scenario": scenario_of(rule),
+        "Level": get_rule_level(rule),
+        "Scenario": get_rule_scenario(rule),
         "Reported": rule.failing,
         "Not reported": rule.harmless,
         "To do": rule.remediation,
@@ -86,7 +86,7 @@ def render_page() -> str:
         (_OBJECTS_TITLE, catalogue.SNAPSHOT_PACKAGES),
         (_SCENARIOS_TITLE, other_packages),
     ):
-        topics = catalogue.by_topic(packages)
+        topics = catalogue.group_rules_by_topic(packages)
         parts += (f"## {title}\n", "".join(f"* [{topic}](#{_make_anchor(topic)})\n" for topic in topics))
         for topic, rules in topics.items():
             parts.append(f"### {topic}\n")
@@ -99,11 +99,11 @@ def render_page() -> str:
 
 
 def _format_repository_checks() -> str:
-    from clusterspec.repository.catalogue import decisions
+    from clusterspec.repository.catalogue import read_rule_descriptions
 
     rows = (
         f"| `{name}` | {title} | {', '.join(slugs.CASES.get(name, ()))} |\n"
-        for name, (title, _) in sorted(decisions().items())
+        for name, (title, _) in sorted(read_rule_descriptions().items())
     )
     return "".join(("## Repository checks\n\n| rule | requirement | known issues |\n|---|---|---|\n", *rows))
 

@@ -23,19 +23,19 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 if TYPE_CHECKING:
     from clusterspec.reports.model import Run
 
-ROLES = ("readonly", "conformance", "disruptive")
+RBAC_PROFILES = ("readonly", "conformance", "disruptive")
 """The profiles that have their own RBAC roles."""
 _RUN_ID = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]+")
 
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser, subcommands = parsing.group(
+    parser, subcommands = parsing.add_command_group(
         commands, "report", "re-evaluate a saved run, compare runs, or record expected results"
     )
     parser.implied = _get_default_command
     parser.epilog = "The default command is `judge`: `clusterspec report RUN` re-evaluates that run."
-    judge_parser = parsing.command(
+    judge_parser = parsing.add_command(
         subcommands,
         "judge",
         "re-evaluate a run with the current rules, and write its report",
@@ -45,14 +45,14 @@ def add(commands: parsing.Commands) -> None:
     judge_parser.add_argument(
         "run",
         nargs="?",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="RUN",
         help="the run's id or folder (default: the newest run)",
     )
     add_judge_options(judge_parser)
     parser.default_command = judge_parser
 
-    compare_parser = parsing.command(
+    compare_parser = parsing.add_command(
         subcommands, "compare", "show what changed between two runs", _compare_runs, "--run-dir"
     )
     compare_parser.add_argument(
@@ -64,30 +64,30 @@ def add(commands: parsing.Commands) -> None:
     compare_parser.add_argument(
         "now", nargs="?", metavar="B", help="id or date of a later run (default: the newest)"
     )
-    why_parser = parsing.command(
+    why_parser = parsing.add_command(
         subcommands, "why", "show when a scenario started failing, and why", _explain_failure, "--run-dir"
     )
     why_parser.add_argument("scenario", metavar="SCENARIO", help="the scenario's id, or words from its name")
     for subparser in (compare_parser, why_parser):
         subparser.add_argument("--cluster", metavar="NAME", help="the cluster (default: the one tested last)")
-    parsing.command(
+    parsing.add_command(
         subcommands, "fleet", "write a page with one row for each cluster", _write_fleet, "--run-dir"
     ).add_argument(
         "--roadmap",
         nargs="*",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FOLDER",
         help="write one row per roadmap item instead, using the newest results of every cluster and lab variant, "
         "including the runs in these folders",
     )
-    parsing.command(
+    parsing.add_command(
         subcommands,
         "import",
         "import runs that were recorded elsewhere into the history",
         _import_runs,
         "--run-dir",
     ).add_argument(
-        "places", nargs="+", type=parsing.path, metavar="FOLDER", help="a run, or a folder with runs"
+        "places", nargs="+", type=parsing.parse_path, metavar="FOLDER", help="a run, or a folder with runs"
     )
     _add_pin_command(subcommands)
     _add_rbac_command(subcommands)
@@ -107,7 +107,7 @@ def add_judge_options(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_pin_command(subcommands: parsing.Commands) -> None:
-    parser = parsing.command(
+    parser = parsing.add_command(
         subcommands,
         "pin",
         "write the expected result of every scenario to a pins file next to the inventory",
@@ -124,23 +124,26 @@ def _add_pin_command(subcommands: parsing.Commands) -> None:
 
 
 def _add_rbac_command(subcommands: parsing.Commands) -> None:
-    parser = parsing.command(
+    parser = parsing.add_command(
         subcommands,
         "rights",
         "print a ServiceAccount with least-privilege RBAC roles for a profile",
         generate_rbac,
         "--run-dir",
     )
-    parsing.add(
+    parsing.add_shared_option(
         parser, "--inventory", help=f"grant access to this inventory's Secrets (default: {suites.INVENTORY})"
     )
     parser.add_argument(
-        "--profile", choices=ROLES, default=ROLES[0], help=f"the scenarios to allow (default: {ROLES[0]})"
+        "--profile",
+        choices=RBAC_PROFILES,
+        default=RBAC_PROFILES[0],
+        help=f"the scenarios to allow (default: {RBAC_PROFILES[0]})",
     )
     parser.add_argument(
         "run",
         nargs="?",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="RUN",
         help="grant the permissions that this saved run needed",
     )
@@ -166,7 +169,7 @@ def _get_default_command(words: Sequence[str]) -> str | None:
 
 
 def _get_runs_dir(args: argparse.Namespace) -> Path:
-    return getattr(args, "run_dir", None) or paths.runs(Path.cwd())
+    return getattr(args, "run_dir", None) or paths.default_runs_dir(Path.cwd())
 
 
 def _load_run(args: argparse.Namespace) -> tuple[Path, Run]:
@@ -198,10 +201,10 @@ def _translate_errors() -> Generator[None]:
 
 def reevaluate_run(args: argparse.Namespace) -> CommandResult:
     """Re-evaluate a saved run and rewrite its reports."""
-    from clusterspec.cli.verdict import status_of
+    from clusterspec.cli.verdict import get_exit_status
     from clusterspec.redaction.redactor import Redactor
     from clusterspec.reports import publish, results, roots, summary
-    from clusterspec.runner.causes import with_causes
+    from clusterspec.runner.causes import reanalyze_causes
 
     folder, saved_run = _load_run(args)
     # If the run was moved out of its "runs" directory, write all reports into the run's own directory.
@@ -210,11 +213,11 @@ def reevaluate_run(args: argparse.Namespace) -> CommandResult:
         saved_run = replace(saved_run, pins={}, expected={})
     if args.require_finished:
         return _require_finished(runs_dir, saved_run)
-    saved_run = with_causes(saved_run, folder)
-    problems, evaluation = publish.publish(runs_dir, folder, saved_run, Redactor())
+    saved_run = reanalyze_causes(saved_run, folder)
+    problems, evaluation = publish.write_reports(runs_dir, folder, saved_run, Redactor())
     for problem in problems:
         print(problem, file=sys.stderr)
-    root_causes = roots.roots(saved_run, evaluation)
+    root_causes = roots.group_by_root_cause(saved_run, evaluation)
     reasons = (
         *roots.list_run_reasons(evaluation, root_causes),
         *evaluation.why_red[len(evaluation.run_reasons) :],
@@ -223,18 +226,20 @@ def reevaluate_run(args: argparse.Namespace) -> CommandResult:
         f"{saved_run.cluster}, {saved_run.id}: {evaluation.sentence}",
         *(
             f"  {line}"
-            for line in summary.lines(root_causes, roots.find_unrelated_problems(evaluation, root_causes))
+            for line in summary.format_root_causes(
+                root_causes, roots.find_unrelated_problems(evaluation, root_causes)
+            )
         ),
         *(f"  red: {reason}" for reason in reasons),
         *(f"  note: {note}" for note in evaluation.attention),
         str(folder / publish.PAGE),
     ]
-    data = {**results.results(saved_run, evaluation), "report": folder / publish.PAGE}
-    return CommandResult("\n".join(lines), data, Status.RED if problems else status_of(data))
+    data = {**results.build_document(saved_run, evaluation), "report": folder / publish.PAGE}
+    return CommandResult("\n".join(lines), data, Status.RED if problems else get_exit_status(data))
 
 
 def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
-    from clusterspec.cli.verdict import status_of
+    from clusterspec.cli.verdict import get_exit_status
     from clusterspec.reports import results, run_evaluation, store
 
     if killed_run_id := store.find_unrecorded_run(runs_dir):
@@ -242,8 +247,8 @@ def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
     evaluation = run_evaluation.evaluate_run(saved_run)
     for reason in evaluation.why_red:
         print(f"{saved_run.cluster}, {saved_run.id}: {reason}", file=sys.stderr)
-    data = results.results(saved_run, evaluation)
-    return CommandResult(data=data, status=status_of(data))
+    data = results.build_document(saved_run, evaluation)
+    return CommandResult(data=data, status=get_exit_status(data))
 
 
 def _compare_runs(args: argparse.Namespace) -> CommandResult:
@@ -253,7 +258,7 @@ def _compare_runs(args: argparse.Namespace) -> CommandResult:
 
     with _translate_errors():
         earlier, later = commands.select_runs(_get_runs_dir(args), args.cluster, args.then, args.now)
-    objects = commands.changed_objects(_get_runs_dir(args), earlier, later)
+    objects = commands.list_changed_objects(_get_runs_dir(args), earlier, later)
     text = terminal.format_comparison(
         earlier, later, {cause.slug: cause for cause in known_causes()}, objects
     )
@@ -306,7 +311,7 @@ def _import_runs(args: argparse.Namespace) -> CommandResult:
 
 
 def _write_pins(args: argparse.Namespace) -> CommandResult:
-    if parsing.inventory_file(args) is None and suites.is_checkout(Path()):
+    if parsing.find_inventory_file(args) is None and suites.is_checkout(Path()):
         args.inventory = Path("inventories/lab.toml")
     run.locate_inventory(args)
     from clusterspec.cli import session
@@ -334,7 +339,9 @@ def generate_rbac(args: argparse.Namespace) -> CommandResult:
             return CommandResult(str(rbac.FOLDER), {"folder": rbac.FOLDER})
         recorded, settings = rbac.collect_run_permissions(saved_run), saved_run.settings
     else:
-        file = parsing.inventory_file(args)
+        file = parsing.find_inventory_file(args)
         recorded, settings = rbac.load_recorded_permissions(), flatten_inventory(load(file)) if file else {}
-    text = rbac.manifest(rbac.get_profile_permissions(recorded, args.profile), rbac.secrets(settings))
+    text = rbac.render_manifest(
+        rbac.get_profile_permissions(recorded, args.profile), rbac.locate_credential_secrets(settings)
+    )
     return CommandResult(text, {"profile": args.profile, "items": list(yaml.safe_load_all(text))})

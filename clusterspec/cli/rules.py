@@ -13,7 +13,11 @@ from clusterspec.cli.output import CommandResult
 from clusterspec.findings import catalogue
 from clusterspec.findings.rule import Rule
 from clusterspec.health.settings.expectations import Expectations
-from clusterspec.health.settings.reasons import QUOTING, find_quoting_rules, may_be_quoted
+from clusterspec.health.settings.reasons import (
+    RULES_WITH_CONTROLLER_REASONS,
+    find_quoting_rules,
+    may_be_controller_reason,
+)
 from clusterspec.reports.console import Style
 from clusterspec.text import join_with_and as in_a_list
 
@@ -24,10 +28,10 @@ def list_rules(expectations: Expectations) -> CommandResult:
     all_rules = catalogue.all_rules()
     disabled = {rule for rule in all_rules.values() if expectations.is_disabled(rule.reason, rule)}
     width = max(map(len, all_rules))
-    for topic, rules in catalogue.by_topic().items():
+    for topic, rules in catalogue.group_rules_by_topic().items():
         lines += ("", topic)
         for rule in rules:
-            level = "off" if rule in disabled else reference.level_of(rule)
+            level = "off" if rule in disabled else reference.get_rule_level(rule)
             lines.append(f"  {rule.reason:<{width}}  {level:<9}  {rule.summary}")
     lines += ("", "`clusterspec explain REASON` shows examples and how to fix the problem.")
     data = [{**_serialize_rule(rule), "disabled": rule in disabled} for rule in all_rules.values()]
@@ -55,9 +59,9 @@ def explain_reason(reason: str) -> CommandResult | None:
 
 def format_reason_hint(reason: str) -> str:
     """Return a hint for an unknown reason that may come from a product's own status, or else ""."""
-    if not may_be_quoted(reason):
+    if not may_be_controller_reason(reason):
         return ""
-    rules = in_a_list([*(rule.reason for rule in QUOTING), "AlertFiring"])
+    rules = in_a_list([*(rule.reason for rule in RULES_WITH_CONTROLLER_REASONS), "AlertFiring"])
     return (
         "\nIf this name comes from an object's status or from an alert, run `clusterspec explain` with one "
         f"of these general rules instead: {rules}."
@@ -66,7 +70,7 @@ def format_reason_hint(reason: str) -> str:
 
 def _find_generic_rules(reason: str) -> tuple[Rule, ...]:
     """Return the generic rules that can pass a reason through, unless a specific rule has that reason."""
-    return () if catalogue.rule_of(reason) else find_quoting_rules(reason)
+    return () if catalogue.find_rule(reason) else find_quoting_rules(reason)
 
 
 def _describe_relation(reason: str, rule: Rule) -> str:
@@ -89,7 +93,7 @@ def _serialize_rule(rule: Rule) -> dict[str, object]:
         "reason": rule.reason,
         "summary": rule.summary,
         "level": rule.level,
-        "scenario": reference.scenario_of(rule) or None,
+        "scenario": reference.get_rule_scenario(rule) or None,
         "remediation": rule.remediation,
         "grace_seconds": rule.grace,
         "needs": rule.needs,

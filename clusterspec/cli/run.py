@@ -25,7 +25,7 @@ examples:
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "run",
         "run the specification and your own scenarios against the cluster of an inventory",
@@ -37,7 +37,7 @@ def add(commands: parsing.Commands) -> None:
     add_suite(parser)
     parser.add_argument(
         "--repository",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FOLDER",
         help="the Git checkout to run the repository checks on",
     )
@@ -64,7 +64,7 @@ def add_suite(parser: parsing.Parser) -> None:
     """Declare ``--suite``."""
     parser.add_argument(
         "--suite",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FOLDER",
         help="the folder of your own scenarios (default: the inventory's folder or the working directory)",
     )
@@ -80,7 +80,7 @@ def add_selection(parser: parsing.Parser, profile: str) -> None:
         metavar="SCENARIOS",
         help="ids, categories, features or paths (default: all scenarios of the profile)",
     )
-    parsing.offer_scenarios(scenarios_argument)
+    parsing.enable_scenario_completion(scenarios_argument)
     parser.add_argument(
         "--profile", choices=PROFILES, help=f"the set of scenarios to run (default: {profile})"
     )
@@ -153,7 +153,7 @@ def _translate_selectors(words: list[str]) -> list[str]:
 
 def locate_inventory(args: argparse.Namespace) -> None:
     """Set ``inventory`` and ``suite`` from the working folder, if they are not given. Raises ``Failure``."""
-    args.inventory = parsing.inventory_file(args)
+    args.inventory = parsing.find_inventory_file(args)
     if args.inventory is None:
         raise Failure(
             f"there is no {suites.INVENTORY} in this folder\n"
@@ -173,7 +173,7 @@ def _run_scenarios(args: argparse.Namespace) -> CommandResult:
     from clusterspec import paths
     from clusterspec.cli import session
 
-    cache = (args.run_dir or paths.runs(Path.cwd())).absolute() / ".pytest_cache"
+    cache = (args.run_dir or paths.default_runs_dir(Path.cwd())).absolute() / ".pytest_cache"
     arguments = [
         *("-q", "--no-header"),
         *session.build_pytest_options(args),

@@ -82,20 +82,25 @@ def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list
 
 def _run_compare(args: argparse.Namespace) -> str:
     then, now = select_runs(args.out, args.cluster, args.then, args.now)
-    return terminal.format_comparison(then, now, _index_incidents(args), changed_objects(args.out, then, now))
+    return terminal.format_comparison(
+        then, now, _index_incidents(args), list_changed_objects(args.out, then, now)
+    )
 
 
-def changed_objects(out: Path, then: PastRun, now: PastRun) -> list[str] | None:
+def list_changed_objects(out: Path, then: PastRun, now: PastRun) -> list[str] | None:
     """List the changed objects with their fields and commits, or None unless both runs have a fingerprint."""
-    before, after = (fingerprints.of_run(store.run_folder(out, run.id)) for run in (then, now))
+    before, after = (fingerprints.load_run_fingerprint(store.run_folder(out, run.id)) for run in (then, now))
     if before is None or after is None or before.cluster != after.cluster:
         return None
     checkout = fingerprints.Checkout(Path())
     blamed = (
-        (changed, fingerprints.blame(changed, checkout))
-        for changed in fingerprints.differences(before, after)
+        (changed, fingerprints.blame_change(changed, checkout))
+        for changed in fingerprints.list_differences(before, after)
     )
-    return [text.clean(f"{changed}; {blame}" if blame.range else str(changed)) for changed, blame in blamed]
+    return [
+        text.sanitize_text(f"{changed}; {blame}" if blame.range else str(changed))
+        for changed, blame in blamed
+    ]
 
 
 def select_runs(
@@ -125,7 +130,7 @@ def _explain_missing_baseline(now: PastRun, earlier: Sequence[PastRun]) -> str:
 
 
 def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None) -> dict[str, object]:
-    """Return the differences between two runs as JSON values. ``objects`` comes from `changed_objects`."""
+    """Return the differences between two runs as JSON values. ``objects`` comes from `list_changed_objects`."""
     broke = changes.find_flipped(then.verdicts, now.verdicts, green=False)
     return {
         "then": then.id,
@@ -137,7 +142,7 @@ def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None)
         "versions": list(changes.diff_values(then.versions, now.versions)),
         "inventory": list(changes.diff_values(then.settings, now.settings)),
         "cluster": list(changes.diff_objects(then.objects, now.objects) if objects is None else objects),
-        "findings": findings.document(changes.compare_run_findings(then, now)),
+        "findings": findings.encode_comparison(changes.compare_run_findings(then, now)),
     }
 
 
@@ -158,9 +163,9 @@ def _run_rbac_command(args: argparse.Namespace) -> str:
     if args.save:
         rights.save(run)
         return str(rights.FOLDER)
-    return rights.manifest(
+    return rights.render_manifest(
         rights.get_profile_permissions(rights.collect_run_permissions(run), args.profile),
-        rights.secrets(run.settings),
+        rights.locate_credential_secrets(run.settings),
     )
 
 
@@ -183,7 +188,7 @@ def load_scenario_history(
     scenario = _resolve_scenario(words, titles)
     runs_with_scenario = [run for run in runs if scenario in run.verdicts]
     red = next((run for run in runs_with_scenario if run.verdicts[scenario] in RED), runs_with_scenario[0])
-    return scenario, runs, history.document(out / "runs" / red.id)
+    return scenario, runs, history.load_results(out / "runs" / red.id)
 
 
 def _index_incidents(args: argparse.Namespace) -> dict[str, Incident]:

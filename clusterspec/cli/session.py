@@ -13,7 +13,7 @@ import pytest
 
 from clusterspec import suites
 from clusterspec.cli.output import CommandResult, Failure, Status
-from clusterspec.cli.verdict import status_of
+from clusterspec.cli.verdict import get_exit_status
 
 _FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
 
@@ -84,7 +84,7 @@ def _get_exit_status(code: int, results: dict[str, Any]) -> Status:
     if code == pytest.ExitCode.INTERNAL_ERROR or (code == pytest.ExitCode.TESTS_FAILED and not results):
         return Status.UNKNOWN
     # Without scenarios, the specification could not be collected.
-    return (status_of(results) or Status.RED) if results.get("scenarios") else Status.USAGE
+    return (get_exit_status(results) or Status.RED) if results.get("scenarios") else Status.USAGE
 
 
 class _ResultCollector:
@@ -117,7 +117,7 @@ class _ResultCollector:
 
         if config.stash.get(target.REFUSED, False):
             self.status = Status.REFUSED
-        self.pinned = config.stash.get(pins.WRITTEN, self.pinned)
+        self.pinned = config.stash.get(pins.PIN_SUMMARY, self.pinned)
         settings = config.stash.get(options.SETTINGS, None)
         if settings is not None and (file := settings.folder / store.RESULTS_FILE).is_file():
             self.results = json.loads(file.read_bytes())

@@ -17,7 +17,7 @@ values to hosts and ports."""
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "snapshot",
         "save the cluster's objects to a file, without secrets",
@@ -28,7 +28,7 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument(
         "file",
         nargs="?",
-        type=parsing.path,
+        type=parsing.parse_path,
         default=Path("snapshot.json"),
         metavar="FILE",
         help="the output file, compressed if it ends in .gz (default: snapshot.json)",
@@ -42,7 +42,7 @@ def _run_snapshot(args: argparse.Namespace) -> CommandResult:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import LocalVantage
     from clusterspec.provisioning import kubeconfig, vantages
-    from clusterspec.text import clean, join_with_and, pluralize
+    from clusterspec.text import join_with_and, pluralize, sanitize_text
 
     file: Path = args.file
     if str(file) == "-":
@@ -53,7 +53,9 @@ def _run_snapshot(args: argparse.Namespace) -> CommandResult:
         )
     access = kubeconfig.find(args.kubeconfig, args.context)
     api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
-    take_snapshot = partial(health.take, api, secrets=args.secrets or "keys", logs=not args.no_logs)
+    take_snapshot = partial(
+        health.capture_snapshot, api, secrets=args.secrets or "keys", logs=not args.no_logs
+    )
     snapshot, notes = read_permitted_scope(take_snapshot, api, access.path, args.namespace or "")
     health.save(snapshot, file)
     counts = {"object": len(snapshot.objects), "warning": len(snapshot.warnings), "log": len(snapshot.logs)}
@@ -67,5 +69,5 @@ def _run_snapshot(args: argparse.Namespace) -> CommandResult:
     ]
     data = {"file": str(file), "namespace": snapshot.namespace or None, "unread": snapshot.unread}
     return CommandResult(
-        "\n".join(map(clean, lines)), data | {f"{noun}s": number for noun, number in counts.items()}
+        "\n".join(map(sanitize_text, lines)), data | {f"{noun}s": number for noun, number in counts.items()}
     )

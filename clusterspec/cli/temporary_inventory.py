@@ -17,17 +17,17 @@ from pathlib import Path
 from clusterspec import text
 from clusterspec.changes import Fingerprint
 from clusterspec.cli import check_settings, session
-from clusterspec.cli.checking import Check
+from clusterspec.cli.checking import ClusterCheck
 from clusterspec.cli.output import Failure, Status
 from clusterspec.discovery import survey
-from clusterspec.discovery.draft import Sources
+from clusterspec.discovery.draft import DiscoverySources
 from clusterspec.discovery.survey import Survey
 from clusterspec.health import Snapshot
 from clusterspec.inventory import write
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.reports import codec
 from clusterspec.reports.model import Scenario
-from clusterspec.runner.handover import Handover
+from clusterspec.runner.handover import SnapshotHandover
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,9 +46,9 @@ class TemporaryInventory:
     kubeconfig: str
 
     @classmethod
-    def discover(cls, check: Check, folder: Path) -> TemporaryInventory:
+    def discover(cls, check: ClusterCheck, folder: Path) -> TemporaryInventory:
         """Discover the inventory and write it into a folder. Raises CannotObserve."""
-        sources = Sources(check.access.path, check.api.vantage, folder / "check.toml")
+        sources = DiscoverySources(check.access.path, check.api.vantage, folder / "check.toml")
         discovered = survey.survey_cluster(sources, check.api, check.namespace, check.remarks)
         # Put the namespace into the file name, because only runs with the same inventory name are compared.
         file = sources.path.with_stem("-".join(filter(None, ("check", discovered.namespace))))
@@ -73,20 +73,20 @@ class TemporaryInventory:
 
 
 def build_handover(
-    check: Check, snapshot: Snapshot, fingerprint: Fingerprint, network_scenarios: Sequence[Scenario]
-) -> Handover:
+    check: ClusterCheck, snapshot: Snapshot, fingerprint: Fingerprint, network_scenarios: Sequence[Scenario]
+) -> SnapshotHandover:
     """Build the pytest plugin that passes the data already collected by the check to the pytest run.
 
     The plugin carries the cluster's objects (`snapshot`), their recorded desired state (`fingerprint`) and the
     website and alert results. Reusing these results ensures that no host is skipped because the discovered inventory
     omits it.
     """
-    started, redactor = text.timestamp(datetime.now(UTC)), check.redactor
+    started, redactor = text.format_timestamp(datetime.now(UTC)), check.redactor
     redacted_scenarios = (
         codec.map_text(replace(scenario, started=started), redactor.text, facts=redactor.data)
         for scenario in network_scenarios
     )
-    return Handover(snapshot, fingerprint, check.lists or ListCache(), tuple(redacted_scenarios))
+    return SnapshotHandover(snapshot, fingerprint, check.lists or ListCache(), tuple(redacted_scenarios))
 
 
 def run_quietly(

@@ -67,7 +67,7 @@ def parse_disabled_rules(options: Iterable[str]) -> frozenset[str]:
     reasons = [reason for option in options for reason in option.replace(",", " ").split()]
     for reason in reasons:
         if not is_known(reason):
-            suggestion = parsing.suggest_similar(reason, catalogue.reasons())
+            suggestion = parsing.suggest_similar(reason, catalogue.list_reasons())
             raise Failure(
                 f"no rule is called {reason}{suggestion or '; `clusterspec check --rules` lists them'}"
             )
@@ -78,13 +78,14 @@ def _load_file(explicit_file: Path | None, inventory_file: Path) -> UserSettings
     file = explicit_file or inventory_file
     if explicit_file is None and not file.is_file():
         return UserSettings()
-    from clusterspec.inventory.expectations import KEYS, expectations_of
+    from clusterspec.inventory.expectations import HEALTH_SETTING_KEYS, expectations_of
     from clusterspec.inventory.load import load_for_check
 
     inventory = load_for_check(file)
     settings = UserSettings(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)
     if explicit_file and settings == UserSettings():
         raise Failure(
-            f"{explicit_file} has no table [[accepted]], and none of these keys of [cluster]: {', '.join(KEYS)}"
+            f"{explicit_file} has no table [[accepted]], and none of these keys of [cluster]: "
+            f"{', '.join(HEALTH_SETTING_KEYS)}"
         )
     return settings

@@ -8,7 +8,7 @@ from typing import Any
 from clusterspec.cli.output import Status
 
 
-def status_of(results: Mapping[str, Any]) -> Status:
+def get_exit_status(results: Mapping[str, Any]) -> Status:
     """Return the status for a ``results.json``. An incomplete run without a failed scenario is unknown."""
     if not results["red"]:
         return Status.OK

@@ -24,7 +24,7 @@ examples:
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "verify",
         "check whether a commit or a command has broken anything; needs no inventory",
@@ -106,7 +106,7 @@ def _parse_pvc(value: str) -> str:
 
 
 def _run_verify(args: argparse.Namespace) -> CommandResult:
-    explicit_inventory, args.inventory = args.inventory, parsing.inventory_file(args)
+    explicit_inventory, args.inventory = args.inventory, parsing.find_inventory_file(args)
     args.inventory_is_implied = args.inventory is not None and explicit_inventory is None
     if args.passed and not shutil.which(args.passed[0]):
         raise Failure(f"there is no program {args.passed[0]}")

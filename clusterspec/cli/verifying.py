@@ -25,7 +25,7 @@ from typing import TYPE_CHECKING
 from clusterspec import extras, text
 from clusterspec.cli import check_result, checking, cluster, garbage, user_settings
 from clusterspec.cli.check import ALL
-from clusterspec.cli.checking import Check
+from clusterspec.cli.checking import ClusterCheck
 from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.inventory import Inventory
 from clusterspec.nightly.delivery import NotDelivered, Rejected
@@ -34,7 +34,7 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Progress
 from clusterspec.provisioning import credentials, kubeconfig
 from clusterspec.reports import console, store
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Scenario, Verdict
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.run_evaluation import evaluate_run
@@ -47,9 +47,9 @@ from clusterspec.verify.commit_statuses import Forge, State
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, VERIFIED, BaselineRun
 from clusterspec.verify.polling import Poller
-from clusterspec.verify.revision import History, Target
+from clusterspec.verify.revision import GitHistory, TargetCommit
 from clusterspec.verify.verdict import Verification
-from clusterspec.verify.watch import ClusterObservation, ClusterReader, Watch
+from clusterspec.verify.watch import ClusterObservation, ClusterReader, SettleWatcher
 from clusterspec.websites import promises
 
 if TYPE_CHECKING:
@@ -74,18 +74,18 @@ class _VerifyRequest:
 
     given: argparse.Namespace
     inventory: Inventory | None
-    history: History
-    target: Target | None
+    history: GitHistory
+    target: TargetCommit | None
     forge: Forge | None
 
     @classmethod
     def from_args(cls, args: argparse.Namespace) -> _VerifyRequest:
         if args.repository and not args.repository.is_dir():
             raise Failure(f"--repository {args.repository} is not a folder")
-        history = History(args.repository or Path.cwd())
+        history = GitHistory(args.repository or Path.cwd())
         if args.repository and not history.resolve_commit("HEAD"):
             raise Failure(f"--repository {args.repository} is not a Git checkout")
-        target = Target.from_revision(args.revision, history) if args.revision is not None else None
+        target = TargetCommit.from_revision(args.revision, history) if args.revision is not None else None
         forge = None if args.commit_status is None else Forge.from_url(args.commit_status, os.environ)
         if forge and target and not target.is_whole:
             raise Failure("--commit-status needs the full commit SHA, or a checkout that has it")
@@ -120,7 +120,9 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
     ca_file = (inventory and inventory.cluster.ca_file) or settings.ca_file
     with checking.prepare_check(args, ca_file) as (redactor, ca_bundle), garbage.reduce_collection():
         access = (
-            credentials.access(inventory) if inventory else kubeconfig.find(args.kubeconfig, args.context)
+            credentials.load_kube_context(inventory)
+            if inventory
+            else kubeconfig.find(args.kubeconfig, args.context)
         )
         if not inventory:
             labs.Guard(access).admit(LocalVantage("workstation"))  # before a commit status is set
@@ -132,7 +134,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
         notes = [*request.set_status(name, "pending", "waiting for the cluster to settle")]
         try:
             acme_ca_bundle = inventory.public_roots if inventory and not args.ca_file else None
-            check = Check(args, settings, access, redactor, acme_ca_bundle or ca_bundle)
+            check = ClusterCheck(args, settings, access, redactor, acme_ca_bundle or ca_bundle)
             verification, page = _verify_change(request, check)
         except BaseException as error:
             # The text of an error may name addresses of the cluster, and a repository may be public.
@@ -145,12 +147,12 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
     verification = verification.require_coverage(args.require_coverage)
     notes += request.set_status(name, _COMMIT_STATE_BY_VERDICT[verification.colour], verification.summary)
     if args.notify and inventory:
-        from clusterspec.verify.notifications import announce
+        from clusterspec.verify.notifications import send_result
 
         read_credential = partial(
-            credentials.secret, inventory, read_secret=partial(credentials.read_secret, check.api)
+            credentials.load_secret_value, inventory, read_secret=partial(credentials.read_secret, check.api)
         )
-        notes += announce(
+        notes += send_result(
             inventory,
             verification,
             "\n".join(_format_verification(verification, console.Style())),
@@ -176,12 +178,14 @@ def _format_verification(verification: Verification, style: console.Style) -> li
     parts = (verification.headline, verification.coverage.summary, verification.observed, verification.passes)
     verdict_details = "; ".join(filter(None, parts))
     verdict_line = [*style.paragraph(f"{verification.colour}: {verdict_details}", verification.colour, "")]
-    report_lines = console.lines(replace(verification, passes=verdict_details), style)[: -len(verdict_line)]
+    report_lines = console.format_digest(replace(verification, passes=verdict_details), style)[
+        : -len(verdict_line)
+    ]
     remarks = [line for remark in verification.remarks() for line in style.paragraph(remark, "", "")]
     return [*report_lines, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
-def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification, Path | None]:
+def _verify_change(request: _VerifyRequest, check: ClusterCheck) -> tuple[Verification, Path | None]:
     """Return the verdict and the HTML report of the last run on which it is based."""
     args = request.given
     try:
@@ -192,10 +196,12 @@ def _verify_change(request: _VerifyRequest, check: Check) -> tuple[Verification,
     _require_gitops(request, poller)
     baseline_run, command_error = _run_with_baseline(request, check) if args.passed else (None, "")
     target = request.target or (
-        None if baseline_run else Target.find_unfetched(delivery.sources(poller()), request.history)
+        None
+        if baseline_run
+        else TargetCommit.find_unfetched(delivery.list_sources(poller()), request.history)
     )
     baseline = Baseline(check.out, check.access.cluster_name, target, baseline_run)
-    watch = Watch(
+    watch = SettleWatcher(
         ClusterReader(poller, check.take_snapshot),
         target,
         baseline.compare,
@@ -237,7 +243,7 @@ def _preload_network_modules() -> None:
 
 
 def _evaluate_change(
-    request: _VerifyRequest, check: Check, evidence: verdict.Evidence, folder: Path
+    request: _VerifyRequest, check: ClusterCheck, evidence: verdict.Evidence, folder: Path
 ) -> tuple[Verification, Path | None]:
     """Run the network checks, save the run, and run the scenarios. ``folder`` is for temporary files."""
     args, observation = request.given, evidence.look
@@ -258,7 +264,7 @@ def _evaluate_change(
     )
     evidence = replace(
         evidence,
-        digests=[digest(recorded.run, recorded.judged)],
+        digests=[build_digest(recorded.run, recorded.judged)],
         scenarios=recorded.run.scenarios,
         scenario_advice=_advise_on_scenarios(request),
     )
@@ -286,7 +292,7 @@ def _evaluate_change(
         return verdict.decide(evidence), recorded.page
     evidence = replace(
         evidence,
-        digests=[*evidence.digests, digest(scenario_run.run, evaluate_run(scenario_run.run))],
+        digests=[*evidence.digests, build_digest(scenario_run.run, evaluate_run(scenario_run.run))],
         scenarios=(*evidence.scenarios, *scenario_run.run.scenarios),
         starts=ScenarioDependencies(comparison.now, scenario_run.run.settings, comparison.before).starts,
     )
@@ -301,7 +307,7 @@ def _advise_on_scenarios(request: _VerifyRequest) -> str:
 
 
 def _run_changed_cron_jobs(
-    args: argparse.Namespace, check: Check, observation: ClusterObservation
+    args: argparse.Namespace, check: ClusterCheck, observation: ClusterObservation
 ) -> list[Scenario]:
     """Run the changed CronJobs, unless the change is only partly applied."""
     from clusterspec.verify import cron_runs
@@ -318,7 +324,7 @@ def _may_differ(comparison: Comparison) -> bool:
 
 
 def _check_network(
-    request: _VerifyRequest, check: Check, observation: ClusterObservation, folder: Path
+    request: _VerifyRequest, check: ClusterCheck, observation: ClusterObservation, folder: Path
 ) -> tuple[tuple[Scenario, ...], TemporaryInventory | None]:
     """Run the website and alert checks, and discover a temporary inventory in parallel if one is needed."""
     from clusterspec.verify import websites
@@ -355,7 +361,7 @@ def _check_network(
 
 
 def _require_gitops(request: _VerifyRequest, poll: Poller) -> None:
-    if request.target is None or request.given.passed or delivery.sources(poll()):
+    if request.target is None or request.given.passed or delivery.list_sources(poll()):
         return
     reason = (
         f"; the kubeconfig user may not list {text.join_with_and(sorted(poll.forbidden))}"
@@ -368,7 +374,7 @@ def _require_gitops(request: _VerifyRequest, poll: Poller) -> None:
     )
 
 
-def _run_with_baseline(request: _VerifyRequest, check: Check) -> tuple[BaselineRun, str]:
+def _run_with_baseline(request: _VerifyRequest, check: ClusterCheck) -> tuple[BaselineRun, str]:
     """Record a baseline, then run the command. Return the baseline and the command's error, if any."""
     identity = (request.inventory.cluster.identity if request.inventory else None) or command.query_identity(
         check.access
@@ -378,7 +384,7 @@ def _run_with_baseline(request: _VerifyRequest, check: Check) -> tuple[BaselineR
         (*check.check_websites(snapshot), check.check_alerts(snapshot)) if request.given.network else ()
     )
     recorded = check.record(snapshot, fingerprint, network_scenarios, version=check.version())
-    earlier = BaselineRun(recorded.run, fingerprint, tuple(store.folders(check.out)))
+    earlier = BaselineRun(recorded.run, fingerprint, tuple(store.list_run_folders(check.out)))
     sys.stdout.flush()
     return earlier, command.run(request.given.passed, check.access, identity)
 
@@ -388,7 +394,7 @@ def _make_progress_printer() -> Progress:
     printed = set[str]()
 
     def progress(expected: str, observed: object, elapsed: float, within: float) -> None:  # noqa: ARG001
-        line = text.clean(text.first_line(str(observed)))
+        line = text.sanitize_text(text.first_line(str(observed)))
         if line not in printed:
             printed.add(line)
             print(f"{elapsed:4.0f} s  {line}", file=sys.stderr)

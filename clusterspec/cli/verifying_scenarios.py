@@ -24,7 +24,7 @@ from clusterspec.fixtures import events
 from clusterspec.fixtures.controller import RunController
 from clusterspec.inventory import Inventory
 from clusterspec.reports import store
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import NotJudged, Run, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner import concurrency
@@ -190,7 +190,7 @@ class _ProgressPlugin:
         return next((recorder.run for recorder in recorders if recorder), None)
 
     def _find_confirmed_problem(self, so_far: Run) -> str:
-        verification = verdict.compare(self._comparison, [digest(so_far, evaluate_run(so_far))], ())
+        verification = verdict.compare(self._comparison, [build_digest(so_far, evaluate_run(so_far))], ())
         return next((entry.cause.statement for entry in verification.problems if not entry.cause.suspect), "")
 
     def _stop(self) -> None:
@@ -205,6 +205,6 @@ class _ProgressPlugin:
     def _print_progress(self, line: str) -> None:
         self._last_print_time = time.monotonic()
         print(
-            f"{self._last_print_time - self._start_time:4.0f} s  {text.clean(text.first_line(line))}",
+            f"{self._last_print_time - self._start_time:4.0f} s  {text.sanitize_text(text.first_line(line))}",
             file=sys.stderr,
         )

@@ -1,9 +1,9 @@
 """``clusterspec report fleet --roadmap``: combine saved runs of all clusters and lab variants.
 
 The roadmap is the user's list of platform goals (`cluster.roadmap` in the inventory). The page shows the newest
-scenario results for each item. A `Source` is one saved run, labelled with the cluster or lab variant on which it ran.
-The lab is the local test cluster, and a variant is an alternative configuration of it. Stand-ins are the substitutes
-that the lab uses in place of production components.
+scenario results for each item. A `SourceRun` is one saved run, labelled with the cluster or lab variant on which it
+ran. The lab is the local test cluster, and a variant is an alternative configuration of it. Stand-ins are the
+substitutes that the lab uses in place of production components.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from clusterspec.provisioning.lab import stand_ins, variants
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import gitignore, store, whole_roadmap
 from clusterspec.reports.model import CHECK, Run
-from clusterspec.reports.whole_roadmap import Source
+from clusterspec.reports.whole_roadmap import SourceRun
 
 _END_TO_END_FOLDER = "proof"
 """The folder in which ``make proof-variants`` keeps the runs of each variant under its name."""
@@ -43,11 +43,11 @@ def write_roadmap(out: Path, more: Sequence[Path]) -> CommandResult:
         *(f"  red: {row.written.text}" for row in roadmap.rows if row.state == whole_roadmap.RED),
         *(f"  by {source.place} on {source.commit}: {source.run.id}" for source in roadmap.sources),
     ]
-    data = {**whole_roadmap.document(roadmap), "report": page}
-    return CommandResult("\n".join((*map(text.clean, lines), str(page))), data)
+    data = {**whole_roadmap.build_json_document(roadmap), "report": page}
+    return CommandResult("\n".join((*map(text.sanitize_text, lines), str(page))), data)
 
 
-def _load_sources(out: Path, extra_folders: Sequence[Path]) -> Iterator[Source]:
+def _load_sources(out: Path, extra_folders: Sequence[Path]) -> Iterator[SourceRun]:
     """Yield the runs, newest first. Skip fault-injection runs and `clusterspec check` runs.
 
     The latter have no roadmap.
@@ -67,14 +67,18 @@ def _find_run_folders(root: Path) -> list[Path]:
     return [file.parent.absolute() for file in root.rglob(store.RUN_FILE)]
 
 
-def _build_source(run: Run, folder: Path) -> Source:
+def _build_source(run: Run, folder: Path) -> SourceRun:
     if run.provider == "lab":
-        return Source(_format_label(run, _recorded_variants(run)), stand_ins.complete_run(run, None), folder)
+        return SourceRun(
+            _format_label(run, _recorded_variants(run)), stand_ins.classify_substitutes(run, None), folder
+        )
     detected = stand_ins.detect_attached_variants(run)
     if detected is None:
-        return Source(run.cluster, run, folder)
+        return SourceRun(run.cluster, run, folder)
     variant_names = detected or _infer_variant_from_path(folder)
-    return Source(_format_label(run, variant_names), stand_ins.complete_run(run, variant_names), folder)
+    return SourceRun(
+        _format_label(run, variant_names), stand_ins.classify_substitutes(run, variant_names), folder
+    )
 
 
 def _format_label(run: Run, variant_names: Sequence[str]) -> str:
@@ -87,7 +91,7 @@ def _recorded_variants(run: Run) -> list[str]:
 
 def _infer_variant_from_path(folder: Path) -> list[str]:
     """Infer the lab variant from a run path that contains proof/VARIANT. Return at most one name."""
-    known = variants.names()
+    known = variants.list_names()
     return [
         ancestor.name
         for ancestor in folder.parents

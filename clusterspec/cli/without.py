@@ -36,7 +36,7 @@ _LIMITATIONS_NOTE = (
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    parser = parsing.command(
+    parser = parsing.add_command(
         commands,
         "without",
         "show which workloads stop and which data is lost if the nodes with a label fail",
@@ -47,7 +47,7 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument("label", metavar="LABEL[=VALUE]", help="the label of the nodes that fail")
     parser.add_argument(
         "--snapshot",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="read a snapshot file instead of the cluster, as `clusterspec check` does",
     )
@@ -113,7 +113,7 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
         access = kubeconfig.find(args.kubeconfig, args.context)
         api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
         # Logs are read because only a backup's log shows that it skipped files.
-        snapshot = health.take(api, secrets="none")
+        snapshot = health.capture_snapshot(api, secrets="none")
     # A file without PVCs does not need to contain PersistentVolumes.
     required_kinds = (
         _REQUIRED_KINDS

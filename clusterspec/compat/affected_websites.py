@@ -10,17 +10,20 @@ from collections.abc import Sequence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress.hosts import published_hosts
 from clusterspec.health.settings.acceptance import Acceptance
-from clusterspec.probes.waiting import SILENT, Progress
+from clusterspec.probes.waiting import NO_PROGRESS, Progress
 from clusterspec.reports.model import Scenario
 from clusterspec.verify.watch import ClusterObservation
 from clusterspec.verify.websites import check_until_stable
 from clusterspec.websites import checking
-from clusterspec.websites.survey import Survey
-from clusterspec.websites.visitor import Visitor
+from clusterspec.websites.survey import WebsiteSurvey
+from clusterspec.websites.visitor import WebsiteClient
 
 
 def websites(
-    look: ClusterObservation, visitor: Visitor, accepted: Sequence[Acceptance], progress: Progress = SILENT
+    look: ClusterObservation,
+    visitor: WebsiteClient,
+    accepted: Sequence[Acceptance],
+    progress: Progress = NO_PROGRESS,
 ) -> tuple[Scenario, ...]:
     """Check the affected websites and return the scenario results, or nothing if no website is affected.
 
@@ -36,5 +39,7 @@ def websites(
     if not hosts:
         return ()
     return check_until_stable(
-        look, lambda: checking.check_websites(Survey(look.snapshot, visitor, hosts), accepted), progress
+        look,
+        lambda: checking.check_websites(WebsiteSurvey(look.snapshot, visitor, hosts), accepted),
+        progress,
     )

@@ -10,10 +10,10 @@ import posixpath
 import re
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.cluster import resources
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import get, maps, walk
+from clusterspec.repository.values import get, iter_mappings, walk_values
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -52,8 +52,8 @@ def ownership_hooks(repo: Repository) -> tuple[str, ...]:
         str(hook.get("id"))
         for document in repo.documents
         if document.file == ".pre-commit-config.yaml"
-        for source in maps(get(document.body, "repos"))
-        for hook in maps(source.get("hooks"))
+        for source in iter_mappings(get(document.body, "repos"))
+        for hook in iter_mappings(source.get("hooks"))
         if _OWNERSHIP.search(f"{hook.get('id')} {hook.get('name', '')}")
     )
 
@@ -67,7 +67,7 @@ def tailnet_keys(repo: Repository) -> dict[str, bool]:
         if any(_KEY.search(label) for label in block.labels[:1])
         or any(
             isinstance(value, str) and "preauthkeys" in value and _KEY.search(value)
-            for _, value in walk(block.body)
+            for _, value in walk_values(block.body)
         )
     }
 
@@ -81,9 +81,9 @@ def disabled_lint_rules(repo: Repository) -> tuple[str, ...] | None:
 def applied_folders(api: Api) -> tuple[str, ...]:
     """Return the paths of tofu-controller's Terraform objects that are Ready. Raises CannotObserve."""
     return tuple(
-        posixpath.normpath(part(item, "spec").get("path") or ".")
+        posixpath.normpath(get_mapping(item, "spec").get("path") or ".")
         for kind in resources.find_served_kinds(api, "Terraform.infra.contrib.fluxcd.io")
         for item in api.list("the Terraform objects", f"{kind.path}/{kind.plural}")
-        for condition in parts(item, "status", "conditions")
+        for condition in get_list(item, "status", "conditions")
         if (condition.get("type"), condition.get("status")) == ("Ready", "True")
     )

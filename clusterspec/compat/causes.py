@@ -85,7 +85,7 @@ class Candidate(Finding, metaclass=_CountingFindings):
     @classmethod
     def read(cls, cause: Cause) -> Candidate:
         """Build a candidate from a stored cause."""
-        finding = causes.finding_of(cause)
+        finding = causes.cause_to_finding(cause)
         return cls(
             **{attribute.name: getattr(finding, attribute.name) for attribute in fields(finding)},
             recorded=cause,
@@ -94,7 +94,7 @@ class Candidate(Finding, metaclass=_CountingFindings):
 
 def written(self: Finding) -> Cause:
     """Convert a finding to its stored form. Formerly `Candidate.written`."""
-    cause, stored_cause = causes.cause_of(self), getattr(self, "recorded", None)
+    cause, stored_cause = causes.finding_to_cause(self), getattr(self, "recorded", None)
     return (
         replace(cause, accepted=stored_cause.accepted, commit=stored_cause.commit, revert=stored_cause.revert)
         if stored_cause
@@ -104,7 +104,7 @@ def written(self: Finding) -> Cause:
 
 def _stored(key: str) -> property:
     """Return a property that reads the attribute `key` from a finding's stored form."""
-    return property(lambda finding: getattr(causes.cause_of(finding), key))
+    return property(lambda finding: getattr(causes.finding_to_cause(finding), key))
 
 
 # Removed attributes of `Finding`.
@@ -112,17 +112,17 @@ subject = property(lambda finding: finding.object)
 name, statement, headline = _stored("name"), _stored("statement"), _stored("headline")
 accepted, commit, revert = _stored("accepted"), _stored("commit"), _stored("revert")
 recorded = property(
-    lambda finding: getattr(finding, "__dict__", {}).get("recorded") or causes.cause_of(finding)
+    lambda finding: getattr(finding, "__dict__", {}).get("recorded") or causes.finding_to_cause(finding)
 )
 # Removed attributes of `Link`.
 name_of_link = property(lambda link: str(link.subject))
-detail_of_link = property(lambda link: causes.hop_of(link).detail)
-read_link = staticmethod(causes.link_of)
+detail_of_link = property(lambda link: causes.link_to_hop(link).detail)
+read_link = staticmethod(causes.hop_to_link)
 
 
 def written_link(self: Link) -> Any:
     """Convert a link to its stored form. Formerly `Link.written`."""
-    return causes.hop_of(self)
+    return causes.link_to_hop(self)
 
 
 def written_ref(ref: Ref) -> str:
@@ -139,7 +139,7 @@ def _read(value: Any) -> Any:
     """Convert a stored cause, or a sequence of them, to findings. Return other values unchanged."""
     if isinstance(value, list | tuple) and any(isinstance(element, Cause) for element in value):  # pyright: ignore[reportUnknownVariableType]
         return tuple(map(_read, value))  # pyright: ignore[reportUnknownArgumentType]
-    return causes.finding_of(value) if isinstance(value, Cause) else value  # pyright: ignore[reportUnknownVariableType]
+    return causes.cause_to_finding(value) if isinstance(value, Cause) else value  # pyright: ignore[reportUnknownVariableType]
 
 
 def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = tuple) -> Callable[..., Any]:
@@ -147,33 +147,33 @@ def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = t
 
     def call(*given: Any, **named: Any) -> Any:
         findings = function(*map(_read, given), **{key: _read(value) for key, value in named.items()})
-        return result(map(causes.cause_of, findings))
+        return result(map(causes.finding_to_cause, findings))
 
     return call
 
 
 # Old names of root cause analysis functions. Each calls its replacement and returns stored causes.
 handed = _in_stored_form(arbitration.get_failing_findings)
-traced = _in_stored_form(walk.trace)
-apart = _in_stored_form(walk.other_problems)
+traced = _in_stored_form(walk.find_root_causes)
+apart = _in_stored_form(walk.list_unrelated_problems)
 in_the_objects = _in_stored_form(requests.find_object_causes, list)
 at_the_entrance = _in_stored_form(requests.find_gateway_causes, list)
-suspects = _in_stored_form(requests.suspects, list)
+suspects = _in_stored_form(requests.find_possible_causes, list)
 
 
 def diagnosis(self: Any, scenario: Any, slugs: Any, settings: Any) -> list[Cause]:
     """Return a scenario's known issues as stored causes. Formerly `Naming.diagnosis`."""
-    return [*map(causes.cause_of, self.issues(scenario, slugs, settings))]
+    return [*map(causes.finding_to_cause, self.issues(scenario, slugs, settings))]
 
 
 def of_known_issue(self: Any, evidence: Any, settings: Any) -> tuple[Cause, ...]:
     """Return a known issue's findings as stored causes. Formerly `KnownIssue.causes`."""
-    return tuple(map(causes.cause_of, self.findings(evidence, settings)))
+    return tuple(map(causes.finding_to_cause, self.findings(evidence, settings)))
 
 
 def with_paths(handed: Iterable[Cause], snapshot: Any) -> tuple[Cause, ...]:
     """Add dependency paths to the stored causes in `handed`. Formerly `walk.located`."""
-    return _in_stored_form(walk.with_paths)(tuple(handed), snapshot)
+    return _in_stored_form(walk.add_dependency_paths)(tuple(handed), snapshot)
 
 
 def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any) -> tuple[Cause, ...]:
@@ -194,10 +194,12 @@ def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any)
 
 def located(cause: Cause, failure: Any, *behind: Ref, connected: bool = True) -> Cause:
     """Add the request path to a stored cause. Formerly `websites.causes.located`."""
-    return causes.cause_of(requests.attach_request_path(_read(cause), failure, *behind, connected=connected))
+    return causes.finding_to_cause(
+        requests.attach_request_path(_read(cause), failure, *behind, connected=connected)
+    )
 
 
 def cause_of(rule: Rule, subject: object, message: str, *evidence: str, warning: bool = False) -> Cause:
     """Build a stored cause from a rule. Formerly `websites.outcome.cause_of`."""
     level = "warning" if warning else None
-    return causes.cause_of(Finding.of(rule, Ref.read(str(subject)), message, *evidence, level=level))
+    return causes.finding_to_cause(Finding.of(rule, Ref.read(str(subject)), message, *evidence, level=level))

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from clusterspec.cli.output import Status
 from clusterspec.findings.finding import Finding
 from clusterspec.reports import console
-from clusterspec.reports.causes import cause_of
-from clusterspec.reports.digest import Entry
+from clusterspec.reports.causes import finding_to_cause
+from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import Cause
 
 # The word that was printed for each exit status.
@@ -26,5 +26,5 @@ def of_causes(causes: Sequence[Cause | Finding], shown: set[tuple[str, str]]) ->
         if (cause.object, cause.reason) not in shown:
             shown.add((cause.object, cause.reason))
             yield from console.format_problem(
-                Entry(cause if isinstance(cause, Cause) else cause_of(cause), ())
+                DigestEntry(cause if isinstance(cause, Cause) else finding_to_cause(cause), ())
             )

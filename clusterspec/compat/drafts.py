@@ -15,11 +15,11 @@ from typing import TYPE_CHECKING, Any
 from clusterspec import text
 from clusterspec.discovery import cluster
 from clusterspec.discovery import survey as surveys
-from clusterspec.discovery.draft import Sources
+from clusterspec.discovery.draft import DiscoverySources
 from clusterspec.discovery.scope import find_permitted_scope
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.fields import namespace_of
-from clusterspec.kube.objects import EVERYWHERE, Objects
+from clusterspec.kube.objects import ALL_NAMESPACES, Objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.reports import store
 from clusterspec.reports.recorder import Recorder
@@ -74,7 +74,7 @@ class Reading(cluster.Cluster):
             for plural, kind in kind_by_plural.items()
             for item in objects[plural]
         )
-        complete = dict.fromkeys(kind_by_plural.values(), (EVERYWHERE,))
+        complete = dict.fromkeys(kind_by_plural.values(), (ALL_NAMESPACES,))
         snapshot = Objects(items, datetime.now(UTC), complete, unread=unread)
         super().__init__(snapshot, server, version, identity, groups, secrets or {})
         vars(self).update(objects=objects, unread=snapshot.unread)
@@ -104,7 +104,7 @@ def read(api: Api, kinds: Iterable[str] = KINDS, *, secrets: bool = True) -> Rea
     )
 
 
-def survey(sources: Sources, namespace: str = "", *, network: bool = False) -> surveys.Survey:
+def survey(sources: DiscoverySources, namespace: str = "", *, network: bool = False) -> surveys.Survey:
     """Discover the cluster's components, as far as the user's permissions allow."""
     api = Api(sources.kubeconfig, sources.workstation)
     namespace, notes = find_permitted_scope(api, sources.kubeconfig, namespace)
@@ -121,6 +121,6 @@ def add(self: Any, folder: Path, asked: Sequence[Scenario]) -> None:
 
     This function was a method of `Check`, so `self` is a `Check`.
     """
-    run, now = store.load(folder), text.timestamp(datetime.now(UTC))
+    run, now = store.load(folder), text.format_timestamp(datetime.now(UTC))
     scenarios = (*run.scenarios, *(replace(scenario, started=now) for scenario in asked))
     Recorder(folder.parent.parent, self._redactor).whole_run(replace(run, scenarios=scenarios, finished=now))

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import argparse
 
-from clusterspec.cli.output import Handler, Status, run_and_print
+from clusterspec.cli.output import CommandHandler, Status, run_and_print
 
 
-def formerly(handler: Handler, given: argparse.Namespace) -> int:
+def formerly(handler: CommandHandler, given: argparse.Namespace) -> int:
     """Run a command, print its result and return the exit code that earlier releases used.
 
     `given` holds the parsed command-line arguments. Every error except an interruption gives exit code 1.

@@ -5,7 +5,7 @@ arguments, the ``[signatures]`` section of ``former.toml`` routes the call to a 
 
 Most arguments are fixtures. `record` saves an observed value for the report and returns the value. `eventually`
 polls until a condition holds. A `Vantage` is a machine or pod from which requests and commands are run. The helper
-`existing` requires a collection to be non-empty and returns it.
+`require_any` requires a collection to be non-empty and returns it.
 """
 
 # ruff: noqa: S101 - steps assert
@@ -32,17 +32,17 @@ from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import traffic
 from clusterspec.probes.oidc.relying_party import SignedIn
-from clusterspec.probes.oidc.signin import REDIRECT_URI, Denied
+from clusterspec.probes.oidc.signin import REASON_REDIRECT_URI, Denied
 from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web.http import Response
 from clusterspec.repository.repository import Repository
-from clusterspec.steps.vocabulary.persistent_auth import sealing_pair
+from clusterspec.steps.vocabulary.persistent_auth import read_sealing_pair
 from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, Pushed
-from clusterspec.steps.vocabulary.record import Recorder, existing
-from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
-from clusterspec.steps.wiring import At, CredentialFile, Wait
+from clusterspec.steps.vocabulary.record import Recorder, require_any
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn
+from clusterspec.steps.wiring import CredentialFile, GetNodeVantage, Wait
 
 _REPOSITORY = "the repository"
 _CENTURY_DAYS = 36500
@@ -64,7 +64,7 @@ def compute_remaining_time(self: Any, minutes: int, hold: float = 0.0) -> Timeou
 
 
 def push_as_new_user(
-    relying_party: GetParty, people: Any, sign_in: SignIn, new_repository: object, record: Recorder
+    relying_party: GetSsoApplication, people: Any, sign_in: SignIn, new_repository: object, record: Recorder
 ) -> Pushed:
     """Push a commit as a user that `people` creates."""
     users = SimpleNamespace(new_user=people.make)
@@ -84,7 +84,7 @@ def assert_no_account(gitea_data: GiteaData, pushed: Pushed, record: Recorder) -
 
 
 def sign_in_to_gitea(
-    relying_party: GetParty, sign_in: SignIn, person: Any, pushed: Pushed, record: Recorder
+    relying_party: GetSsoApplication, sign_in: SignIn, person: Any, pushed: Pushed, record: Recorder
 ) -> object:
     """Sign in as `person`, and return the session."""
     attempt = sign_in(relying_party("Gitea"), person)
@@ -107,7 +107,7 @@ def assert_redirect_uris_rejected(answers: Mapping[str, object]) -> None:
     """Assert that every login was denied because of its redirect URI."""
     for alteration, answer in answers.items():
         assert isinstance(answer, Denied), f"{alteration}: {answer}"
-        assert answer.why == REDIRECT_URI, f"{alteration}: {answer}"
+        assert answer.why == REASON_REDIRECT_URI, f"{alteration}: {answer}"
 
 
 def assert_signed_out(signed_out: object) -> None:
@@ -142,7 +142,7 @@ def list_hypervisor_volumes(workstation: Vantage, inventory: Planned, record: Re
     volumes = planned.read_command_output(
         workstation, inventory.rebuild.residue["volumes"], inventory.rebuild.root
     )
-    return existing("volume on the hypervisor", record("the volumes on the hypervisor", volumes))
+    return require_any("volume on the hypervisor", record("the volumes on the hypervisor", volumes))
 
 
 def assert_no_orphaned_disk(api: Api, record: Recorder, disks: Sequence[str]) -> None:
@@ -155,7 +155,7 @@ def assert_no_orphaned_disk(api: Api, record: Recorder, disks: Sequence[str]) ->
 def list_key_blocks(checkout: Repository, record: Recorder) -> object:
     """Map each Terraform block that creates a tailnet auth key to whether it runs in every plan."""
     blocks = record("whether each runs in every plan", automation.tailnet_keys(checkout), _REPOSITORY)
-    return existing("block that creates a key for the tailnet", blocks)
+    return require_any("block that creates a key for the tailnet", blocks)
 
 
 def assert_keys_on_demand(keys: Mapping[str, bool]) -> None:
@@ -186,7 +186,7 @@ def assert_service_responds(
     declared = inventory.services.get(name)
     host = (declared.host if declared else None) or f"{name}.{inventory.cluster.domain}"
     response = record(
-        f"https://{host}", planned.product(internet, host, service, acme.chosen.roots), internet
+        f"https://{host}", planned.probe_product(internet, host, service, acme.chosen.roots), internet
     )
     assert isinstance(response, planned.Answered), f"{host}: {response}"
     assert response.itself, f"{host}: {response}"
@@ -199,10 +199,14 @@ def assert_span_accepted(reply: object, record: Recorder) -> None:
     assert reply.status == HTTPStatus.OK, str(reply)
 
 
-def assert_recent_snapshot(api: Api, at_node: At, record: Recorder, job: tuple[str, str], hours: int) -> None:
+def assert_recent_snapshot(
+    api: Api, at_node: GetNodeVantage, record: Recorder, job: tuple[str, str], hours: int
+) -> None:
     """Assert that the backup job's host directory, if it has one, contains a recent snapshot."""
-    folder = record(f"the folder of {job}", backups.folder(api, *job))
-    snapshots = record("the snapshots", folder and backups.snapshots_on(at_node(folder.node), folder.path))
+    folder = record(f"the folder of {job}", backups.find_snapshot_dir(api, *job))
+    snapshots = record(
+        "the snapshots", folder and backups.list_snapshots_on_node(at_node(folder.node), folder.path)
+    )
     oldest = datetime.now(UTC) - timedelta(hours=hours)
     assert snapshots is None or any(snapshot.size and snapshot.taken >= oldest for snapshot in snapshots), (
         f"{job} has no snapshot from the last {hours} hours"
@@ -218,6 +222,6 @@ def assert_secrets_complete(api: Api, record: Recorder) -> None:
 
 def assert_sealing_pair_unchanged(credential: CredentialFile, pair_before: object, record: Recorder) -> None:
     """Assert that the Sealed Secrets key pair still equals `pair_before`."""
-    assert record("the sealing key pair", sealing_pair(credential)) == pair_before, (
+    assert record("the sealing key pair", read_sealing_pair(credential)) == pair_before, (
         "the sealing key pair changed"
     )

@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
-from clusterspec.probes.oidc.relying_party import OK, basic
+from clusterspec.probes.oidc.relying_party import OK, basic_auth_header
 
 if TYPE_CHECKING:
     from clusterspec.fixtures.rebuilt_data import GiteaData
@@ -25,7 +25,13 @@ def create_again(self: GiteaData, username: str) -> Person:
     """
     person, gitea = self.people.make(username=username), self.accounts.administration("gitea")
     linked = {"login_name": self.people.subject(person)}
-    gitea.call("PATCH", f"/api/v1/admin/users/{quote(username)}", linked, basic(gitea.access), expected=(OK,))
+    gitea.call(
+        "PATCH",
+        f"/api/v1/admin/users/{quote(username)}",
+        linked,
+        basic_auth_header(gitea.access),
+        expected=(OK,),
+    )
     return person
 
 

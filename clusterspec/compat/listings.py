@@ -14,19 +14,19 @@ from datetime import UTC, datetime
 from typing import Any
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.order import deduplicate_findings, sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
 from clusterspec.health.access import grants
 from clusterspec.health.scenarios.definitions import scenario_of
-from clusterspec.health.scenarios.selection import of_scenario
+from clusterspec.health.scenarios.selection import select_findings
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.snapshots.files import of_objects
+from clusterspec.health.snapshots.files import snapshot_from_objects
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import objects
-from clusterspec.kube.fields import is_ours, place
-from clusterspec.kube.objects import EVERYWHERE
+from clusterspec.kube.fields import is_ours, namespace_and_name
+from clusterspec.kube.objects import ALL_NAMESPACES
 from clusterspec.probes.capacity import space
 from clusterspec.probes.capacity.levels import Level
 from clusterspec.probes.cluster import rights, snapshots
@@ -48,8 +48,8 @@ class Objects(objects.Objects, ABC):
         if kind not in self.complete:
             for item in self._listed(kind):
                 if not is_ours(item):
-                    self._add(Ref(kind, *place(item)), {**item, "kind": kind})
-            self.complete[kind] = frozenset({EVERYWHERE})
+                    self._add(Ref(kind, *namespace_and_name(item)), {**item, "kind": kind})
+            self.complete[kind] = frozenset({ALL_NAMESPACES})
         return super().of(kind, namespace)
 
     def get(self, kind: str, namespace: str = "", name: str = "") -> Any:  # pyright: ignore[reportIncompatibleMethodOverride]
@@ -79,10 +79,10 @@ class Listing(Objects):
 
         Use this method for kinds that are fetched only when another object refers to them.
         """
-        rights.need(*snapshots.get_list_permissions(*kinds))
+        rights.record_permissions(*snapshots.get_list_permissions(*kinds))
 
     def _listed(self, kind: str) -> Iterable[JsonObject]:
-        return snapshots.take(self.api, kind).all(kind)
+        return snapshots.take_snapshot(self.api, kind).all(kind)
 
 
 class SnapshotObjects(Objects):
@@ -98,7 +98,7 @@ class SnapshotObjects(Objects):
 
 def called(item: JsonObject) -> Ref:
     """Return the reference that identifies an object in findings."""
-    return Ref(item["kind"], *place(item))
+    return Ref(item["kind"], *namespace_and_name(item))
 
 
 def snapshot_for(listing: Listing, check: Check, templates: Iterable[Template] | None = None) -> Snapshot:
@@ -114,12 +114,14 @@ def snapshot_for(listing: Listing, check: Check, templates: Iterable[Template] |
         items = [item for kind in kinds if kind not in scenario.kinds for item in listing.all(kind)]
         items += (template.item for template in templates)
     versioned = ({"apiVersion": api_version(item["kind"]), **item} for item in items)
-    return of_objects(versioned, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, (EVERYWHERE,)))
+    return snapshot_from_objects(
+        versioned, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, (ALL_NAMESPACES,))
+    )
 
 
 def stated(defects: Iterable[Finding]) -> list[Finding]:
     """Return the findings sorted and without duplicates."""
-    return in_order(distinct(defects))
+    return sort_findings(deduplicate_findings(defects))
 
 
 def unschedulable(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
@@ -134,27 +136,27 @@ def lost_with_one_node(listing: Listing, templates: Sequence[Template]) -> list[
 
 def missing_objects(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
     """Find missing ConfigMaps, keys, ServiceAccounts, PVCs, classes and Services. Reads no Secret."""
-    return stated(of_scenario(snapshot_for(listing, "next-pods", templates), "next-pods"))
+    return stated(select_findings(snapshot_for(listing, "next-pods", templates), "next-pods"))
 
 
 def missing_secrets(listing: Listing, templates: Iterable[Template]) -> list[Finding]:
     """Find missing Secrets and Secret keys, including image pull Secrets."""
-    return stated(of_scenario(snapshot_for(listing, "next-secrets", templates), "next-secrets"))
+    return stated(select_findings(snapshot_for(listing, "next-secrets", templates), "next-secrets"))
 
 
 def without_controller(listing: Listing) -> list[Finding]:
     """Find long-running pods that no controller would recreate."""
-    return stated(of_scenario(snapshot_for(listing, "controllers"), "controllers"))
+    return stated(select_findings(snapshot_for(listing, "controllers"), "controllers"))
 
 
 def without_renewal(listing: Listing) -> Iterator[Finding]:
     """Find cert-manager Secrets that are in use but are managed by no Certificate, or by more than one."""
-    yield from stated(of_scenario(snapshot_for(listing, "renewal"), "renewal"))
+    yield from stated(select_findings(snapshot_for(listing, "renewal"), "renewal"))
 
 
 def webhooks_in_their_own_way(listing: Listing) -> list[Finding]:
     """Find admission webhooks that must admit their own pods, and so cannot recover if all pods are lost."""
-    return stated(of_scenario(snapshot_for(listing, "webhooks"), "webhooks"))
+    return stated(select_findings(snapshot_for(listing, "webhooks"), "webhooks"))
 
 
 def bindings(listing: Listing) -> list[JsonObject]:

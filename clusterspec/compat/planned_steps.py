@@ -38,8 +38,8 @@ from clusterspec.probes.workloads.products import Running
 from clusterspec.repository.repository import Repository
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.names import Names, has_only_address
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.names import NameServers, has_only_address
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import (
     CONDITION_NOT_MET,
     NONE_EXISTS,
@@ -48,8 +48,8 @@ from clusterspec.steps.vocabulary.rules import (
     UNEXPECTED_DNS_ANSWER,
     ZONE_NOT_TRANSFERRED,
 )
-from clusterspec.steps.vocabulary.subjects import CLUSTER, first, first_named
-from clusterspec.steps.wiring import At, InPod
+from clusterspec.steps.vocabulary.subjects import CLUSTER, first_name_ref, first_object_ref
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage
 
 OK = 200
 # The source that the report shows for values read from the Git repository.
@@ -58,7 +58,7 @@ REPOSITORY = Ref("Repository", "", "")
 FILE = "/shared/file"
 
 
-def vps_accepts_updates(pod_on: At, inventory: Planned, record: Recorder) -> None:
+def vps_accepts_updates(pod_on: GetNodeVantage, inventory: Planned, record: Recorder) -> None:
     """Assert that a pod can reach the PowerDNS API of the VPS at its tailnet (VPN) address."""
     pod, address = pod_on(inventory.workers[0].name), inventory.address_of("vps", "tailnet_address")
     outcome = record("the API of the VPS' name server", tcp.connect(pod, address, API_PORT, timeout=3.0), pod)
@@ -67,7 +67,7 @@ def vps_accepts_updates(pod_on: At, inventory: Planned, record: Recorder) -> Non
 
 
 def parent_zone_has_the_address(
-    internet: Vantage, inventory: Planned, names: Names, record: Recorder
+    internet: Vantage, inventory: Planned, names: NameServers, record: Recorder
 ) -> None:
     """Assert that the parent zone's name server resolves the test website to the address of the VPS."""
     server, host = _parent(inventory), inventory.services["test-app"].host or names.domain
@@ -78,21 +78,23 @@ def parent_zone_has_the_address(
         assert has_only_address(answer, names.vps), str(answer)
 
 
-def refresh_is_short(names: Names, record: Recorder, least: int, most: int) -> None:
+def refresh_is_short(names: NameServers, record: Recorder, least: int, most: int) -> None:
     """Assert that the SOA refresh interval on the VPS is between `least` and `most` minutes."""
     soa = record("the SOA at the VPS", names.soa(names.at_vps), names.internet)
     with blaming(NOT_YET_BUILT, names.zone):
         assert least * 60 <= soa.refresh <= most * 60, str(soa)
 
 
-def is_the_primary(api: Api, names: Names, record: Recorder, running: tuple[Running, ...]) -> None:
+def is_the_primary(api: Api, names: NameServers, record: Recorder, running: tuple[Running, ...]) -> None:
     """Assert that one of the `running` pods is the primary name server behind the DNS VIP."""
-    pod = record("the pod behind the DNS VIP", powerdns.pod(api, running[0].namespace, names.primary))
+    pod = record(
+        "the pod behind the DNS VIP", powerdns.find_ready_pod(api, running[0].namespace, names.primary)
+    )
     with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
         assert pod.name in {pod.name for pod in running}, str(pod)
 
 
-def serials_agree(names: Names, record: Recorder) -> None:
+def serials_agree(names: NameServers, record: Recorder) -> None:
     """Assert that the VPS and the primary name server report the same SOA serial."""
     serials = record("the serials", [names.soa(names.at_primary).serial, names.soa(names.at_vps).serial])
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
@@ -119,7 +121,7 @@ def has_extension(
     }
     with blaming(
         NOT_YET_BUILT,
-        first_named(
+        first_name_ref(
             "Node", (name for name in extensions_by_node if extension not in extensions_by_node[name])
         ),
     ):
@@ -133,7 +135,7 @@ def has_extension(
 def runs_headscale(vps: Vantage, record: Recorder) -> None:
     """Assert that Headscale is running on the VPS."""
     with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
-        assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
+        assert record("Headscale runs", "headscale" in listening.list_running_programs(vps), vps), (
             "the VPS runs no Headscale"
         )
 
@@ -167,7 +169,7 @@ def _listed(answer: Response | NetworkFailure) -> str | None:
 
 def folders_that_declare(checkout: Repository, record: Recorder, resource: str) -> tuple[str, ...]:
     """Return the directories that declare a Terraform resource of this type. At least one must exist."""
-    return existing(resource, record("the folders", automation.declaring(checkout, resource), FROM))
+    return require_any(resource, record("the folders", automation.declaring(checkout, resource), FROM))
 
 
 def folders_are_applied(api: Api, record: Recorder, folders: tuple[str, ...]) -> None:
@@ -216,7 +218,7 @@ def _same(inside: object, outside: object) -> bool:
 
 def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
     """Return the first StorageClass with an NFS provisioner, and fail if there is none."""
-    storage_classes = record("the StorageClasses", storage.classes(api))
+    storage_classes = record("the StorageClasses", storage.list_storage_classes(api))
     with blaming(
         NONE_EXISTS, Ref("StorageClass", "", ""), "Install an NFS provisioner, with a StorageClass."
     ):
@@ -226,7 +228,7 @@ def nfs_storage_class(api: Api, record: Recorder) -> StorageClass:
     return next(storage_class for storage_class in storage_classes if "nfs" in storage_class.provisioner)
 
 
-def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) -> None:
+def write_file(in_pod: GetPodVantage, inventory: Planned, sharers: Mapping[str, Pod]) -> None:
     """Write a file to the shared volume from the first worker's pod. `sharers` maps node names to pods."""
     pod = sharers[inventory.workers[0].name]
     process = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {pod.namespace} > {FILE}"])
@@ -234,7 +236,9 @@ def write_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod]) ->
         assert process.returncode == 0, process
 
 
-def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], record: Recorder) -> None:
+def read_file(
+    in_pod: GetPodVantage, inventory: Planned, sharers: Mapping[str, Pod], record: Recorder
+) -> None:
     """Assert that the second worker's pod reads the content that `write_file` wrote."""
     pod = sharers[inventory.workers[1].name]
     process = record(
@@ -247,20 +251,22 @@ def read_file(in_pod: InPod, inventory: Planned, sharers: Mapping[str, Pod], rec
 def has_graphics(running: tuple[Running, ...]) -> None:
     """Assert that each running pod has a GPU."""
     lacking = [pod for pod in running if not pod.graphics]
-    with blaming(NOT_YET_BUILT, first("Pod", lacking)):
+    with blaming(NOT_YET_BUILT, first_object_ref("Pod", lacking)):
         assert [str(pod) for pod in lacking] == []
 
 
 def also_runs(running: tuple[Running, ...], product: str) -> None:
     """Assert that each running pod also runs the application `product`."""
     lacking = [pod for pod in running if not pod.runs(product)]
-    with blaming(NOT_YET_BUILT, first("Pod", lacking)):
+    with blaming(NOT_YET_BUILT, first_object_ref("Pod", lacking)):
         assert [str(pod) for pod in lacking] == []
 
 
 def objects_are_ready(api: Api, record: Recorder, kind: str) -> None:
     """Assert that at least one object of this kind exists, and that all such objects are Ready."""
-    instances = existing(kind, record(f"the objects of the kind {kind}", resources.list_resources(api, kind)))
+    instances = require_any(
+        kind, record(f"the objects of the kind {kind}", resources.list_resources(api, kind))
+    )
     unready = [resource for resource in instances if not resource.meets("Ready")]
-    with blaming(CONDITION_NOT_MET, first_named(kind, (resource.name for resource in unready))):
+    with blaming(CONDITION_NOT_MET, first_name_ref(kind, (resource.name for resource in unready))):
         assert [str(resource) for resource in unready] == []

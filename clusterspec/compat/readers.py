@@ -10,7 +10,7 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 def applied(entry: str) -> tuple[str, str, str, str]:
     """Parse an id from a Flux Kustomization's ``status.inventory`` into kind, group, namespace and name."""
-    parsed_entry = flux.inventory_entry(entry)
+    parsed_entry = flux.parse_inventory_entry(entry)
     return parsed_entry.kind, parsed_entry.group, parsed_entry.namespace, parsed_entry.name
 
 

@@ -42,7 +42,7 @@ def _rule(given: Rule | str) -> Rule:
     """Convert a reason string to the catalogue's rule of that exact name, or else to a new, empty rule."""
     if isinstance(given, Rule):
         return given
-    declared_rule = catalogue.rule_of(given)
+    declared_rule = catalogue.find_rule(given)
     return declared_rule if declared_rule and declared_rule.reason == given else Rule(given, "", "")
 
 
@@ -53,7 +53,7 @@ def rules_about_objects() -> Mapping[str, Rule]:
 
 def topics_about_objects() -> Mapping[str, tuple[Rule, ...]]:
     """Return the snapshot rules by topic. Formerly ``health.catalogue.by_topic``."""
-    return catalogue.by_topic(catalogue.SNAPSHOT_PACKAGES)
+    return catalogue.group_rules_by_topic(catalogue.SNAPSHOT_PACKAGES)
 
 
 def reasons_about_objects() -> list[str]:

@@ -20,7 +20,7 @@ from clusterspec.steps.networking.rules import INGRESS_VIP_NOT_REACHED, VIP_NOT_
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import Names
+from clusterspec.steps.vocabulary.names import NameServers
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Target
 
@@ -30,15 +30,15 @@ VANTAGES = {"the operator's workstation": "workstation", "the VPS": "vps"}
 
 
 @then("the DNS VIP accepts connections from the VPS on port 53, but not on the API's port")
-def api_is_not_at_vip(vps: Vantage, names: Names, record: Recorder) -> None:
+def api_is_not_at_vip(vps: Vantage, names: NameServers, record: Recorder) -> None:
     connections = {port: tcp.connect(vps, names.primary, port) for port in (DNS_PORT, powerdns.API_PORT)}
-    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+    with blaming(ZONE_NOT_SERVED, subjects.host_ref(names.primary)):
         assert isinstance(record("connections to the DNS VIP", connections, vps)[DNS_PORT], Connected), (
             f"port {DNS_PORT}: {connections[DNS_PORT]}"
         )
     # If no Service exposes the port, the node refuses the connection, drops the packet or reports the VIP
     # unreachable.
-    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host_ref(names.primary)):
         assert isinstance(connections[powerdns.API_PORT], Refused | TimedOut | Unreachable), (
             f"the API's port: {connections[powerdns.API_PORT]}"
         )
@@ -48,7 +48,7 @@ def api_is_not_at_vip(vps: Vantage, names: Names, record: Recorder) -> None:
 def vip_accepts_connections(target: Target, inventory: Planned, record: Recorder, place: str) -> None:
     vantage = target.vantages[VANTAGES[place]]
     connections = {port: tcp.connect(vantage, str(inventory.vips.ingress), port) for port in PORTS}
-    with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(inventory.vips.ingress)):
+    with blaming(INGRESS_VIP_NOT_REACHED, subjects.host_ref(inventory.vips.ingress)):
         assert not [
             outcome
             for outcome in record("the ingress VIP", connections, vantage).values()
@@ -59,5 +59,5 @@ def vip_accepts_connections(target: Target, inventory: Planned, record: Recorder
 @then("the API VIP accepts its connection")
 def vps_reaches_vip(vps: Vantage, inventory: Planned, record: Recorder) -> None:
     outcome = record("a connection to the API VIP", tcp.connect(vps, str(inventory.vips.api), API_PORT), vps)
-    with blaming(VIP_NOT_REACHED, subjects.host(inventory.vips.api)):
+    with blaming(VIP_NOT_REACHED, subjects.host_ref(inventory.vips.api)):
         assert isinstance(outcome, Connected), f"the connection from the VPS to the API VIP failed: {outcome}"

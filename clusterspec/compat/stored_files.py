@@ -26,9 +26,9 @@ def require(document: Mapping[str, Any], newest: int) -> None:
 
 def readable(file: Path, document: Mapping[str, Any], newest: int) -> None:
     """Raise `UserError` if `document`, the parsed content of `file`, has a version later than `newest`."""
-    from clusterspec.inventory.problem import refusing_unreadable  # noqa: PLC0415 - `repository` needs no inventory
+    from clusterspec.inventory.problem import reject_unreadable_files  # noqa: PLC0415 - `repository` needs no inventory
 
-    with refusing_unreadable():
+    with reject_unreadable_files():
         _format(newest).current(document, file)
 
 

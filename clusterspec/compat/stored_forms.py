@@ -10,14 +10,18 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from clusterspec.reports.causes import finding_of, link_of
+from clusterspec.reports.causes import cause_to_finding, hop_to_link
 from clusterspec.reports.model import Cause, Hop
 
 
 def _typed(value: Any) -> Any:
     """Convert a `Cause` to a `Finding` and a `Hop` to a `Link`. Return other values unchanged."""
     return (
-        finding_of(value) if isinstance(value, Cause) else link_of(value) if isinstance(value, Hop) else value
+        cause_to_finding(value)
+        if isinstance(value, Cause)
+        else hop_to_link(value)
+        if isinstance(value, Hop)
+        else value
     )
 
 

@@ -5,6 +5,8 @@ It maps each Talos health check to the rule name (reason) and the remediation ad
 
 from __future__ import annotations
 
-from clusterspec.probes.nodes.talos_health import ADVICE, RULES
+from clusterspec.probes.nodes.talos_health import ADVICE_BY_RULE, RULE_BY_CHECK
 
-CHECKS = {check: (rule.reason, ADVICE.get(rule, rule.remediation)) for check, rule in RULES.items()}
+CHECKS = {
+    check: (rule.reason, ADVICE_BY_RULE.get(rule, rule.remediation)) for check, rule in RULE_BY_CHECK.items()
+}

@@ -7,8 +7,8 @@ values that a scenario observed (facts) and the snapshots of the platform that w
 underlying issue, such as lost etcd quorum, makes nodes and pods fail and takes precedence over other matches.
 
 An issue's breadth says how specifically it applies to a scenario: 0 for the scenario itself, 1 for its feature,
-`CHAPTER` for its category, `ANY_SCENARIO` for all scenarios, and `NONE` if it does not apply. `relation` maps each
-slug to the scenarios that fail when the issue is deliberately injected as a fault.
+`BREADTH_CATEGORY` for its category, `BREADTH_ANY_SCENARIO` for all scenarios, and `BREADTH_NO_MATCH` if it does not
+apply. `relation` maps each slug to the scenarios that fail when the issue is deliberately injected as a fault.
 """
 
 from __future__ import annotations
@@ -24,7 +24,14 @@ from typing import Any, cast
 
 from clusterspec.diagnosis import chapters, facts, traced_issues
 from clusterspec.diagnosis.chapters import identity
-from clusterspec.diagnosis.known_issue import ANY_SCENARIO, CHAPTER, NONE, Evidence, KnownIssue, nothing
+from clusterspec.diagnosis.known_issue import (
+    BREADTH_ANY_SCENARIO,
+    BREADTH_CATEGORY,
+    BREADTH_NO_MATCH,
+    Evidence,
+    KnownIssue,
+    find_nothing,
+)
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.diagnosis.snapshot import Unavailable, value_or
 from clusterspec.findings.finding import Finding
@@ -33,17 +40,17 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.reports import model
 from clusterspec.reports.model import Scenario
 
-FACTS = ": facts"
+FACTS_ATTACHMENT_SUFFIX = ": facts"
 """Name suffix of the attachments that contain a category's snapshot as JSON."""
 _LOGIN_FEATURES = "identity/*"
 """Pattern for the features whose scenarios need the identity provider at its public hostname."""
 
 
-Read = Callable[[Any], str]
+AttachmentTextReader = Callable[[Any], str]
 """A function that returns the text of an attachment in the run record."""
 
 
-def text_of(attachment: Any) -> str:
+def read_attachment_text(attachment: Any) -> str:
     """Return the text of an attachment that is part of the record."""
     return str(attachment.text)
 
@@ -58,7 +65,7 @@ def load_issue_tables() -> Mapping[str, tuple[KnownIssue, ...]]:
     issues_by_module = {
         name: module.KNOWN_ISSUES for name, module in modules.items() if hasattr(module, "KNOWN_ISSUES")
     }
-    return {**issues_by_module, "named": traced_issues.issues()}
+    return {**issues_by_module, "named": traced_issues.load_issues()}
 
 
 @cache
@@ -84,7 +91,7 @@ def link_issues_to_scenarios(relation: Mapping[str, Iterable[str]]) -> Mapping[s
     }
 
 
-def candidates(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
+def list_possible_causes(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
     """Return the slugs of possible causes for an undiagnosed failure.
 
     These are the causes shown by fault injection (`proven`), and the known issues that list the scenario's ID.
@@ -98,7 +105,7 @@ def has_specific_match(evidence: Evidence, relation: Mapping[str, Iterable[str]]
     specific_issues = (
         issue
         for issue in link_issues_to_scenarios(relation).values()
-        if issue.breadth(evidence.scenario) < CHAPTER
+        if issue.breadth(evidence.scenario) < BREADTH_CATEGORY
     )
     return any(issue.matches(evidence) for issue in specific_issues)
 
@@ -109,7 +116,9 @@ class RootCauseMatcher:
     A scenario without its own snapshot is evaluated against the most recent earlier snapshot.
     """
 
-    def __init__(self, relation: Mapping[str, Iterable[str]], read: Read = text_of) -> None:
+    def __init__(
+        self, relation: Mapping[str, Iterable[str]], read: AttachmentTextReader = read_attachment_text
+    ) -> None:
         self._issues_by_slug = link_issues_to_scenarios(relation)
         self._read = read
         self._snapshots: Mapping[type, object] = {}
@@ -125,7 +134,9 @@ class RootCauseMatcher:
             return ()
         evidence = self._get_evidence(scenario)
         breadths = {slug: issue.breadth(evidence.scenario) for slug, issue in self._issues_by_slug.items()}
-        too_broad = NONE if _may_follow_from_an_outage(scenario, evidence) else ANY_SCENARIO
+        too_broad = (
+            BREADTH_NO_MATCH if _may_follow_from_an_outage(scenario, evidence) else BREADTH_ANY_SCENARIO
+        )
         matching_slugs = [
             slug
             for slug, issue in self._issues_by_slug.items()
@@ -134,8 +145,10 @@ class RootCauseMatcher:
         breadths |= {
             slug: -1 for slug in matching_slugs if _is_underlying(self._issues_by_slug[slug], evidence)
         }
-        closest = min((breadths[slug] for slug in matching_slugs), default=NONE)
-        is_ambiguous = closest >= CHAPTER and sum(breadths[slug] == closest for slug in matching_slugs) > 1
+        closest = min((breadths[slug] for slug in matching_slugs), default=BREADTH_NO_MATCH)
+        is_ambiguous = (
+            closest >= BREADTH_CATEGORY and sum(breadths[slug] == closest for slug in matching_slugs) > 1
+        )
         return () if is_ambiguous else tuple(sorted(matching_slugs, key=breadths.__getitem__))
 
     def issues(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Finding]:
@@ -155,7 +168,7 @@ class RootCauseMatcher:
         for issue in closest[:1] if _is_underlying(closest[0], evidence) else closest:
             prevents_observation = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
             is_linked_to_scenario = (
-                breadth < CHAPTER or prevents_observation or issue.slug == self.root(scenario)
+                breadth < BREADTH_CATEGORY or prevents_observation or issue.slug == self.root(scenario)
             )
             confirmed = is_linked_to_scenario and issue.confirms(evidence)
             if scenario.broken and not confirmed:
@@ -183,7 +196,7 @@ class RootCauseMatcher:
         blocking_slugs = [
             issue.slug
             for issue in self._issues_by_slug.values()
-            if issue.closes is not nothing
+            if issue.closes is not find_nothing
             and any(host == provider_host or _mentions_host(texts, host) for host in issue.closes(evidence))
         ]
         return blocking_slugs[0] if len(blocking_slugs) == 1 else ""
@@ -191,7 +204,7 @@ class RootCauseMatcher:
     def _get_evidence(self, scenario: Scenario) -> Evidence:
         if self._cached_evidence is None or self._cached_evidence[0] is not scenario:
             self._snapshots = _merge_snapshots(read_snapshots(scenario, self._read), self._snapshots)
-            self._cached_evidence = scenario, evidence_of(scenario, self._snapshots)
+            self._cached_evidence = scenario, build_evidence(scenario, self._snapshots)
         return self._cached_evidence[1]
 
 
@@ -233,20 +246,20 @@ def _mentions_host(text: str, host: str) -> bool:
     return re.search(rf"(?<![\w.-]){re.escape(host)}(?![\w-])", text) is not None
 
 
-def name_of(scenario: Scenario) -> Name:
+def get_scenario_name(scenario: Scenario) -> Name:
     """Return the stable name of a recorded scenario."""
     feature = scenario.feature_file.removeprefix("features/").removesuffix(".feature")
     scenario_id, _, row = scenario.id.partition("[")
     return Name(feature, scenario_id, row.removesuffix("]"))
 
 
-def evidence_of(scenario: Scenario, snapshots: Mapping[type, object]) -> Evidence:
+def build_evidence(scenario: Scenario, snapshots: Mapping[type, object]) -> Evidence:
     """Return the recorded facts of a scenario, with these snapshots."""
     scenario_facts = (
         observation.fact for observation in scenario.observations if observation.fact is not None
     )
     return Evidence(
-        scenario=name_of(scenario),
+        scenario=get_scenario_name(scenario),
         observed=(*_collect_step_facts(scenario.steps), *scenario_facts),
         snapshots=snapshots,
         findings=tuple(scenario.findings),
@@ -262,14 +275,16 @@ def _collect_step_facts(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
     return tuple(fact for fact in step_facts if fact is not None)
 
 
-def read_snapshots(scenario: Scenario, read: Read) -> Mapping[type, object]:
+def read_snapshots(scenario: Scenario, read: AttachmentTextReader) -> Mapping[type, object]:
     """Return the snapshots in a scenario's attachments, by type; those that cannot be decoded are left out."""
     attachments = [
         *(attachment for step in scenario.steps for attachment in step.attachments),
         *scenario.attachments,
     ]
     snapshots = (
-        _decode_snapshot(read(attachment)) for attachment in attachments if attachment.name.endswith(FACTS)
+        _decode_snapshot(read(attachment))
+        for attachment in attachments
+        if attachment.name.endswith(FACTS_ATTACHMENT_SUFFIX)
     )
     return {type(snapshot): snapshot for snapshot in snapshots if snapshot is not None}
 

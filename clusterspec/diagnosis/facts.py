@@ -32,7 +32,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.reports import codec
-from clusterspec.reports.causes import cause_of, finding_of
+from clusterspec.reports.causes import cause_to_finding, finding_to_cause
 from clusterspec.reports.model import Cause
 
 T = TypeVar("T")
@@ -63,7 +63,7 @@ def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one 
         case str():
             return str(value)  # xdist cannot serialize str subclasses such as `Ref`
         case Finding():
-            return {_TYPE: _FINDING_TYPE_NAME, _FIELDS: codec.to_json(cause_of(value))}
+            return {_TYPE: _FINDING_TYPE_NAME, _FIELDS: codec.to_json(finding_to_cause(value))}
         case bytes():
             digest = hashlib.sha256(value).hexdigest()
             return {_TYPE: "bytes", _FIELDS: {"length": len(value), "sha256": digest}}
@@ -168,7 +168,7 @@ def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: P
         if issubclass(kind, CannotObserve):
             return kind(*(fields[field_name] for field_name in _CANNOT_OBSERVE_FIELDS))
         if issubclass(kind, Finding):
-            return finding_of(
+            return cause_to_finding(
                 _get_adapter(Cause).validate_python(
                     _convert_legacy_defect(fields) if name == _LEGACY_FINDING_TYPE_NAME else fields
                 )
@@ -210,11 +210,11 @@ def _resolve_type(name: str) -> type | None:
     return cast("type", resolved_type) if is_supported else None
 
 
-def facts(document: JSON, kind: type[T]) -> Iterator[T]:
+def find_instances(document: JSON, kind: type[T]) -> Iterator[T]:
     """Yield every value of a type or its subclasses in a document, at any depth."""
     if isinstance(document, list):
         for element in cast("list[JSON]", document):
-            yield from facts(element, kind)
+            yield from find_instances(element, kind)
     elif isinstance(document, Mapping):
         mapping = cast("Mapping[str, JSON]", document)
         if _is_typed(mapping) and _is_subtype(str(mapping[_TYPE]), kind):
@@ -222,7 +222,7 @@ def facts(document: JSON, kind: type[T]) -> Iterator[T]:
             if isinstance(decoded, kind):
                 yield decoded
         for child in mapping.values():
-            yield from facts(child, kind)
+            yield from find_instances(child, kind)
 
 
 def _is_subtype(name: str, kind: type) -> bool:

@@ -10,7 +10,7 @@ def format_issuer(namespace: str, name: str) -> str:
     return f"Issuer {namespace}/{name}" if namespace else f"ClusterIssuer {name}"
 
 
-def issuer_of(host: str, resources: tuple[CertificateResource, ...]) -> str:
+def find_host_issuer(host: str, resources: tuple[CertificateResource, ...]) -> str:
     """Return the issuer of the Certificate for a host, falling back to a wildcard Certificate; "" if none exists."""
     for name in (host, f"*.{host.partition('.')[2]}"):
         for certificate in resources:

@@ -21,10 +21,10 @@ from clusterspec.reports.model import Violation
 
 T = TypeVar("T")
 # Results of `KnownIssue.breadth`: a pattern matches a category of features, matches every scenario, or does not match.
-CHAPTER = 2
-ANY_SCENARIO = 3
-NONE = 4
-EACH = "*"
+BREADTH_CATEGORY = 2
+BREADTH_ANY_SCENARIO = 3
+BREADTH_NO_MATCH = 4
+OBJECT_PLACEHOLDER = "*"
 """Placeholder in `KnownIssue.object` and `KnownIssue.host` for each value that `KnownIssue.finds` returns."""
 _TEMPLATE_PLACEHOLDER = re.compile(r"\{([\w.-]+)\}")
 
@@ -49,32 +49,37 @@ class Evidence:
 
     def facts(self, kind: type[T]) -> tuple[T, ...]:
         """Return the observed values of a probe's type, in order."""
-        return tuple(facts.facts(list(self.observed), kind))
+        return tuple(facts.find_instances(list(self.observed), kind))
 
     def named(self, kind: type[T]) -> dict[str, T]:
         """Return the observed values of a type that a step recorded in a mapping, with keys such as hostnames."""
         tables = (cast("dict[str, facts.JSON]", table) for table in self.observed if isinstance(table, dict))
-        return {key: value for table in tables for key in table for value in facts.facts(table[key], kind)}
+        return {
+            key: value
+            for table in tables
+            for key in table
+            for value in facts.find_instances(table[key], kind)
+        }
 
     def snapshot(self, kind: type[T]) -> T | None:
         """Return the snapshot of this type, or None if it was not recorded."""
         return cast("T | None", self.snapshots.get(kind))
 
 
-Finds = Callable[[Evidence], Iterable[object]]
+ObjectFinder = Callable[[Evidence], Iterable[object]]
 
 
-def never(_evidence: Evidence) -> bool:
+def match_never(_evidence: Evidence) -> bool:
     """Match nothing: no observation identifies this cause."""
     return False
 
 
-def always(_evidence: Evidence) -> bool:
+def confirm_always(_evidence: Evidence) -> bool:
     """Confirm every match: the observation that identifies this cause has no other explanation."""
     return True
 
 
-def nothing(_evidence: Evidence) -> frozenset[str]:
+def find_nothing(_evidence: Evidence) -> frozenset[str]:
     """Return an empty set. This is the default for `KnownIssue.closes` and `KnownIssue.finds`."""
     return frozenset()
 
@@ -102,12 +107,12 @@ def match_snapshot(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evide
     return matches
 
 
-def find_in_snapshot(kind: type[T], find: Callable[[T], Iterable[object]]) -> Finds:
+def find_in_snapshot(kind: type[T], find: Callable[[T], Iterable[object]]) -> ObjectFinder:
     """Return a function that finds the affected objects in a snapshot of this type."""
     return lambda evidence: () if (snapshot := evidence.snapshot(kind)) is None else find(snapshot)
 
 
-def find_in_facts(kind: type[T], is_affected: Callable[[T], object]) -> Finds:
+def find_in_facts(kind: type[T], is_affected: Callable[[T], object]) -> ObjectFinder:
     """Return a function that selects the affected objects from the observed values of this type."""
     return lambda evidence: filter(is_affected, evidence.facts(kind))
 
@@ -155,18 +160,18 @@ class KnownIssue:
     symptom: str
     cause: str
     remediation: str
-    matches: Callable[[Evidence], bool] = never
+    matches: Callable[[Evidence], bool] = match_never
     about: tuple[str, ...] = ()
-    closes: Callable[[Evidence], frozenset[str]] = nothing
+    closes: Callable[[Evidence], frozenset[str]] = find_nothing
     underlies: bool = False
     reproduce: str = ""
     unproven: str = ""
-    finds: Finds = nothing
+    finds: ObjectFinder = find_nothing
     object: str = ""
     hides: tuple[str, ...] = ()
     reasons: tuple[str, ...] = ()
     inspection: str = ""
-    confirms: Callable[[Evidence], bool] = always
+    confirms: Callable[[Evidence], bool] = confirm_always
     describes: Callable[[Evidence], str] | None = None
     host: str = ""
     is_structural: bool = False
@@ -174,7 +179,7 @@ class KnownIssue:
     observation: str = ""
 
     def __post_init__(self) -> None:
-        if self.finds is not nothing:
+        if self.finds is not find_nothing:
             predicate = match_any(self.matches, lambda evidence: bool(list(self.finds(evidence))))
             object.__setattr__(self, "matches", predicate)
 
@@ -197,7 +202,7 @@ class KnownIssue:
                 self.slug,
                 message,
                 self.remediation,
-                rule=catalogue.rule_of_slug(self.slug),
+                rule=catalogue.find_rule_by_slug(self.slug),
                 slug=self.slug,
                 hosts=self._hosts(value, settings),
                 symptom="tls" if self.breaks_tls else "",
@@ -207,7 +212,7 @@ class KnownIssue:
 
     def _hosts(self, value: object, settings: Mapping[str, str]) -> tuple[str, ...]:
         if self.host:
-            return (fill_template(self.host, settings).replace(EACH, str(value)),)
+            return (fill_template(self.host, settings).replace(OBJECT_PLACEHOLDER, str(value)),)
         return tuple(getattr(value, "hosts", ()))
 
     def as_suspect(self, finding: ObjectFinding, settings: Mapping[str, str]) -> ObjectFinding:
@@ -230,16 +235,17 @@ class KnownIssue:
 
     def explains(self, scenario: Name) -> bool:
         """Tell whether this is a possible cause for a scenario."""
-        return self.breadth(scenario) < NONE
+        return self.breadth(scenario) < BREADTH_NO_MATCH
 
     def breadth(self, scenario: Name) -> int:
         """Return how specifically `about` matches a scenario; lower is more specific.
 
-        The result is 0 for its ID, 1 for its feature, `CHAPTER` for its category, `ANY_SCENARIO` for "*", and `NONE`
-        for no match.
+        The result is 0 for its ID, 1 for its feature, `BREADTH_CATEGORY` for its category, `BREADTH_ANY_SCENARIO` for
+        "*", and `BREADTH_NO_MATCH` for no match.
         """
         return min(
-            (_rank_pattern(pattern) for pattern in self.about if scenario.matches(pattern)), default=NONE
+            (_rank_pattern(pattern) for pattern in self.about if scenario.matches(pattern)),
+            default=BREADTH_NO_MATCH,
         )
 
 
@@ -270,7 +276,13 @@ def _format_object_name(pattern: str, resource: object) -> str:
 
 def _rank_pattern(pattern: str) -> int:
     selector = pattern.partition("[")[0]
-    return ANY_SCENARIO if selector == "*" else CHAPTER if selector.endswith("*") else int("/" in selector)
+    return (
+        BREADTH_ANY_SCENARIO
+        if selector == "*"
+        else BREADTH_CATEGORY
+        if selector.endswith("*")
+        else int("/" in selector)
+    )
 
 
-Table = tuple[KnownIssue, ...]
+KnownIssues = tuple[KnownIssue, ...]

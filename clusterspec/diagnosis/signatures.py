@@ -10,9 +10,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
-from clusterspec.findings.catalogue import rule_of
+from clusterspec.findings.catalogue import find_rule
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.path import WORKLOADS, Link
+from clusterspec.findings.path import WORKLOAD_KINDS, Link
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
@@ -85,11 +85,11 @@ class Signature:
         if not (self.rules or self.own_reasons) or reason in self.own_reasons:
             return True
         # A link has a reason but no rule, and a controller's reason may equal a rule name.
-        return rule in self.rules or rule_of(reason) in self.rules
+        return rule in self.rules or find_rule(reason) in self.rules
 
 
 def _match_workload_down(slug: str, *names: str) -> Signature:
-    return Signature(slug, WORKLOADS, names=names, down=True)
+    return Signature(slug, WORKLOAD_KINDS, names=names, down=True)
 
 
 SIGNATURES = (
@@ -159,7 +159,7 @@ SIGNATURES = (
 )
 
 
-def slug_of(cause: Finding) -> str:
+def find_issue_slug(cause: Finding) -> str:
     """Return the slug of the known issue for a root cause, or "" if no signature matches.
 
     A cause that already has a slug keeps it. An unconfirmed cause (`suspect`) is not matched against signatures.

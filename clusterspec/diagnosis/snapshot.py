@@ -34,11 +34,11 @@ from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
 
 T = TypeVar("T")
-SECONDS = 30.0
+SNAPSHOT_TIMEOUT_SECONDS = 30.0
 """Time limit for all snapshots together, in seconds."""
 REQUEST_TIMEOUT_SECONDS = 3.0
 """Time limit of one request, in seconds."""
-API_SECONDS = 10.0
+API_TIMEOUT_SECONDS = 10.0
 """API request timeout in seconds. On a busy machine, long lists exceed ``REQUEST_TIMEOUT_SECONDS``."""
 NODE_TIMEOUT_SECONDS = 12.0
 """Time limit of one command on a node or in a pod, in seconds; it includes `kubectl exec` on a busy machine."""
@@ -83,7 +83,7 @@ def value_or(value: T | Unavailable | None, otherwise: T) -> T:
     return otherwise if value is None or isinstance(value, Unavailable) else value
 
 
-class Once:
+class QueryCache:
     """A thread-safe cache that runs each query only once per snapshot."""
 
     def __init__(self) -> None:
@@ -110,7 +110,7 @@ class _CachingApi(Api):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self._once, self._cache = Once(), ListCache(only=_CACHED_KINDS)
+        self._once, self._cache = QueryCache(), ListCache(only=_CACHED_KINDS)
 
     def request(self, method: str, path: str, *, what: str, **options: Any) -> Any:
         send = partial(super().request, method, path, what=what, **options)
@@ -139,7 +139,7 @@ class Context:
     on_node: Callable[[str], Vantage]
     programs: Callable[[], Mapping[str, tuple[NodeService, ...]]] | None = None
     administration: Callable[[str], Any] | None = None
-    once: Once = field(default_factory=Once, repr=False, compare=False)
+    once: QueryCache = field(default_factory=QueryCache, repr=False, compare=False)
 
     def ask(self, question: Callable[[Api], T]) -> T:
         """Call a function with the API client, and cache its result for this snapshot."""
@@ -174,7 +174,7 @@ class Context:
             if kubernetes.api_health(
                 workstation, self.kubeconfig, address, timeout=REQUEST_TIMEOUT_SECONDS
             ).answering:
-                return _CachingApi(self.kubeconfig, workstation, address=address, timeout=API_SECONDS)
+                return _CachingApi(self.kubeconfig, workstation, address=address, timeout=API_TIMEOUT_SECONDS)
         return _CachingApi(self.kubeconfig, workstation, timeout=REQUEST_TIMEOUT_SECONDS)
 
 
@@ -191,7 +191,7 @@ def load_category_modules() -> Mapping[str, Any]:
     return {name: module for name, module in modules if hasattr(module, "COLLECTORS")}
 
 
-def snapshots(context: Context) -> Mapping[str, Any]:
+def take_snapshots(context: Context) -> Mapping[str, Any]:
     """Collect the snapshot of every category within ``SECONDS``. Never raises."""
     return _collect_snapshots(
         context,
@@ -202,7 +202,7 @@ def snapshots(context: Context) -> Mapping[str, Any]:
 def _collect_snapshots(
     context: Context,
     categories: Mapping[str, tuple[type[Any], Mapping[str, Collector]]],
-    timeout_seconds: float = SECONDS,
+    timeout_seconds: float = SNAPSHOT_TIMEOUT_SECONDS,
 ) -> Mapping[str, Any]:
     timed_out = Unavailable(f"{_TIMEOUT_PREFIX} {timeout_seconds:g} s")
     defaults = {

@@ -17,8 +17,8 @@ from functools import cache
 from pathlib import Path
 
 from clusterspec.diagnosis import signatures
-from clusterspec.diagnosis.known_issue import KnownIssue, has_violation, match_violation, never
-from clusterspec.reports.causes import finding_of
+from clusterspec.diagnosis.known_issue import KnownIssue, has_violation, match_never, match_violation
+from clusterspec.reports.causes import cause_to_finding
 from clusterspec.reports.model import Cause
 
 
@@ -29,7 +29,7 @@ def _read_rows() -> tuple[Mapping[str, str], ...]:
     return tuple({key: "" if value == "-" else value for key, value in row.items()} for row in rows)
 
 
-def issues() -> tuple[KnownIssue, ...]:
+def load_issues() -> tuple[KnownIssue, ...]:
     """Return the rows as known issues."""
     return tuple(map(_parse_issue, _read_rows()))
 
@@ -37,13 +37,13 @@ def issues() -> tuple[KnownIssue, ...]:
 def _parse_issue(row: Mapping[str, str]) -> KnownIssue:
     return KnownIssue(
         *(row[column] for column in ("slug", "symptom", "cause", "remediation")),
-        matches={"": never, "*": has_violation}.get(row["rule"]) or match_violation(row["rule"]),
+        matches={"": match_never, "*": has_violation}.get(row["rule"]) or match_violation(row["rule"]),
         about=tuple(row["about"].split()),
         reproduce=row["fault"] and f"clusterspec lab run --profile conformance --fault {row['fault']}",
         unproven="" if row["fault"] else "No lab fault reproduces this issue.",
     )
 
 
-def with_slug(cause: Cause) -> Cause:
+def attach_slug(cause: Cause) -> Cause:
     """Return a traced cause with the slug of the first matching signature."""
-    return replace(cause, slug=signatures.slug_of(finding_of(cause)))
+    return replace(cause, slug=signatures.find_issue_slug(cause_to_finding(cause)))

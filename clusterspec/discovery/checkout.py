@@ -14,8 +14,8 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import is_ipv4
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules.mirrors_fall_back import mirrors
-from clusterspec.repository.rules.routes_cover_the_pools import routes
+from clusterspec.repository.rules.mirrors_fall_back import find_registry_mirrors
+from clusterspec.repository.rules.routes_cover_the_pools import find_advertised_routes
 from clusterspec.repository.values import get
 
 
@@ -32,11 +32,11 @@ def discover_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
     """
     yield Fact("repository.path", str(root.absolute()))
     repository = read(root)
-    if registries := sorted({registry for registry, _, _ in mirrors(repository)}):
+    if registries := sorted({registry for registry, _, _ in find_registry_mirrors(repository)}):
         yield Fact(
             "registry.mirrored", registries, "the nodes' registry mirrors, as configured in the repository"
         )
-    for route in routes(repository):
+    for route in find_advertised_routes(repository):
         if route.network is not None and within.subnet_of(route.network):
             yield Fact("routes.advertised", str(route.network), str(route.place))
     yield from _discover_resolvers(repository)

@@ -9,7 +9,7 @@ from functools import cached_property
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts
 from clusterspec.health.ingress.hosts import PublishedHost
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.kube.objects import Objects
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import objects, snapshots
@@ -64,7 +64,7 @@ class Cluster:
     def of(cls, api: Api, kinds: Mapping[str, Collection[str]] = KINDS) -> Cluster:
         """Read the cluster, except Secrets. Raises CannotObserve if connecting or authenticating fails."""
         version = str((api.get("the API server's version", "/version") or {}).get("gitVersion", ""))
-        identity, groups = _read_identity(api), frozenset(objects.versions(api))
+        identity, groups = _read_identity(api), frozenset(objects.discover_group_versions(api))
         return cls(snapshots.snapshot_served_kinds(api, kinds), api.server, version, identity, groups)
 
     @cached_property
@@ -75,14 +75,14 @@ class Cluster:
 
     def configmap(self, namespace: str, name: str) -> Mapping[str, str]:
         """Return the data of a ConfigMap; empty if it does not exist."""
-        data = part(self.snapshot.get(Ref("ConfigMap", namespace, name)), "data")
+        data = get_mapping(self.snapshot.get(Ref("ConfigMap", namespace, name)), "data")
         return {key: str(value) for key, value in data.items()}
 
 
 def add_secret_keys(cluster: Cluster, api: Api) -> Cluster:
     """Return the cluster with the names and keys of its Secrets, if they can be listed."""
     try:
-        return replace(cluster, secrets=secrets.keys(api))
+        return replace(cluster, secrets=secrets.list_keys(api))
     except CannotObserve as error:
         cluster.snapshot.unread["Secret"] = error.because
         return cluster

@@ -14,10 +14,10 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.workloads import Workload
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import place
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import namespace_and_name
 
-Reference = tuple[str, str, str]
+SecretKeyRef = tuple[str, str, str]
 """A Secret's namespace, name and key."""
 
 
@@ -65,7 +65,7 @@ CREDENTIAL_SEARCHES = {
     "matrix-registration": CredentialSearch("matrix", (), (".*registration.*/.*",), used=True),
 }
 """Search patterns by credential name. Identity provider admin credentials are keyed by product."""
-CLIENT_SECRET = (
+CLIENT_SECRET_PATTERNS = (
     (r".*(oauth|oidc|client).*secret(_\d+)?",),
     (".*(oauth|oidc|client|sso).*/.*client_?secret", ".*(oauth|oidc|client|sso).*/secret"),
 )
@@ -83,7 +83,7 @@ def discover_credentials(known: DiscoveredCluster) -> Iterator[Fact]:
     for name, reference in (references | _find_tokens(known)).items():
         yield _make_fact("identity-admin" if name == known.provider else name, reference)
     for name, application in APPLICATIONS.items():
-        if reference := client_secret(known, name):
+        if reference := find_client_secret(known, name):
             yield _make_fact(f"{name}-client", reference)
         if application.administrator and application.credential in references:
             yield from _discover_admin_name(
@@ -91,20 +91,20 @@ def discover_credentials(known: DiscoveredCluster) -> Iterator[Fact]:
             )
 
 
-def _find_tokens(known: DiscoveredCluster) -> dict[str, Reference]:
+def _find_tokens(known: DiscoveredCluster) -> dict[str, SecretKeyRef]:
     """Prefer Gitea's admin token, which stays valid when the password Secret is regenerated."""
     token = _find_credential(known, CredentialSearch("gitea", secret=("gitea.*admin.*/token",)))
     return {"gitea-admin": token} if token else {}
 
 
 def _discover_admin_name(
-    known: DiscoveredCluster, name: str, default_name: str, reference: Reference
+    known: DiscoveredCluster, name: str, default_name: str, reference: SecretKeyRef
 ) -> Iterator[Fact]:
     """Yield the admin user name if the password's ExternalSecret template has it in plain text."""
     for external_secret in known.snapshot.all("ExternalSecret", reference[0]):
         for key, text in _get_template_data(external_secret).items():
             if (
-                place(external_secret)[1] == reference[1]
+                namespace_and_name(external_secret)[1] == reference[1]
                 and key in _USERNAME_KEYS
                 and "{{" not in text
                 and text != default_name
@@ -113,24 +113,24 @@ def _discover_admin_name(
                 yield Fact(f"relying_parties.{name}.administrator", str(text), source)
 
 
-def client_secret(known: DiscoveredCluster, name: str) -> Reference | None:
+def find_client_secret(known: DiscoveredCluster, name: str) -> SecretKeyRef | None:
     """Return the namespace, name and key of the Secret with an application's OIDC client secret, or None."""
-    return _find_credential(known, CredentialSearch(name, *CLIENT_SECRET))
+    return _find_credential(known, CredentialSearch(name, *CLIENT_SECRET_PATTERNS))
 
 
-def _make_fact(name: str, reference: Reference) -> Fact:
+def _make_fact(name: str, reference: SecretKeyRef) -> Fact:
     table = dict(zip(("namespace", "name", "key"), reference, strict=True))
     return Fact(f"credentials.{name}.kubernetes_secret", table)
 
 
-def _find_credential(known: DiscoveredCluster, search: CredentialSearch) -> Reference | None:
+def _find_credential(known: DiscoveredCluster, search: CredentialSearch) -> SecretKeyRef | None:
     workload = known.products.get(search.product)
     if workload is None:
         return None
     env_references = {
         str(variable["name"]): (workload.namespace, str(source.get("name")), str(source.get("key")))
         for container in workload.containers
-        for variable in parts(container, "env")
+        for variable in get_list(container, "env")
         if (source := _get_secret_key_ref(variable))
     }
     for pattern in search.variable:
@@ -152,29 +152,35 @@ def _find_credential(known: DiscoveredCluster, search: CredentialSearch) -> Refe
 
 def _list_mounted_secrets(workload: Workload) -> Iterator[str]:
     """Yield the names of the Secrets that the pods use as volumes or through `envFrom`."""
-    for volume in parts(workload.pod, "volumes"):
-        yield str(part(volume, "secret").get("secretName"))
+    for volume in get_list(workload.pod, "volumes"):
+        yield str(get_mapping(volume, "secret").get("secretName"))
         yield from (
-            str(part(source, "secret").get("name")) for source in parts(volume, "projected", "sources")
+            str(get_mapping(source, "secret").get("name"))
+            for source in get_list(volume, "projected", "sources")
         )
     for container in workload.containers:
-        yield from (str(part(source, "secretRef").get("name")) for source in parts(container, "envFrom"))
+        yield from (
+            str(get_mapping(source, "secretRef").get("name")) for source in get_list(container, "envFrom")
+        )
 
 
-def _list_secret_keys(known: DiscoveredCluster, namespace: str) -> Iterator[Reference]:
+def _list_secret_keys(known: DiscoveredCluster, namespace: str) -> Iterator[SecretKeyRef]:
     """Yield every key of the Secrets of a namespace: those that exist, and those that External Secrets writes."""
     for (secret_namespace, name), keys in known.cluster.secrets.items():
         if secret_namespace == namespace:
             yield from ((namespace, name, key) for key in keys)
     for external_secret in known.snapshot.all("ExternalSecret", namespace):
-        name = part(external_secret, "spec", "target").get("name") or place(external_secret)[1]
-        keys = (str(entry["secretKey"]) for entry in parts(external_secret, "spec", "data"))
+        name = (
+            get_mapping(external_secret, "spec", "target").get("name")
+            or namespace_and_name(external_secret)[1]
+        )
+        keys = (str(entry["secretKey"]) for entry in get_list(external_secret, "spec", "data"))
         yield from ((namespace, name, key) for key in (*keys, *_get_template_data(external_secret)))
 
 
 def _get_template_data(external_secret: JsonObject) -> JsonObject:
-    return part(external_secret, "spec", "target", "template", "data")
+    return get_mapping(external_secret, "spec", "target", "template", "data")
 
 
 def _get_secret_key_ref(variable: JsonObject) -> JsonObject:
-    return part(variable, "valueFrom", "secretKeyRef")
+    return get_mapping(variable, "valueFrom", "secretKeyRef")

@@ -14,18 +14,18 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.grammar import (
     REQUIRED,
-    adapter,
-    hint_at,
+    get_table_keys,
+    get_type_adapter,
+    get_type_at,
     is_list,
     is_named,
     is_table,
-    keys,
     unwrap_type,
 )
 from clusterspec.inventory.reference import read_field_docs
 from clusterspec.text import join_with_and
 
-PLACES: Mapping[str, str] = {
+LOOKUP_HINTS: Mapping[str, str] = {
     "cluster.domain": "the DNS zone that contains your hostnames",
     "node.services": "applies only to Talos and the lab",
     "talos": "on Talos, `talosctl version` and `talosctl get extensions`",
@@ -57,17 +57,17 @@ _HEADER = """\
 # inventories/README.md explains every key."""
 
 
-class Document:
+class InventoryDocument:
     """Renders a draft. `refused` maps keys to validation errors, which are written as comments."""
 
     def __init__(self, facts: Mapping[str, Fact], refused: Mapping[str, str]) -> None:
         self._facts = facts
-        self._validation_errors = {key: one_line(reason) for key, reason in refused.items()}
+        self._validation_errors = {key: sanitize_comment(reason) for key, reason in refused.items()}
 
     def text(self) -> str:
         """Render all sections that can be discovered from a cluster."""
         lines = [_HEADER, "schema = 1", ""]
-        for name, key in keys(Inventory).items():
+        for name, key in get_table_keys(Inventory).items():
             if name in {"schema", "patience", "capabilities", "power"}:
                 continue
             if is_table(key.hint):
@@ -87,7 +87,7 @@ class Document:
         yield f"# From {fact.source}."
         for table in cast("list[dict[str, Any]]", fact.value):
             yield f"[[{name}]]"
-            yield from (f"{key} = {inline(value)}" for key, value in table.items())
+            yield from (f"{key} = {format_inline_toml(value)}" for key, value in table.items())
             yield ""
 
     def _render_named_tables(self, section: str, hint: Any) -> Iterator[str]:
@@ -96,7 +96,7 @@ class Document:
         names = [key.split(".")[1] for key in self._facts if key.startswith(f"{section}.")]
         for name in dict.fromkeys(names):
             yield from self._render_table(f"{section}.{name}", table, required=False)
-        for key, advice in PLACES.items():
+        for key, advice in LOOKUP_HINTS.items():
             if key.startswith(f"{section}.") and key.count(".") == 1 and key.split(".")[1] not in names:
                 yield from (f"# [{key}]: not found. Where to look: {advice}.", "")
 
@@ -106,10 +106,10 @@ class Document:
         if not has_facts and table_path in self._validation_errors:
             return [f"# [{table_path}]: {self._validation_errors[table_path]}", ""]
         if not has_facts and not required:
-            advice = PLACES.get(table_path)
+            advice = LOOKUP_HINTS.get(table_path)
             return [f"# [{table_path}]: not found. Where to look: {advice}.", ""] if advice else []
         lines, subtables, missing_keys = [f"[{table_path}]"], list[str](), list[str]()
-        for name, key in keys(table).items():
+        for name, key in get_table_keys(table).items():
             path = f"{table_path}.{name}"
             if is_table(key.hint) and path not in self._facts:
                 subtables += self._render_table(path, key.hint, required=False)
@@ -119,7 +119,7 @@ class Document:
             elif key.default is REQUIRED:
                 missing_keys.append(path)
                 lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
-            elif path in PLACES or path in self._validation_errors:
+            elif path in LOOKUP_HINTS or path in self._validation_errors:
                 lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
         lines += ["", *subtables]
         if missing_keys and not required:
@@ -131,17 +131,17 @@ class Document:
         name = path.rpartition(".")[2]
         if path in self._validation_errors:
             return self._validation_errors[path]
-        return PLACES.get(path) or read_field_docs(table)[name]
+        return LOOKUP_HINTS.get(path) or read_field_docs(table)[name]
 
 
 def is_default(key: str, value: object) -> bool:
     """Return whether the value is the key's default."""
     *table_path, name = key.split(".")
-    table = unwrap_type(hint_at(tuple(table_path)))
-    definition = keys(table)[name] if table_path else keys(Inventory)[name]
+    table = unwrap_type(get_type_at(tuple(table_path)))
+    definition = get_table_keys(table)[name] if table_path else get_table_keys(Inventory)[name]
     if definition.default is REQUIRED or definition.default is None:
         return False
-    return adapter(definition.hint).dump_python(definition.default, mode="json") == value
+    return get_type_adapter(definition.hint).dump_python(definition.default, mode="json") == value
 
 
 def _render_key(name: str, fact: Fact) -> list[str]:
@@ -153,24 +153,26 @@ def _render_key(name: str, fact: Fact) -> list[str]:
         fact.source,
         f"it could also be {join_with_and(list(fact.others), _MAX_ALTERNATIVES)}" if fact.others else "",
     )
-    source = f"{'check this: ' if fact.needs_review else ''}{one_line('; '.join(filter(None, remarks)))}"
-    line = f"{'# ' if fact.guess else ''}{name} = {inline(fact.value)}"
+    source = (
+        f"{'check this: ' if fact.needs_review else ''}{sanitize_comment('; '.join(filter(None, remarks)))}"
+    )
+    line = f"{'# ' if fact.guess else ''}{name} = {format_inline_toml(fact.value)}"
     if not source:
         return [line]
     commented_line = f"{line}  # {source}"
     return [commented_line] if len(commented_line) <= _MAX_LINE_LENGTH else [f"# {source}", line]
 
 
-def one_line(text: str) -> str:
+def sanitize_comment(text: str) -> str:
     """Replace unprintable characters, so that text from the cluster cannot escape a TOML comment."""
     return "".join(character if character.isprintable() else " " for character in text)
 
 
-def inline(value: object) -> str:
+def format_inline_toml(value: object) -> str:
     """Return a value as TOML in one line."""
     if isinstance(value, dict):
         items = cast("dict[str, object]", value).items()
-        return f"{{ {', '.join(f'{key} = {inline(element)}' for key, element in items)} }}"
+        return f"{{ {', '.join(f'{key} = {format_inline_toml(element)}' for key, element in items)} }}"
     if isinstance(value, list):
-        return f"[{', '.join(map(inline, cast('list[object]', value)))}]"
+        return f"[{', '.join(map(format_inline_toml, cast('list[object]', value)))}]"
     return json.dumps(value, ensure_ascii=False).replace("\x7f", "\\u007f")  # TOML allows no DEL

@@ -32,7 +32,7 @@ from clusterspec.discovery import (
     unsupported,
 )
 from clusterspec.discovery.cluster import Cluster, add_secret_keys
-from clusterspec.discovery.document import Document, is_default, one_line
+from clusterspec.discovery.document import InventoryDocument, is_default, sanitize_comment
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.inventory import InventoryErrors
@@ -43,14 +43,14 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import kubeconfig
 
-EXAMPLE = paths.INVENTORIES / "example-live.toml"
+EXAMPLE_INVENTORY = paths.INVENTORIES / "example-live.toml"
 _KUBECONFIG = "kubeconfig"
 _SNAPSHOT_FINDERS = (
-    networks.nodes,
-    networks.optional_nodes,
-    networks.pools,
-    networks.vips,
-    networks.ranges,
+    networks.discover_nodes,
+    networks.discover_optional_nodes,
+    networks.discover_pools,
+    networks.discover_vips,
+    networks.discover_cidrs,
     cni.discover_cni,
     names.discover_resolvers,
     names.discover_certificates,
@@ -74,7 +74,7 @@ _SNAPSHOT_FINDERS = (
 
 
 @dataclass(frozen=True, slots=True)
-class Sources:
+class DiscoverySources:
     """The inputs of discovery. The repository, Talos and VPS inputs are optional.
 
     Attributes:
@@ -121,7 +121,7 @@ class Draft:
     incomplete: tuple[str, ...] = ()
 
 
-def draft(sources: Sources) -> Draft:
+def build_draft(sources: DiscoverySources) -> Draft:
     """Draft an inventory. This takes about ten seconds, or about a minute if a repository is read too.
 
     Raises:
@@ -133,8 +133,10 @@ def draft(sources: Sources) -> Draft:
     notes = list[str]()
     api = Api(sources.kubeconfig, sources.workstation)
     cluster = add_secret_keys(Cluster.of(api), api)
-    rendered = render_draft(facts_of(sources, cluster, notes), sources.path, notes)
-    unsupported_lines = tuple(map(one_line, unsupported.describe_unsupported(DiscoveredCluster.of(cluster))))
+    rendered = render_draft(collect_facts(sources, cluster, notes), sources.path, notes)
+    unsupported_lines = tuple(
+        map(sanitize_comment, unsupported.describe_unsupported(DiscoveredCluster.of(cluster)))
+    )
     footer = "".join(f"#   {line}\n" for line in unsupported_lines)
     return replace(
         rendered,
@@ -143,11 +145,11 @@ def draft(sources: Sources) -> Draft:
     )
 
 
-def facts_of(sources: Sources, cluster: Cluster, notes: list[str]) -> list[Fact]:
+def collect_facts(sources: DiscoverySources, cluster: Cluster, notes: list[str]) -> list[Fact]:
     """Collect facts from all sources, and append a note for each source that fails."""
     known = DiscoveredCluster.of(cluster)
     notes += [f"not readable: {kind} ({reason})" for kind, reason in cluster.snapshot.unread.items()]
-    facts = [*given(sources, cluster)]
+    facts = [*collect_option_facts(sources, cluster)]
     slow_results = map_concurrently(_run_task, _list_slow_tasks(sources, known)).values()
     for new_facts, new_notes in (
         *slow_results,
@@ -158,7 +160,7 @@ def facts_of(sources: Sources, cluster: Cluster, notes: list[str]) -> list[Fact]
     return facts
 
 
-def given(sources: Sources, cluster: Cluster) -> Iterator[Fact]:
+def collect_option_facts(sources: DiscoverySources, cluster: Cluster) -> Iterator[Fact]:
     """Yield the facts that come from the command-line options and the kubeconfig."""
     yield Fact("cluster.name", kubeconfig.cluster_name(sources.kubeconfig), "the kubeconfig")
     yield Fact("cluster.provider", "existing")
@@ -194,14 +196,14 @@ def _discover_access(path: Path) -> Iterator[Fact]:
 DiscoveryTask = Callable[[], Iterable[Fact]]
 
 
-def _list_slow_tasks(sources: Sources, known: DiscoveredCluster) -> Iterator[DiscoveryTask]:
+def _list_slow_tasks(sources: DiscoverySources, known: DiscoveredCluster) -> Iterator[DiscoveryTask]:
     """Yield the slow discovery tasks, which run in parallel."""
     yield partial(names.discover_zone, known, sources.workstation)
     yield partial(logins.discover_logins, known, sources.workstation)
     workstation = reach.Workstation(sources.workstation, sources.kubeconfig, sources.talosconfig)
     yield partial(reach.discover_unreachable_endpoints, known, workstation)
     yield partial(reach.discover_missing_programs, known, workstation)
-    addresses = networks.addresses(known)
+    addresses = networks.list_node_addresses(known)
     if not addresses:
         return
     yield partial(machines.discover_local_network, sources.workstation, addresses[0])
@@ -210,7 +212,7 @@ def _list_slow_tasks(sources: Sources, known: DiscoveredCluster) -> Iterator[Dis
             machines.discover_talos_settings, sources.workstation, sources.talosconfig, addresses[0]
         )
     if sources.vps:
-        yield partial(front.discover_vps, sources.vps, names.zone(known))
+        yield partial(front.discover_vps, sources.vps, names.infer_zone(known))
     if sources.repository:
         ingress_addresses = [IPv4Address(address) for _, address in known.balancers("ingress")]
         within = networks.find_enclosing_network(ingress_addresses or [IPv4Address(addresses[0])])
@@ -244,7 +246,7 @@ def render_draft(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -
     facts_by_key |= {fact.key: fact for fact in _suggest_test_images(facts_by_key)}
     rejection_reasons = dict[str, str]()
     while True:
-        text = f"{Document(facts_by_key, rejection_reasons).text()}\n{_read_example_footer(facts_by_key)}"
+        text = f"{InventoryDocument(facts_by_key, rejection_reasons).text()}\n{_read_example_footer(facts_by_key)}"
         errors = _validate_draft(text, path)
         # Drop a whole table only if the error cannot be attributed to a single key.
         rejected_keys = {key: reason for key, reason in errors.items() if key in facts_by_key} or {
@@ -315,7 +317,7 @@ def _validate_draft(text: str, path: Path) -> dict[str, str]:
 def _suggest_test_images(facts_by_key: Mapping[str, Fact]) -> Iterator[Fact]:
     """Suggest the example inventory's test images whose registries are mirrored."""
     if "registry.mirrored" in facts_by_key:
-        images: list[str] = tomllib.loads(EXAMPLE.read_text(encoding="utf-8"))["registry"]["unseen"]
+        images: list[str] = tomllib.loads(EXAMPLE_INVENTORY.read_text(encoding="utf-8"))["registry"]["unseen"]
         mirrored = cast("list[str]", facts_by_key["registry.mirrored"].value)
         if mirrored_images := [image for image in images if image.partition("/")[0] in mirrored]:
             yield Fact(
@@ -328,7 +330,7 @@ def _suggest_test_images(facts_by_key: Mapping[str, Fact]) -> Iterator[Fact]:
 
 def _read_example_footer(facts_by_key: Mapping[str, Fact]) -> str:
     """Return the example inventory's text on capabilities and nightly runs, which cannot be discovered."""
-    text = EXAMPLE.read_text(encoding="utf-8")
+    text = EXAMPLE_INVENTORY.read_text(encoding="utf-8")
     footer = text[text.index("# Disruptive actions, such as") : text.index("\n# The layers of the checkout")]
     # The example's [nightly] table sets a long deadline, which only DNS scenarios need. Otherwise omit the table, so
     # that users can append their own.

@@ -48,7 +48,7 @@ class Fact:
         return replace(self, others=tuple(dict.fromkeys((*self.others, *different))))
 
 
-def first_of(key: str, candidates: Iterable[tuple[object, str]]) -> Iterator[Fact]:
+def pick_first_candidate(key: str, candidates: Iterable[tuple[object, str]]) -> Iterator[Fact]:
     """Yield a fact for the first (value, source) pair, if any, with the rest as alternatives."""
     pairs = list(candidates)
     for value, source in pairs[:1]:

@@ -45,7 +45,7 @@ def draft_features(
         lambda host: visitor.visit_app(new_apps[host]), active_hosts, most=_MAX_CONCURRENCY
     )
     label_counts = Counter(app.hosts[0].name.partition(".")[0] for app in apps)
-    used_ids, drafts = set(suites.ID.findall(existing_text)), FeatureDrafts()
+    used_ids, drafts = set(suites.ID_TAG_PATTERN.findall(existing_text)), FeatureDrafts()
     for host, app in new_apps.items():
         if host not in visits:
             drafts.notes.append(f"no feature for {host}: its workloads are scaled to 0")
@@ -65,7 +65,7 @@ def draft_features(
                 or file.exists()
                 or suite.get_step_module(file).exists()
             )
-            if not is_taken and used_ids.isdisjoint(ids := suites.ID.findall(text)):
+            if not is_taken and used_ids.isdisjoint(ids := suites.ID_TAG_PATTERN.findall(text)):
                 drafts.files[file] = text
                 used_ids.update(ids)
                 break
@@ -76,7 +76,7 @@ def _read_features(suite: suites.Suite) -> Iterator[str]:
     """Yield the text of each feature, including those that a suffix such as ".off" disables."""
     for file in suite.features.rglob("*.feature*"):
         with suppress(OSError, userfiles.Unreadable):  # A run reports such a file.
-            yield userfiles.text(file)
+            yield userfiles.read_text(file)
 
 
 def _list_names(preferred: str) -> Iterator[str]:

@@ -46,10 +46,10 @@ def discover_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
     process = vps.run(["/bin/sh", "-c", SCRIPT], timeout=_TIMEOUT_SECONDS)
     if process.returncode:
         raise CannotObserve("the VPS", vps.name, str(process))
-    yield from read(process.stdout, domain)
+    yield from parse_vps_facts(process.stdout, domain)
 
 
-def read(text: str, domain: str) -> Iterator[Fact]:
+def parse_vps_facts(text: str, domain: str) -> Iterator[Fact]:
     """Parse the output of `SCRIPT` into facts. `domain` is the cluster's DNS zone."""
     sections = _split_sections(text)
     yield Fact("vps.services", "systemd" if sections["init"] == ["systemd"] else "s6", "PID 1 on the VPS")

@@ -2,7 +2,7 @@
 
 `clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
 where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
-`place` returns an object's namespace and name.
+`namespace_and_name` returns an object's namespace and name.
 """
 
 from __future__ import annotations
@@ -11,9 +11,9 @@ from collections.abc import Iterator
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.fields import place
-from clusterspec.kube.flux import OWNER, branch
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.fields import namespace_and_name
+from clusterspec.kube.flux import OWNER_NAME_LABEL, get_tracked_branch
 
 _CREDENTIAL_NAMES = {"identity": "git-key", "known_hosts": "git-known-hosts", "password": "git-token"}
 """Maps the keys of Flux's Git Secret to inventory credential names."""
@@ -23,17 +23,23 @@ def discover_flux(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the `[gitops]` settings and the credentials for the Git repository."""
     roots = _find_roots(known)
     for root, repository in roots[:1]:
-        source = f"the Kustomization {'/'.join(place(root))}, which no other Kustomization creates"
-        alternatives = (
-            place(other)[1] for other, _ in roots if _applies_itself(other) == _applies_itself(root)
+        source = (
+            f"the Kustomization {'/'.join(namespace_and_name(root))}, which no other Kustomization creates"
         )
-        yield Fact("gitops.kustomization", place(root)[1], source).tied_with(alternatives)
+        alternatives = (
+            namespace_and_name(other)[1]
+            for other, _ in roots
+            if _applies_itself(other) == _applies_itself(root)
+        )
+        yield Fact("gitops.kustomization", namespace_and_name(root)[1], source).tied_with(alternatives)
         yield from _discover_git_source(known, repository)
 
 
-def url(known: DiscoveredCluster) -> str:
+def find_repository_url(known: DiscoveredCluster) -> str:
     """Return the address of the platform's repository; "" without Flux."""
-    return next((str(part(repository, "spec").get("url", "")) for _, repository in _find_roots(known)), "")
+    return next(
+        (str(get_mapping(repository, "spec").get("url", "")) for _, repository in _find_roots(known)), ""
+    )
 
 
 def _find_roots(known: DiscoveredCluster) -> list[tuple[JsonObject, JsonObject]]:
@@ -43,11 +49,13 @@ def _find_roots(known: DiscoveredCluster) -> list[tuple[JsonObject, JsonObject]]
     likely the platform's entry point.
     """
     pairs = list[tuple[JsonObject, JsonObject]]()
-    repositories = {place(repository): repository for repository in known.snapshot.all("GitRepository")}
+    repositories = {
+        namespace_and_name(repository): repository for repository in known.snapshot.all("GitRepository")
+    }
     roots = filter(_is_root, known.snapshot.all("Kustomization"))
     for root in sorted(roots, key=lambda kustomization: not _applies_itself(kustomization)):
-        namespace = place(root)[0]
-        reference = part(root, "spec", "sourceRef")
+        namespace = namespace_and_name(root)[0]
+        reference = get_mapping(root, "spec", "sourceRef")
         source = (str(reference.get("namespace") or namespace), str(reference.get("name")))
         if source in repositories and source[0] == namespace:
             pairs.append((root, repositories[source]))
@@ -56,25 +64,25 @@ def _find_roots(known: DiscoveredCluster) -> list[tuple[JsonObject, JsonObject]]
 
 def _applies_itself(root: JsonObject) -> bool:
     """Return whether a root Kustomization manages itself. A manually applied one has no owner label."""
-    return OWNER in part(root, "metadata", "labels")
+    return OWNER_NAME_LABEL in get_mapping(root, "metadata", "labels")
 
 
 def _is_root(kustomization: JsonObject) -> bool:
     """Return whether no other Kustomization manages this one."""
-    owner = part(kustomization, "metadata", "labels").get(OWNER)
-    return owner in {None, place(kustomization)[1]}
+    owner = get_mapping(kustomization, "metadata", "labels").get(OWNER_NAME_LABEL)
+    return owner in {None, namespace_and_name(kustomization)[1]}
 
 
 def _discover_git_source(known: DiscoveredCluster, repository: JsonObject) -> Iterator[Fact]:
-    (namespace, name), spec = place(repository), part(repository, "spec")
+    (namespace, name), spec = namespace_and_name(repository), get_mapping(repository, "spec")
     source = f"the GitRepository {namespace}/{name}"
     yield Fact("gitops.namespace", namespace, source)
     yield Fact("gitops.source", name, source)
-    if branch_name := branch(spec):
+    if branch_name := get_tracked_branch(spec):
         yield Fact("gitops.branch", branch_name, source)
     yield Fact("gitops.helm", bool(known.snapshot.all("HelmRelease")), "the HelmReleases of the cluster")
     yield Fact("gitops.webhook", bool(known.snapshot.all("Receiver")), "the Receivers of the cluster")
-    secret = str(part(spec, "secretRef").get("name", ""))
+    secret = str(get_mapping(spec, "secretRef").get("name", ""))
     for key in sorted(known.cluster.secrets.get((namespace, secret), frozenset()) & _CREDENTIAL_NAMES.keys()):
         reference = {"namespace": namespace, "name": secret, "key": key}
         yield Fact(f"credentials.{_CREDENTIAL_NAMES[key]}.kubernetes_secret", reference, source)

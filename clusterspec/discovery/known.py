@@ -10,10 +10,16 @@ from dataclasses import dataclass
 from ipaddress import IPv4Address
 
 from clusterspec.discovery.cluster import Cluster
-from clusterspec.discovery.fact import Fact, first_of
-from clusterspec.discovery.products import PROVIDERS, detect_products
-from clusterspec.discovery.settings import Setting, settings, values
-from clusterspec.discovery.workloads import Workload, addresses_of, hosts_of, services_of, workloads
+from clusterspec.discovery.fact import Fact, pick_first_candidate
+from clusterspec.discovery.products import IDENTITY_PROVIDERS, detect_products
+from clusterspec.discovery.settings import Setting, match_settings, read_settings
+from clusterspec.discovery.workloads import (
+    Workload,
+    find_services,
+    list_hostnames,
+    list_load_balancer_addresses,
+    list_workloads,
+)
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.objects import Objects
@@ -30,7 +36,7 @@ class DiscoveredCluster:
     @classmethod
     def of(cls, cluster: Cluster) -> DiscoveredCluster:
         """Recognise the products of a cluster."""
-        all_workloads = workloads(cluster)
+        all_workloads = list_workloads(cluster)
         return cls(cluster, detect_products(all_workloads), all_workloads)
 
     @property
@@ -41,7 +47,7 @@ class DiscoveredCluster:
     @property
     def provider(self) -> str:
         """The identity provider: "keycloak", "authentik", or ""."""
-        return next((name for name in PROVIDERS if name in self.products), "")
+        return next((name for name in IDENTITY_PROVIDERS if name in self.products), "")
 
     @property
     def published(self) -> Mapping[str, PublishedHost]:
@@ -51,7 +57,7 @@ class DiscoveredCluster:
     def settings(self, product: str, pattern: str) -> tuple[Setting, ...]:
         """Return a product's settings whose full name or name suffix matches a regular expression."""
         workload = self.products.get(product)
-        return values(settings(self.cluster, workload), pattern) if workload else ()
+        return match_settings(read_settings(self.cluster, workload), pattern) if workload else ()
 
     def host(self, product: str) -> str:
         """Return a product's hostname, preferring a subdomain to the zone apex; "" if it has none."""
@@ -61,11 +67,13 @@ class DiscoveredCluster:
     def hosts(self, product: str) -> tuple[str, ...]:
         """Return all host names that lead to a product."""
         workload = self.products.get(product)
-        return hosts_of(self.cluster, workload) if workload else ()
+        return list_hostnames(self.cluster, workload) if workload else ()
 
     def setting(self, key: str, product: str, pattern: str) -> Iterator[Fact]:
         """Propose the product's first setting that matches `pattern` as the value of the inventory key `key`."""
-        return first_of(key, ((setting.value, setting.source) for setting in self.settings(product, pattern)))
+        return pick_first_candidate(
+            key, ((setting.value, setting.source) for setting in self.settings(product, pattern))
+        )
 
     def balancers(self, product: str) -> tuple[tuple[JsonObject, str], ...]:
         """Return a (Service, address) pair for each IPv4 load balancer address of a product."""
@@ -74,8 +82,8 @@ class DiscoveredCluster:
             return ()
         return tuple(
             (service, address)
-            for service in services_of(self.cluster, workload)
-            for address in addresses_of(service)
+            for service in find_services(self.cluster, workload)
+            for address in list_load_balancer_addresses(service)
             if is_ipv4(address)
         )
 

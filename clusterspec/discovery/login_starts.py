@@ -16,7 +16,7 @@ _MATRIX_SSO_PATH = "/_matrix/client/v3/login/sso/redirect"
 """Without a provider ID, a homeserver redirects to its only provider."""
 
 
-def by_host(snapshot: Objects) -> dict[str, tuple[str, ...]]:
+def map_login_paths(snapshot: Objects) -> dict[str, tuple[str, ...]]:
     """Return the SSO entry paths by host. The paths lead to a login only if SSO is configured."""
     known = DiscoveredCluster.of(Cluster(snapshot))
     starts = {known.host(name): APPLICATIONS[name].sign_in.start for name in _SCRIPTED_LOGINS}

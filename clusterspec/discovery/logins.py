@@ -18,17 +18,17 @@ from pathlib import Path
 from clusterspec.applications.application import Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.matrix.api import list_sso_providers
-from clusterspec.discovery.credentials import client_secret
+from clusterspec.discovery.credentials import find_client_secret
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.discovery.names import find_ca_bundles
-from clusterspec.discovery.products import PROVIDERS
+from clusterspec.discovery.products import IDENTITY_PROVIDERS
 from clusterspec.discovery.provider_host import discover_provider_host
 from clusterspec.discovery.signin import discover_sign_in
 from clusterspec.probes import memory
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.oidc.relying_party import Start
-from clusterspec.probes.oidc.walk import Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, host_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
@@ -98,7 +98,7 @@ def _list_provider_hosts(sign_in_facts: Iterable[Fact]) -> Iterator[str]:
 
 
 def _discover_provider(known: DiscoveredCluster, host: str, redirects: list[Start]) -> Iterator[Fact]:
-    workload, running = known.products[known.provider], known.products.keys() & PROVIDERS
+    workload, running = known.products[known.provider], known.products.keys() & IDENTITY_PROVIDERS
     yield Fact("identity.kind", known.provider, str(workload)).tied_with(running)
     if known.provider == "authentik":
         yield Fact("identity.issuer", f"https://{host}/application/o/{{client}}/", "usual for authentik")
@@ -128,7 +128,7 @@ def _inspect_login(known: DiscoveredCluster, name: str, vantage: Vantage) -> Log
         auth_source_name = _find_matrix_provider(known, vantage, host)
     if "{source}" in application.sign_in.start and not auth_source_name:
         return None
-    if not client_secret(known, name) and not any(values for values, _ in configured.values()):
+    if not find_client_secret(known, name) and not any(values for values, _ in configured.values()):
         return None
     start, redirect_uri = (
         f"https://{host}{path.format(source=auth_source_name)}"
@@ -179,7 +179,7 @@ def _start_login(
     """Start a login and return the authorization request, or None if the application does not redirect."""
     for ca_bundle in _list_ca_bundles(known):
         try:
-            outcome = application.api.begin(Walker(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), login)
+            outcome = application.api.begin(LoginSession(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), login)
         except CannotObserve:
             return None
         if isinstance(outcome, Start):
@@ -190,7 +190,7 @@ def _start_login(
 def _find_matrix_provider(known: DiscoveredCluster, vantage: Vantage, host: str) -> str:
     """Return the provider that Synapse offers to its clients, without "oidc-"; "" if it offers none."""
     for ca_bundle in _list_ca_bundles(known):
-        providers = list_sso_providers(Walker(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), host)
+        providers = list_sso_providers(LoginSession(vantage, ca_bundle, timeout=_TIMEOUT_SECONDS), host)
         if isinstance(providers, tuple) and providers:
             return providers[0].removeprefix("oidc-")
     return ""

@@ -18,7 +18,7 @@ from typing import Any
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import is_ipv4
-from clusterspec.jsonobjects import JsonObject, part, require_object_list
+from clusterspec.jsonobjects import JsonObject, get_mapping, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 
@@ -52,13 +52,13 @@ def discover_talos_settings(workstation: Vantage, talosconfig: Path, node: str) 
     ):
         resolvers = [
             str(address)
-            for address in part(resource, "spec").get("dnsServers") or ()
+            for address in get_mapping(resource, "spec").get("dnsServers") or ()
             if is_ipv4(str(address))
         ]
         if resolvers:
             yield Fact("node.resolvers", resolvers, source)
     specs = [
-        part(resource, "spec")
+        get_mapping(resource, "spec")
         for resource in parse_json_stream(
             _run_talosctl(workstation, talosconfig, node, "get", "routes", "-o", "json")
         )

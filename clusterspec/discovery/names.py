@@ -2,7 +2,7 @@
 
 `clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
 where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
-`place` returns an object's namespace and name.
+`namespace_and_name` returns an object's namespace and name.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster, is_ipv4
-from clusterspec.discovery.workloads import services_of
-from clusterspec.jsonobjects import part, parts
-from clusterspec.kube.fields import place
+from clusterspec.discovery.workloads import find_services
+from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.together import map_concurrently
@@ -32,7 +32,7 @@ _REFRESH, _RETRY = 3, 4
 _STAGING = re.compile(r"staging|test", re.IGNORECASE)
 
 
-def zone(known: DiscoveredCluster) -> str:
+def infer_zone(known: DiscoveredCluster) -> str:
     """Return the DNS zone of the cluster's hostnames, or "" if it cannot be determined."""
     return next(_list_configured_zones(known), "") or _find_common_domain(known)
 
@@ -43,8 +43,8 @@ def _list_configured_zones(known: DiscoveredCluster) -> Iterator[str]:
     solver_zones = (
         str(name)
         for issuer in known.snapshot.all("ClusterIssuer")
-        for solver in parts(issuer, "spec", "acme", "solvers")
-        for name in part(solver, "selector").get("dnsZones") or ()
+        for solver in get_list(issuer, "spec", "acme", "solvers")
+        for name in get_mapping(solver, "selector").get("dnsZones") or ()
     )
     yield from [setting.value for setting in filters] or solver_zones
 
@@ -65,7 +65,7 @@ def _find_common_domain(known: DiscoveredCluster) -> str:
 
 def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
     """Yield the DNS zone, its delegation, and the settings of PowerDNS and external-dns."""
-    name = zone(known)
+    name = infer_zone(known)
     if not name:
         return
     source = "external-dns, cert-manager's solvers or the published hosts"
@@ -87,16 +87,20 @@ def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fa
         if is_ipv4(setting.value):
             yield Fact("vantages.vps.address", setting.value, setting.source)
     if workload := known.products.get("powerdns"):
-        for service in services_of(known.cluster, workload):
-            if any(port.get("port") == _API_PORT for port in parts(service, "spec", "ports")):
-                yield Fact("dns.api_service", place(service)[1], f"the Service {'/'.join(place(service))}")
+        for service in find_services(known.cluster, workload):
+            if any(port.get("port") == _API_PORT for port in get_list(service, "spec", "ports")):
+                yield Fact(
+                    "dns.api_service",
+                    namespace_and_name(service)[1],
+                    f"the Service {'/'.join(namespace_and_name(service))}",
+                )
 
 
 def _to_cidr(address: str) -> str:
     return address if "/" in address else f"{address}/32"
 
 
-def resolvers(known: DiscoveredCluster) -> tuple[str, ...]:
+def list_self_check_resolvers(known: DiscoveredCluster) -> tuple[str, ...]:
     """Return the public DNS resolvers that cert-manager uses for its self-check."""
     settings = known.settings("cert-manager", "--dns01-recursive-nameservers")
     addresses = (
@@ -109,7 +113,7 @@ def resolvers(known: DiscoveredCluster) -> tuple[str, ...]:
 
 def discover_resolvers(known: DiscoveredCluster) -> Iterator[Fact]:
     """Guess the nodes' DNS resolvers from cert-manager's settings."""
-    if addresses := resolvers(known):
+    if addresses := list_self_check_resolvers(known):
         yield Fact(
             "node.resolvers", list(addresses), "cert-manager's --dns01-recursive-nameservers", guess=True
         )
@@ -118,7 +122,7 @@ def discover_resolvers(known: DiscoveredCluster) -> Iterator[Fact]:
 def _list_dns_servers(known: DiscoveredCluster) -> tuple[str, ...]:
     """Return the servers to query: this machine's resolvers, cert-manager's resolvers, and PowerDNS."""
     primary = (address for _, address in known.balancers("powerdns"))
-    return tuple(dict.fromkeys((*_read_local_resolvers(), *resolvers(known), *primary)))
+    return tuple(dict.fromkeys((*_read_local_resolvers(), *list_self_check_resolvers(known), *primary)))
 
 
 def _read_local_resolvers() -> Iterator[str]:
@@ -179,12 +183,15 @@ def _format_duration(seconds: int) -> str:
 
 def discover_certificates(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the ClusterIssuer of the Ingresses, its ACME environment, and the internal CA."""
-    issuers = {place(issuer)[1]: part(issuer, "spec") for issuer in known.snapshot.all("ClusterIssuer")}
+    issuers = {
+        namespace_and_name(issuer)[1]: get_mapping(issuer, "spec")
+        for issuer in known.snapshot.all("ClusterIssuer")
+    }
     referenced_issuers = [
-        str(part(ingress, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
+        str(get_mapping(ingress, "metadata", "annotations").get("cert-manager.io/cluster-issuer", ""))
         for ingress in known.snapshot.all("Ingress")
     ]
-    acme_issuers = [name for name, spec in issuers.items() if part(spec, "acme").get("server")]
+    acme_issuers = [name for name, spec in issuers.items() if get_mapping(spec, "acme").get("server")]
     if acme_issuers:
         name = max(acme_issuers, key=referenced_issuers.count)
         alternatives = [
@@ -192,7 +199,7 @@ def discover_certificates(known: DiscoveredCluster) -> Iterator[Fact]:
             for other in acme_issuers
             if referenced_issuers.count(other) == referenced_issuers.count(name)
         ]
-        yield from _discover_acme(name, str(part(issuers[name], "acme")["server"]), alternatives)
+        yield from _discover_acme(name, str(get_mapping(issuers[name], "acme")["server"]), alternatives)
     for name, spec in issuers.items():
         if "ca" in spec:
             yield Fact("internal_ca.issuer", name, "the ClusterIssuer with a CA")
@@ -213,8 +220,8 @@ def _discover_ca_bundle(known: DiscoveredCluster) -> Iterator[Fact]:
     A trust-manager Bundle identifies it. A ConfigMap with certificates that exists in several namespaces is a guess.
     """
     for bundle in known.snapshot.all("Bundle"):
-        if key := part(bundle, "spec", "target", "configMap").get("key"):
-            yield Fact("internal_ca.bundle", place(bundle)[1], "the Bundle of trust-manager")
+        if key := get_mapping(bundle, "spec", "target", "configMap").get("key"):
+            yield Fact("internal_ca.bundle", namespace_and_name(bundle)[1], "the Bundle of trust-manager")
             yield Fact("internal_ca.bundle_key", str(key), "the Bundle of trust-manager")
     copies = Counter((name, key) for name, key, _ in find_ca_bundles(known))
     shared = [location for location, number in copies.items() if number > 1]
@@ -228,7 +235,7 @@ def _discover_ca_bundle(known: DiscoveredCluster) -> Iterator[Fact]:
 def find_ca_bundles(known: DiscoveredCluster) -> Iterator[tuple[str, str, str]]:
     """Yield (name, key, content) for each ConfigMap entry with certificates, except in kube-root-ca.crt."""
     for configmap in known.snapshot.all("ConfigMap"):
-        name, data = place(configmap)[1], part(configmap, "data")
+        name, data = namespace_and_name(configmap)[1], get_mapping(configmap, "data")
         for key, text in data.items():
             is_root = key.endswith((".crt", ".pem")) and name != "kube-root-ca.crt"
             if is_root and "-----BEGIN CERTIFICATE-----" in str(text):

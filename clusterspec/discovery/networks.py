@@ -2,7 +2,7 @@
 
 `clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
 where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
-`place` returns an object's namespace and name.
+`namespace_and_name` returns an object's namespace and name.
 """
 
 from __future__ import annotations
@@ -17,9 +17,9 @@ from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster, is_ipv4
 from clusterspec.health.nodes import roles
 from clusterspec.inventory import CONTROLPLANE, WORKER
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.fields import place
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import namespace_and_name
 
 _SAFE_SYSCTLS = frozenset(
     {
@@ -51,23 +51,25 @@ _NETWORK_PATTERNS = {
 """Patterns that find each network in the ConfigMaps of kubeadm, kube-proxy and Cilium."""
 
 
-def addresses(known: DiscoveredCluster) -> tuple[str, ...]:
+def list_node_addresses(known: DiscoveredCluster) -> tuple[str, ...]:
     """Return the address of each node, those of the control plane first."""
-    return tuple(filter(None, map(address_of, _sort_nodes(known))))
+    return tuple(filter(None, map(get_internal_ip, _sort_nodes(known))))
 
 
 def _sort_nodes(known: DiscoveredCluster) -> list[JsonObject]:
-    return sorted(known.snapshot.all("Node"), key=lambda node: (not is_control_plane(node), place(node)[1]))
+    return sorted(
+        known.snapshot.all("Node"), key=lambda node: (not is_control_plane(node), namespace_and_name(node)[1])
+    )
 
 
-def nodes(known: DiscoveredCluster) -> Iterator[Fact]:
+def discover_nodes(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the nodes with their roles and addresses, and their service manager, sysctls and interface."""
     sorted_nodes = _sort_nodes(known)
     tables = [
         {
-            "name": place(node)[1],
+            "name": namespace_and_name(node)[1],
             "role": CONTROLPLANE if is_control_plane(node) else WORKER,
-            "address": address_of(node),
+            "address": get_internal_ip(node),
         }
         for node in sorted_nodes
     ]
@@ -77,14 +79,14 @@ def nodes(known: DiscoveredCluster) -> Iterator[Fact]:
         yield Fact("node.services", "talos", _get_os_image(sorted_nodes[0]))
     pods = known.snapshot.all("Pod")
     sysctls = (
-        str(sysctl["name"]) for pod in pods for sysctl in parts(pod, "spec", "securityContext", "sysctls")
+        str(sysctl["name"]) for pod in pods for sysctl in get_list(pod, "spec", "securityContext", "sysctls")
     )
     if unsafe := sorted(set(sysctls) - _SAFE_SYSCTLS):
         yield Fact("node.unsafe_sysctls", unsafe, "the pods that set these sysctls")
     interfaces = {
         str(name)
         for advertisement in known.snapshot.all("L2Advertisement")
-        for name in part(advertisement, "spec").get("interfaces") or ()
+        for name in get_mapping(advertisement, "spec").get("interfaces") or ()
     }
     for name in interfaces if len(interfaces) == 1 else ():
         yield Fact("node.interface", name, "MetalLB's L2Advertisement")
@@ -92,19 +94,21 @@ def nodes(known: DiscoveredCluster) -> Iterator[Fact]:
 
 def runs_talos(known: DiscoveredCluster) -> bool:
     """Return whether every node runs Talos."""
-    return 0 < len(talos_nodes(known)) == len(known.snapshot.all("Node"))
+    return 0 < len(list_talos_nodes(known)) == len(known.snapshot.all("Node"))
 
 
-def talos_nodes(known: DiscoveredCluster) -> list[JsonObject]:
+def list_talos_nodes(known: DiscoveredCluster) -> list[JsonObject]:
     """Return the nodes that run Talos."""
     return [node for node in known.snapshot.all("Node") if _get_os_image(node).startswith("Talos")]
 
 
-def optional_nodes(known: DiscoveredCluster) -> Iterator[Fact]:
+def discover_optional_nodes(known: DiscoveredCluster) -> Iterator[Fact]:
     """Suggest unreachable workers as optional nodes. Only the user knows whether they are broken."""
     workers = (node for node in _sort_nodes(known) if not is_control_plane(node))
     if unreachable := [
-        place(node)[1] for node in workers if condition(node, "Ready").get("status") == "Unknown"
+        namespace_and_name(node)[1]
+        for node in workers
+        if get_condition(node, "Ready").get("status") == "Unknown"
     ]:
         yield Fact(
             "cluster.optional_nodes",
@@ -115,17 +119,17 @@ def optional_nodes(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def _get_os_image(node: JsonObject) -> str:
-    return str(part(node, "status", "nodeInfo").get("osImage", ""))
+    return str(get_mapping(node, "status", "nodeInfo").get("osImage", ""))
 
 
-def pools(known: DiscoveredCluster) -> Iterator[Fact]:
+def discover_pools(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the MetalLB address pools that have IPv4 addresses."""
-    sorted_pools = sorted(known.snapshot.all("IPAddressPool"), key=place)
+    sorted_pools = sorted(known.snapshot.all("IPAddressPool"), key=namespace_and_name)
     tables = [
         {
-            "name": place(pool)[1],
+            "name": namespace_and_name(pool)[1],
             "addresses": addresses,
-            "auto_assign": part(pool, "spec").get("autoAssign", True),
+            "auto_assign": get_mapping(pool, "spec").get("autoAssign", True),
         }
         for pool in sorted_pools
         if (addresses := _list_ipv4_ranges(pool))
@@ -134,9 +138,9 @@ def pools(known: DiscoveredCluster) -> Iterator[Fact]:
         yield Fact("pools", tables, "the IPAddressPools")
 
 
-def vips(known: DiscoveredCluster) -> Iterator[Fact]:
+def discover_vips(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the API, ingress and DNS VIPs, and a guess for the advertised route to them."""
-    node_addresses = {address_of(node) for node in known.snapshot.all("Node")}
+    node_addresses = {get_internal_ip(node) for node in known.snapshot.all("Node")}
     api = urlsplit(known.cluster.server).hostname or ""
     kubeadm_config = known.cluster.configmap("kube-system", "kubeadm-config").get("ClusterConfiguration", "")
     endpoint = re.search(r"controlPlaneEndpoint:\s*\"?([\d.]+)", kubeadm_config)
@@ -151,7 +155,7 @@ def vips(known: DiscoveredCluster) -> Iterator[Fact]:
             break
     for key, product in (("ingress", "ingress"), ("dns", "powerdns")):
         for service, address in known.balancers(product):
-            yield Fact(f"vips.{key}", address, f"the Service {'/'.join(place(service))}")
+            yield Fact(f"vips.{key}", address, f"the Service {'/'.join(namespace_and_name(service))}")
     if routed_addresses:
         yield Fact(
             "routes.advertised",
@@ -161,14 +165,14 @@ def vips(known: DiscoveredCluster) -> Iterator[Fact]:
         )
 
 
-def ranges(known: DiscoveredCluster) -> Iterator[Fact]:
+def discover_cidrs(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the node, pod and Service networks.
 
     The pod network is not inferred from per-node CIDRs, because capacity checks would then rely on a guess.
     """
     cluster = known.cluster
     node_addresses = [
-        IPv4Address(address_of(node)) for node in cluster.snapshot.all("Node") if address_of(node)
+        IPv4Address(get_internal_ip(node)) for node in cluster.snapshot.all("Node") if get_internal_ip(node)
     ]
     if node_addresses:
         lan = widen_to_common_prefix(find_enclosing_network([*node_addresses, *_list_pool_bounds(known)]))
@@ -180,9 +184,9 @@ def ranges(known: DiscoveredCluster) -> Iterator[Fact]:
         )
     yield from (fact for fact in _discover_configured_networks(known) if _matches_pod_ips(known, fact))
     for service_cidr in cluster.snapshot.all("ServiceCIDR"):
-        for cidr in part(service_cidr, "spec").get("cidrs") or ():
+        for cidr in get_mapping(service_cidr, "spec").get("cidrs") or ():
             yield from _make_network_fact(
-                "service_network", cidr, f"the ServiceCIDR {place(service_cidr)[1]}"
+                "service_network", cidr, f"the ServiceCIDR {namespace_and_name(service_cidr)[1]}"
             )
 
 
@@ -190,8 +194,8 @@ def _matches_pod_ips(known: DiscoveredCluster, fact: Fact) -> bool:
     """Check a pod CIDR against actual pod IPs: Calico, Cilium and cloud CNI plugins may ignore it."""
     if fact.key != "cluster.pod_network":
         return True
-    running = (pod for pod in known.snapshot.all("Pod") if not part(pod, "spec").get("hostNetwork"))
-    addresses = filter(is_ipv4, (str(part(pod, "status").get("podIP")) for pod in running))
+    running = (pod for pod in known.snapshot.all("Pod") if not get_mapping(pod, "spec").get("hostNetwork"))
+    addresses = filter(is_ipv4, (str(get_mapping(pod, "status").get("podIP")) for pod in running))
     try:
         network = IPv4Network(str(fact.value), strict=False)
     except ValueError:
@@ -204,18 +208,22 @@ def _discover_configured_networks(known: DiscoveredCluster) -> Iterator[Fact]:
     for pod in known.snapshot.all("Pod", "kube-system"):
         words = (
             str(word)
-            for container in parts(pod, "spec", "containers")
+            for container in get_list(pod, "spec", "containers")
             for word in container.get("command") or ()
         )
         for option, _, value in (word.partition("=") for word in words):
             if option in _KEY_BY_FLAG:
                 for cidr in value.split(","):
-                    yield from _make_network_fact(_KEY_BY_FLAG[option], cidr, f"{option} of {place(pod)[1]}")
+                    yield from _make_network_fact(
+                        _KEY_BY_FLAG[option], cidr, f"{option} of {namespace_and_name(pod)[1]}"
+                    )
     for configmap in known.snapshot.all("ConfigMap", "kube-system"):
-        text = "\n".join(f"{key}: {value}" for key, value in part(configmap, "data").items())
+        text = "\n".join(f"{key}: {value}" for key, value in get_mapping(configmap, "data").items())
         for key, pattern in _NETWORK_PATTERNS.items():
             for cidr in pattern.findall(text):
-                yield from _make_network_fact(key, cidr, f"the ConfigMap {'/'.join(place(configmap))}")
+                yield from _make_network_fact(
+                    key, cidr, f"the ConfigMap {'/'.join(namespace_and_name(configmap))}"
+                )
 
 
 def _make_network_fact(key: str, network: str, source: str) -> Iterator[Fact]:
@@ -255,7 +263,7 @@ def _list_pool_bounds(known: DiscoveredCluster) -> Iterator[IPv4Address]:
 def _list_ipv4_ranges(pool: JsonObject) -> list[str]:
     """Return the IPv4 address ranges of a pool. MetalLB ignores the host bits of a network."""
     ipv4_ranges = list[str]()
-    for address_range in part(pool, "spec").get("addresses") or ():
+    for address_range in get_mapping(pool, "spec").get("addresses") or ():
         first, dash, last = (word.strip() for word in str(address_range).partition("-"))
         with suppress(ValueError):  # IPv6
             explicit_range = f"{IPv4Address(first)}-{IPv4Address(last)}" if dash else ""
@@ -268,11 +276,11 @@ def is_control_plane(node: JsonObject) -> bool:
     return roles.is_control_plane(node)
 
 
-def address_of(node: JsonObject) -> str:
+def get_internal_ip(node: JsonObject) -> str:
     """Return the first internal IPv4 address of a Node; "" without one."""
     internal_ips = (
         address["address"]
-        for address in parts(node, "status", "addresses")
+        for address in get_list(node, "status", "addresses")
         if address.get("type") == "InternalIP"
     )
     return next((str(address) for address in internal_ips if is_ipv4(str(address))), "")

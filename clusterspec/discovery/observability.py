@@ -2,7 +2,7 @@
 
 `clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
 where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
-`place` returns an object's namespace and name.
+`namespace_and_name` returns an object's namespace and name.
 """
 
 from __future__ import annotations
@@ -11,12 +11,12 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from clusterspec.discovery.fact import Fact, first_of
+from clusterspec.discovery.fact import Fact, pick_first_candidate
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.discovery.settings import Setting, settings, values
-from clusterspec.discovery.workloads import Workload, services_of
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import place
+from clusterspec.discovery.settings import Setting, match_settings, read_settings
+from clusterspec.discovery.workloads import Workload, find_services
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import namespace_and_name
 
 _QUERY_PORTS: Mapping[str, tuple[int, ...]] = {
     "prometheus": (9090,),
@@ -53,12 +53,15 @@ class _Endpoint:
 
     def facts(self, section: str) -> Iterator[Fact]:
         yield Fact(
-            f"{section}.service", "/".join(place(self.service)), str(self.workload), others=self.others
+            f"{section}.service",
+            "/".join(namespace_and_name(self.service)),
+            str(self.workload),
+            others=self.others,
         )
         yield Fact(f"{section}.port", self.port)
 
     def setting(self, key: str, pattern: str) -> Iterator[Fact]:
-        return first_of(
+        return pick_first_candidate(
             key,
             (
                 (setting.value, setting.source)
@@ -90,8 +93,15 @@ def discover_alerts(known: DiscoveredCluster) -> Iterator[Fact]:
 
 def _discover_liveness_alert(known: DiscoveredCluster, namespace: str) -> Iterator[Fact]:
     for configmap in known.snapshot.all("ConfigMap", namespace):
-        for name in _LIVENESS_ALERT_PATTERN.findall("\n".join(map(str, part(configmap, "data").values()))):
-            yield Fact("alerts.failing_pod", name, f"the ConfigMap {'/'.join(place(configmap))}", guess=True)
+        for name in _LIVENESS_ALERT_PATTERN.findall(
+            "\n".join(map(str, get_mapping(configmap, "data").values()))
+        ):
+            yield Fact(
+                "alerts.failing_pod",
+                name,
+                f"the ConfigMap {'/'.join(namespace_and_name(configmap))}",
+                guess=True,
+            )
 
 
 def discover_logs(known: DiscoveredCluster) -> Iterator[Fact]:
@@ -108,7 +118,7 @@ def discover_logs(known: DiscoveredCluster) -> Iterator[Fact]:
         for workload in known.workloads
         if workload.kind == "DaemonSet" and _LOG_COLLECTORS & _list_product_names(workload)
     ]
-    yield from first_of(
+    yield from pick_first_candidate(
         "logs.collector",
         ((f"{workload.namespace}/{workload.name}", str(workload)) for workload in collectors),
     )
@@ -130,17 +140,22 @@ def discover_traces(known: DiscoveredCluster) -> Iterator[Fact]:
     otlp_services = [
         service
         for service in known.snapshot.all("Service")
-        if _OTLP_HTTP_PORT in {port["port"] for port in parts(service, "spec", "ports")}
+        if _OTLP_HTTP_PORT in {port["port"] for port in get_list(service, "spec", "ports")}
     ]
     if store is None:
         return
     others = ("tempo",) if jaeger and _find_endpoint(known, "tempo") else ()
     yield Fact("traces.kind", "jaeger" if jaeger else "tempo", str(store.workload), others=others)
     yield from store.facts("traces")
-    otlp_services.sort(key=lambda service: (_is_headless(service), place(service) == place(store.service)))
-    for fact in first_of(
+    otlp_services.sort(
+        key=lambda service: (
+            _is_headless(service),
+            namespace_and_name(service) == namespace_and_name(store.service),
+        )
+    )
+    for fact in pick_first_candidate(
         "traces.collector",
-        (("/".join(place(service)), f"its port {_OTLP_HTTP_PORT}") for service in otlp_services),
+        (("/".join(namespace_and_name(service)), f"its port {_OTLP_HTTP_PORT}") for service in otlp_services),
     ):
         yield replace(fact, guess=bool(fact.others))
 
@@ -153,7 +168,7 @@ def discover_dashboards(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def _find_settings(known: DiscoveredCluster, workload: Workload, pattern: str) -> tuple[Setting, ...]:
-    return values(settings(known.cluster, workload), pattern)
+    return match_settings(read_settings(known.cluster, workload), pattern)
 
 
 def _list_product_names(workload: Workload) -> frozenset[str]:
@@ -173,8 +188,8 @@ def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
         if product in _list_product_names(workload)
         and workload.kind != "DaemonSet"
         and not workload.words & _NON_QUERY_COMPONENTS
-        for service in services_of(known.cluster, workload)
-        for port in parts(service, "spec", "ports")
+        for service in find_services(known.cluster, workload)
+        for port in get_list(service, "spec", "ports")
         if _resolve_target_port(workload, port) in _QUERY_PORTS[product]
     ]
     if not endpoints:
@@ -186,7 +201,10 @@ def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
         if _rank(endpoint) == _rank(best) and endpoint.workload != best.workload
     )
     return replace(
-        best, others=tuple(dict.fromkeys("/".join(place(endpoint.service)) for endpoint in alternatives))
+        best,
+        others=tuple(
+            dict.fromkeys("/".join(namespace_and_name(endpoint.service)) for endpoint in alternatives)
+        ),
     )
 
 
@@ -196,11 +214,11 @@ def _rank(endpoint: _Endpoint) -> tuple[bool, bool]:
 
 def _resolve_target_port(workload: Workload, port: JsonObject) -> object:
     target_port = port.get("targetPort") or port["port"]
-    container_ports = (entry for container in workload.containers for entry in parts(container, "ports"))
+    container_ports = (entry for container in workload.containers for entry in get_list(container, "ports"))
     return next(
         (entry["containerPort"] for entry in container_ports if entry.get("name") == target_port), target_port
     )
 
 
 def _is_headless(service: JsonObject) -> bool:
-    return part(service, "spec").get("clusterIP") == "None"
+    return get_mapping(service, "spec").get("clusterIP") == "None"

@@ -2,7 +2,7 @@
 
 `clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
 where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
-`place` returns an object's namespace and name.
+`namespace_and_name` returns an object's namespace and name.
 """
 
 from __future__ import annotations
@@ -10,12 +10,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterspec.discovery.fact import Fact, first_of
+from clusterspec.discovery.fact import Fact, pick_first_candidate
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.discovery.products import PROVIDERS, candidates
-from clusterspec.discovery.workloads import Workload, hosts_of
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import place
+from clusterspec.discovery.products import IDENTITY_PROVIDERS, find_candidate_workloads
+from clusterspec.discovery.workloads import Workload, list_hostnames
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.web import ingresses
 
@@ -33,11 +33,11 @@ _WEBSITES: Mapping[str, str] = {"vectorim/element-web": "element", "firecrawl/fi
 def discover_services(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the namespaces, host names and workloads of the services that were recognised."""
     services = {
-        "identity" if name in PROVIDERS else name: (name, workload)
+        "identity" if name in IDENTITY_PROVIDERS else name: (name, workload)
         for name, workload in known.products.items()
-        if (name not in PROVIDERS or name == known.provider) and _serves_its_api(known, name)
+        if (name not in IDENTITY_PROVIDERS or name == known.provider) and _serves_its_api(known, name)
     }
-    matches = candidates(known.workloads)
+    matches = find_candidate_workloads(known.workloads)
     for service, (product, workload) in services.items():
         others = tuple(map(str, matches[product][1:]))
         yield Fact(f"services.{service}.namespace", workload.namespace, str(workload), others=others)
@@ -71,12 +71,12 @@ def _serves_its_api(known: DiscoveredCluster, product: str) -> bool:
 def discover_websites(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield websites that labels do not identify: Matrix federation, and those recognised by image."""
     matrix = known.products.get("matrix")
-    for host in hosts_of(known.cluster, matrix) if matrix else ():
+    for host in list_hostnames(known.cluster, matrix) if matrix else ():
         if matrix and host != known.host("matrix"):
             yield from _make_website_facts("federation", matrix, host, public=True)
     for workload in known.workloads:
         for name in (_WEBSITES[image] for image in workload.images if image in _WEBSITES):
-            for host in hosts_of(known.cluster, workload):
+            for host in list_hostnames(known.cluster, workload):
                 yield from _make_website_facts(name, workload, host, public=name == "element")
 
 
@@ -93,7 +93,7 @@ def _find_test_websites(known: DiscoveredCluster) -> Iterator[tuple[Workload, st
     """Yield the workloads and hosts of websites that have "test" in a name and are not a known product."""
     products = {(product.namespace, product.name) for product in known.products.values()}
     for workload in known.workloads:
-        hosts = hosts_of(known.cluster, workload)
+        hosts = list_hostnames(known.cluster, workload)
         # Check only the first label of each hostname, because the cluster's domain may itself contain "test".
         words = (workload.name, workload.namespace, *(host.partition(".")[0] for host in hosts))
         if (
@@ -106,9 +106,9 @@ def _find_test_websites(known: DiscoveredCluster) -> Iterator[tuple[Workload, st
 
 def discover_ingress(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the ingress controller's class, replica count and pod selector."""
-    classes = [ingresses.ingress_class(manifest) for manifest in known.snapshot.all("IngressClass")]
+    classes = [ingresses.parse_ingress_class(manifest) for manifest in known.snapshot.all("IngressClass")]
     likely = [ingress_class for ingress_class in classes if ingress_class.default] or classes
-    yield from first_of(
+    yield from pick_first_candidate(
         "ingress.class_name",
         ((ingress_class.name, f"the IngressClass {ingress_class.name}") for ingress_class in likely),
     )
@@ -117,14 +117,14 @@ def discover_ingress(known: DiscoveredCluster) -> Iterator[Fact]:
         if workload.labels.get("app.kubernetes.io/name") == "ingress-nginx":
             yield Fact("ingress.pods", _INGRESS_NGINX_SELECTOR, str(workload))
         else:
-            selector = part(workload.body, "spec", "selector", "matchLabels")
+            selector = get_mapping(workload.body, "spec", "selector", "matchLabels")
             pods = ",".join(f"{key}={value}" for key, value in selector.items())
             yield Fact("ingress.pods", pods, str(workload))
 
 
 def discover_storage(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the default StorageClass, as a guess if there are several."""
-    classes = map(storage.storage_class, known.snapshot.all("StorageClass"))
+    classes = map(storage.parse_storage_class, known.snapshot.all("StorageClass"))
     defaults = [storage_class.name for storage_class in classes if storage_class.default]
     for name in defaults:
         yield Fact("storage.class_name", name, "the default StorageClass", guess=len(defaults) > 1)
@@ -135,7 +135,7 @@ def discover_idle_workloads(known: DiscoveredCluster) -> Iterator[Fact]:
     idle = [
         f"{workload.namespace}/{workload.name}"
         for workload in known.workloads
-        if part(workload.body, "spec").get("replicas") == 0
+        if get_mapping(workload.body, "spec").get("replicas") == 0
     ]
     if idle:
         yield Fact(
@@ -151,20 +151,22 @@ def discover_vault(known: DiscoveredCluster) -> Iterator[Fact]:
         yield Fact("vault.workload", workload.name, str(workload))
         yield Fact("vault.servers", _get_replicas(workload), str(workload))
     for store in known.snapshot.all("ClusterSecretStore"):
-        if mount := part(store, "spec", "provider", "vault").get("path"):
-            yield Fact("vault.engine", str(mount), f"the ClusterSecretStore {place(store)[1]}")
+        if mount := get_mapping(store, "spec", "provider", "vault").get("path"):
+            yield Fact("vault.engine", str(mount), f"the ClusterSecretStore {namespace_and_name(store)[1]}")
 
 
 def discover_backups(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the CronJobs that back up etcd or Vault at least once a day."""
     for cron_job in known.snapshot.all("CronJob"):
-        if not _DAILY_SCHEDULE.fullmatch(str(part(cron_job, "spec").get("schedule", "")).strip()):
+        if not _DAILY_SCHEDULE.fullmatch(str(get_mapping(cron_job, "spec").get("schedule", "")).strip()):
             continue
-        pod = part(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
+        pod = get_mapping(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
         for store, command in _BACKUP_COMMANDS.items():
             if re.search(command, _join_commands(pod), re.DOTALL):
                 yield Fact(
-                    f"backups.{store}", "/".join(place(cron_job)), f"the CronJob {'/'.join(place(cron_job))}"
+                    f"backups.{store}",
+                    "/".join(namespace_and_name(cron_job)),
+                    f"the CronJob {'/'.join(namespace_and_name(cron_job))}",
                 )
 
 
@@ -187,7 +189,7 @@ def discover_probe(known: DiscoveredCluster) -> Iterator[Fact]:
 
 
 def _join_commands(pod: JsonObject) -> str:
-    containers = [*parts(pod, "containers"), *parts(pod, "initContainers")]
+    containers = [*get_list(pod, "containers"), *get_list(pod, "initContainers")]
     return "\n".join(
         str(word)
         for container in containers
@@ -196,4 +198,4 @@ def _join_commands(pod: JsonObject) -> str:
 
 
 def _get_replicas(workload: Workload) -> int:
-    return int(part(workload.body, "spec").get("replicas", 1))
+    return int(get_mapping(workload.body, "spec").get("replicas", 1))

@@ -85,15 +85,15 @@ PRODUCTS: Mapping[str, ProductSignature] = {
     "matrix": _make_signature("synapse", "matrix-synapse", images=("synapse",)),
 }
 """Signatures by inventory service name. Identity providers are keyed by product name."""
-PROVIDERS = ("keycloak", "authentik")
+IDENTITY_PROVIDERS = ("keycloak", "authentik")
 
 
 def detect_products(workloads: Iterable[Workload]) -> dict[str, Workload]:
     """Return the best-matching workload of each detected product."""
-    return {name: matches[0] for name, matches in candidates(workloads).items()}
+    return {name: matches[0] for name, matches in find_candidate_workloads(workloads).items()}
 
 
-def candidates(workloads: Iterable[Workload]) -> dict[str, list[Workload]]:
+def find_candidate_workloads(workloads: Iterable[Workload]) -> dict[str, list[Workload]]:
     """Return each product's top-scoring workloads. A workload counts only for its best-matching product."""
     by_score: dict[str, dict[int, list[Workload]]] = {}
     for workload in workloads:

@@ -11,14 +11,14 @@ from collections.abc import Collection, Iterator
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.discovery.settings import settings
-from clusterspec.discovery.workloads import services_of
-from clusterspec.kube.fields import place
+from clusterspec.discovery.settings import read_settings
+from clusterspec.discovery.workloads import find_services
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.oidc.entrances import Stranger
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 
-KEY = "services.identity.host"
+PROVIDER_HOST_KEY = "services.identity.host"
 _TIMEOUT_SECONDS = 3.0
 _MAX_CONCURRENCY = 16
 _OUTPOST_PATH = "/outpost.goauthentik.io"
@@ -40,27 +40,27 @@ def discover_provider_host(
     """
     hosts = [host for host in known.hosts(known.provider) if not _is_outpost_only(known, host)]
     if confirmed := [host for host in hosts if host in targets]:
-        return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)
+        return Fact(PROVIDER_HOST_KEY, confirmed[0], "logins lead there").tied_with(confirmed)
     client = Stranger(vantage, None, frozenset(known.published), _TIMEOUT_SECONDS)
     redirects = map_concurrently(
         lambda host: client.entrance(f"https://{host}/").provider, hosts, most=_MAX_CONCURRENCY
     )
     if confirmed := [host for host in hosts if host in redirects.values()]:
-        return Fact(KEY, confirmed[0], "logins lead there").tied_with(confirmed)
+        return Fact(PROVIDER_HOST_KEY, confirmed[0], "logins lead there").tied_with(confirmed)
     # A host that redirects to another host for login belongs to an application, not to the provider.
     hosts = [host for host in hosts if not redirects[host]]
     configured_hosts = {host: source for host, source in _find_configured_hosts(known) if host in hosts}
     for host, source in configured_hosts.items():
-        return Fact(KEY, host, source).tied_with(configured_hosts)
+        return Fact(PROVIDER_HOST_KEY, host, source).tied_with(configured_hosts)
     if not hosts:
         return None
     source = f"this host routes to {known.products[known.provider]}, but no login redirect to it was observed"
-    return Fact(KEY, hosts[0], source, guess=len(hosts) > 1, assumed=True).tied_with(hosts)
+    return Fact(PROVIDER_HOST_KEY, hosts[0], source, guess=len(hosts) > 1, assumed=True).tied_with(hosts)
 
 
 def _is_outpost_only(known: DiscoveredCluster, host: str) -> bool:
     workload = known.products[known.provider]
-    provider_services = {place(service) for service in services_of(known.cluster, workload)}
+    provider_services = {namespace_and_name(service) for service in find_services(known.cluster, workload)}
     return all(
         path.value.startswith(_OUTPOST_PATH)
         for path in known.published[host].paths
@@ -76,5 +76,5 @@ def _find_configured_hosts(known: DiscoveredCluster) -> Iterator[tuple[str, str]
     for setting in known.settings(known.provider, _HOSTNAME_SETTINGS):
         yield re.split("[:/]", setting.value.rpartition("://")[2])[0], setting.source
     for workload in known.workloads:
-        for setting in settings(known.cluster, workload):
+        for setting in read_settings(known.cluster, workload):
             yield from ((host, setting.source) for host in _ISSUER.findall(setting.value))

@@ -14,9 +14,9 @@ from typing import Literal
 from urllib.parse import quote
 
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.discovery.workloads import Workload, hosts_of
+from clusterspec.discovery.workloads import Workload, list_hostnames
 from clusterspec.health.ingress.hosts import PublishedHost
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.oidc.entrances import Stranger
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
@@ -61,7 +61,7 @@ class PublishedApp:
     def active_workloads(self) -> tuple[Workload, ...]:
         """The workloads that are not scaled to zero."""
         return tuple(
-            workload for workload in self.workloads if part(workload.body, "spec").get("replicas") != 0
+            workload for workload in self.workloads if get_mapping(workload.body, "spec").get("replicas") != 0
         )
 
 
@@ -87,7 +87,7 @@ def list_apps(known: DiscoveredCluster) -> list[PublishedApp]:
     """Group the published hosts, except wildcards, by application."""
     workloads_by_host = defaultdict[str, list[Workload]](list)
     for workload in known.workloads:
-        for name in hosts_of(known.cluster, workload):
+        for name in list_hostnames(known.cluster, workload):
             workloads_by_host[name].append(workload)
     groups = defaultdict[object, list[PublishedHost]](list)
     for name, host in known.published.items():
@@ -118,7 +118,7 @@ class AppVisitor:
         return [visit for host in app.hosts for visit in self._visit_host(app, host)]
 
     def _visit_host(self, app: PublishedApp, host: PublishedHost) -> Iterator[Visit]:
-        paths = list(entrances.paths(host))
+        paths = list(entrances.list_start_paths(host))
         yield from (visits := [self._visit_path(app, host, path) for path in paths])
         if visits and visits[0].outcome == "unclear" and visits[0].detail.startswith("HTTP"):
             # An API often has no front page.
@@ -192,7 +192,7 @@ def _list_origins(host: PublishedHost) -> list[str]:
 def _list_probe_paths(app: PublishedApp) -> Iterator[str]:
     for workload in app.workloads:
         for container in workload.containers:
-            path = str(part(container, "readinessProbe", "httpGet").get("path", ""))
+            path = str(get_mapping(container, "readinessProbe", "httpGet").get("path", ""))
             if path.startswith("/") and "?" not in path:
                 yield path
 

@@ -1,8 +1,8 @@
 """Detect the endpoints that the workstation cannot reach, and the programs that it does not have.
 
 `clusterspec init` lists them in the inventory's `[out_of_reach]` table, so that scenarios do not report them as
-cluster failures. A `Place` is the name of a group of endpoints, such as "etcd" or "kubelets". Each endpoint is probed
-once, in parallel, in the same way as scenarios access it.
+cluster failures. A `EndpointName` is the name of a group of endpoints, such as "etcd" or "kubelets". Each endpoint is
+probed once, in parallel, in the same way as scenarios access it.
 
 The `known` argument holds the cluster's objects and the products detected among them.
 """
@@ -24,9 +24,9 @@ from clusterspec import extras
 from clusterspec.discovery import gitops, networks
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.inventory.reach import Place, Program
-from clusterspec.jsonobjects import JsonObject, parts
-from clusterspec.kube.fields import place
+from clusterspec.inventory.reach import EndpointName, Program
+from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.cluster.apiserver import HttpStatus, api_health
 from clusterspec.probes.cluster.etcd import ETCD_PORT
@@ -89,7 +89,7 @@ class Workstation:
 def discover_unreachable_endpoints(known: DiscoveredCluster, workstation: Workstation) -> Iterator[Fact]:
     """Yield the unreachable endpoints. NotReady nodes are skipped, so they do not look like a firewall."""
     probes = dict(_list_probes(known, workstation))
-    unreachable: set[Place] = {
+    unreachable: set[EndpointName] = {
         name for name, works in map_concurrently(lambda name: probes[name](), probes).items() if not works
     }
     # If the node network is reachable, an unresponsive VIP or website is a cluster failure.
@@ -105,14 +105,14 @@ def discover_unreachable_endpoints(known: DiscoveredCluster, workstation: Workst
 
 def _list_probes(
     known: DiscoveredCluster, workstation: Workstation
-) -> Iterator[tuple[Place, Callable[[], bool]]]:
+) -> Iterator[tuple[EndpointName, Callable[[], bool]]]:
     nodes = _ready_nodes(known)
     node_addresses, control_plane_addresses = (
         _addresses(nodes),
         _addresses(filter(networks.is_control_plane, nodes)),
     )
-    vips = {fact.key: [str(fact.value)] for fact in networks.vips(known)}
-    direct: dict[Place, tuple[Callable[[str], bool], list[str]]] = {
+    vips = {fact.key: [str(fact.value)] for fact in networks.discover_vips(known)}
+    direct: dict[EndpointName, tuple[Callable[[str], bool], list[str]]] = {
         "api-servers": (workstation.can_reach_api, control_plane_addresses),
         "api-vip": (workstation.can_reach_api, vips.get("vips.api", [])),
         "etcd": (partial(workstation.connects, ETCD_PORT), control_plane_addresses),
@@ -125,19 +125,19 @@ def _list_probes(
     }
     for name, (probe, addresses) in direct.items():
         yield name, partial(_can_reach_all, probe, addresses)
-    if names := [place(node)[1] for node in nodes]:
+    if names := [namespace_and_name(node)[1] for node in nodes]:
         # One responding kubelet is enough: if others fail, the cluster is at fault. For "pods", HTTP 403 also counts,
         # because a user without the nodes/proxy permission may still be allowed to exec into pods.
         yield "node-proxy", partial(_has_kubelet_status, workstation, names, {HTTPStatus.OK})
         yield "pods", partial(_has_kubelet_status, workstation, names, {HTTPStatus.OK, HTTPStatus.FORBIDDEN})
     if hosts := [name for name, host in known.published.items() if not host.is_wildcard][:_MAX_HOSTS]:
         yield "websites", partial(_can_reach_any_website, workstation, hosts)
-    if server := git_server(gitops.url(known)):
+    if server := parse_git_server(gitops.find_repository_url(known)):
         yield "git-server", partial(workstation.connects, server[1], server[0])
 
 
 def _addresses(nodes: Iterable[JsonObject]) -> list[str]:
-    return [address for node in nodes if (address := networks.address_of(node))]
+    return [address for node in nodes if (address := networks.get_internal_ip(node))]
 
 
 def _can_reach_all(probe: Callable[[str], bool], addresses: Iterable[str]) -> bool:
@@ -159,7 +159,7 @@ def _has_kubelet_status(workstation: Workstation, nodes: Iterable[str], statuses
 
 def _ready_nodes(known: DiscoveredCluster) -> list[JsonObject]:
     def is_ready(node: JsonObject) -> bool:
-        conditions = parts(node, "status", "conditions")
+        conditions = get_list(node, "status", "conditions")
         return any(
             (condition.get("type"), condition.get("status")) == ("Ready", "True") for condition in conditions
         )
@@ -168,7 +168,7 @@ def _ready_nodes(known: DiscoveredCluster) -> list[JsonObject]:
     return sorted(ready, key=lambda node: not networks.is_control_plane(node))[:_MAX_NODES]
 
 
-def git_server(url: str) -> tuple[str, int] | None:
+def parse_git_server(url: str) -> tuple[str, int] | None:
     """Return the host and the port of a repository's address; None if it names none."""
     with suppress(ValueError):
         address = urlsplit(_SCP_STYLE.sub(r"ssh://\1/", url, count=1) if _SCP_STYLE.match(url) else url)

@@ -16,11 +16,11 @@ import yaml
 
 from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.workloads import Workload
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.kube import flux
-from clusterspec.kube.fields import place
-from clusterspec.probes.scripts import options
-from clusterspec.repository.values import walk
+from clusterspec.kube.fields import namespace_and_name
+from clusterspec.probes.scripts import parse_script_options
+from clusterspec.repository.values import walk_values
 
 _INI_SECTION = re.compile(r"^\s*\[([^\]]+)\]\s*$")
 _INI_ASSIGNMENT = re.compile(r"^\s*([\w.-]+)\s*=\s*(.*?)\s*$")
@@ -43,12 +43,12 @@ class Setting:
     source: str
 
 
-def settings(cluster: Cluster, workload: Workload) -> tuple[Setting, ...]:
+def read_settings(cluster: Cluster, workload: Workload) -> tuple[Setting, ...]:
     """Return the settings of a workload, the most specific source first."""
     return tuple(_collect_settings(cluster, workload))
 
 
-def values(all_settings: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
+def match_settings(all_settings: tuple[Setting, ...], pattern: str) -> tuple[Setting, ...]:
     """Return the non-empty settings whose full name, or a suffix after ".", "_" or "-", matches a pattern."""
     regex = re.compile(rf"(^|.*[._-])(?:{pattern})", re.IGNORECASE)
     return tuple(setting for setting in all_settings if setting.value and regex.fullmatch(setting.name))
@@ -56,11 +56,11 @@ def values(all_settings: tuple[Setting, ...], pattern: str) -> tuple[Setting, ..
 
 def _collect_settings(cluster: Cluster, workload: Workload) -> Iterator[Setting]:
     for container in workload.containers:
-        for variable in parts(container, "env"):
+        for variable in get_list(container, "env"):
             if variable.get("value"):
                 yield Setting(str(variable["name"]), str(variable["value"]), f"the environment of {workload}")
         words = [*(container.get("command") or ()), *(container.get("args") or ())]
-        for name, value in options(shlex.join(map(str, words))):
+        for name, value in parse_script_options(shlex.join(map(str, words))):
             yield Setting(name, value, f"{name} of {workload}")
     for name in _list_configmaps(workload):
         for key, text in cluster.configmap(workload.namespace, name).items():
@@ -68,27 +68,30 @@ def _collect_settings(cluster: Cluster, workload: Workload) -> Iterator[Setting]
             yield from (
                 Setting(setting_name, value, source) for setting_name, value in _parse_config_file(key, text)
             )
-    release = part(workload.body, "metadata", "labels").get(flux.RELEASE)
+    release = get_mapping(workload.body, "metadata", "labels").get(flux.RELEASE_NAME_LABEL)
     for helm_release in cluster.snapshot.all("HelmRelease") if release else ():
-        if place(helm_release)[1] == release:
-            source = f"the HelmRelease {'/'.join(place(helm_release))}"
+        if namespace_and_name(helm_release)[1] == release:
+            source = f"the HelmRelease {'/'.join(namespace_and_name(helm_release))}"
             yield from (
-                Setting(name, value, source) for name, value in _flatten(part(helm_release, "spec", "values"))
+                Setting(name, value, source)
+                for name, value in _flatten(get_mapping(helm_release, "spec", "values"))
             )
 
 
 def _list_configmaps(workload: Workload) -> Iterator[str]:
     """Yield the names of the ConfigMaps that the pods use."""
-    for volume in parts(workload.pod, "volumes"):
-        projected = (part(reference, "configMap") for reference in parts(volume, "projected", "sources"))
+    for volume in get_list(workload.pod, "volumes"):
+        projected = (
+            get_mapping(reference, "configMap") for reference in get_list(volume, "projected", "sources")
+        )
         yield from (
             str(reference["name"])
-            for reference in (part(volume, "configMap"), *projected)
+            for reference in (get_mapping(volume, "configMap"), *projected)
             if reference.get("name")
         )
     for container in workload.containers:
-        for source in parts(container, "envFrom"):
-            if name := part(source, "configMapRef").get("name"):
+        for source in get_list(container, "envFrom"):
+            if name := get_mapping(source, "configMapRef").get("name"):
                 yield str(name)
 
 
@@ -97,7 +100,7 @@ def _parse_config_file(file: str, text: str) -> Iterator[tuple[str, str]]:
         yield from _flatten(_parse_yaml(text))
         return
     yield file, text.strip()  # with envFrom, the key is a variable name and the text is its value
-    yield from options(text)
+    yield from parse_script_options(text)
     section = ""
     for line in text.splitlines():
         if match := _INI_SECTION.match(line):
@@ -115,6 +118,6 @@ def _parse_yaml(text: str) -> Any:
 
 def _flatten(document: Any) -> Iterator[tuple[str, str]]:
     """Yield each value of a document by its path: "oidc_providers.0.idp_id"."""
-    for path, value in walk(document):
+    for path, value in walk_values(document):
         if value is not None and not isinstance(value, dict | list):
             yield ".".join(map(str, path)), str(value)

@@ -15,9 +15,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 
 from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.discovery.fact import Fact, first_of
+from clusterspec.discovery.fact import Fact, pick_first_candidate
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.discovery.settings import settings
+from clusterspec.discovery.settings import read_settings
 from clusterspec.probes.oidc import issuers
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.entrances import Entrance, Stranger
@@ -38,7 +38,7 @@ def discover_sign_in(known: DiscoveredCluster, workstation: Vantage) -> Iterator
     client = Stranger(workstation, None, frozenset(known.published), _TIMEOUT_SECONDS)
     login_pages = list(
         map_concurrently(
-            client.entrance, entrances.addresses(known.published), most=_MAX_CONCURRENCY
+            client.entrance, entrances.list_start_urls(known.published), most=_MAX_CONCURRENCY
         ).values()
     )
     sso_pages = [entrance for entrance in login_pages if entrance.provider in known.published]
@@ -59,7 +59,7 @@ def _discover_from_redirects(client: Stranger, sso_pages: list[Entrance]) -> Ite
     votes = Counter(entrance.provider for entrance in candidates)
     provider, *alternatives = (host for host, count in votes.items() if count == max(votes.values()))
     first = next(entrance for entrance in candidates if entrance.provider == provider)
-    metadata = issuers.search(client, first)
+    metadata = issuers.find_provider(client, first)
     if issuer := _issuer_of(metadata.document if metadata else None):
         yield Fact(
             "sign_in.issuer",
@@ -68,7 +68,7 @@ def _discover_from_redirects(client: Stranger, sso_pages: list[Entrance]) -> Ite
         ).tied_with(alternatives)
     else:
         yield Fact("sign_in.provider", provider, f"the login of {first.host}").tied_with(alternatives)
-    if websites := entrances.websites(sso_pages, provider):
+    if websites := entrances.list_provider_logins(sso_pages, provider):
         yield Fact(
             "sign_in.websites",
             [website.url for website in websites],
@@ -80,14 +80,16 @@ def _discover_from_settings(client: Stranger, known: DiscoveredCluster, hosts: s
     sources = {
         issuer: setting.source
         for workload in known.workloads
-        for setting in settings(known.cluster, workload)
+        for setting in read_settings(known.cluster, workload)
         if _PROVIDER_SETTING.search(setting.name)
         for url in _URL.findall(setting.value)[:1]
         if host_of(url) in hosts
         for issuer in issuers.list_parent_urls(strip_query(url))
     }
     served = _fetch_issuers(client, list(sources)[:_MAX_ISSUERS])
-    return [*first_of("sign_in.issuer", ((issuer, sources[url]) for url, issuer in served.items()))]
+    return [
+        *pick_first_candidate("sign_in.issuer", ((issuer, sources[url]) for url, issuer in served.items()))
+    ]
 
 
 def _discover_from_root_urls(client: Stranger, hosts: set[str]) -> list[Fact]:

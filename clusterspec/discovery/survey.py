@@ -12,13 +12,13 @@ from dataclasses import dataclass, replace
 
 from clusterspec.discovery import draft, gitops, networks, platform
 from clusterspec.discovery.cluster import KINDS, Cluster
-from clusterspec.discovery.draft import Sources
+from clusterspec.discovery.draft import DiscoverySources
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory, Waiting
 from clusterspec.inventory.load import validate_document
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster.kubeapi import Api
 
@@ -35,38 +35,44 @@ class Survey:
     notes: tuple[str, ...] = ()
 
 
-def survey_cluster(sources: Sources, api: Api, namespace: str = "", notes: Iterable[str] = ()) -> Survey:
+def survey_cluster(
+    sources: DiscoverySources, api: Api, namespace: str = "", notes: Iterable[str] = ()
+) -> Survey:
     """Discover an inventory from the API, DNS and websites, without reading Secrets.
 
     If the user is limited to `namespace`, discovery is skipped. Raises CannotObserve.
     """
     notes = list(notes)
     cluster = Cluster.of(api, {} if namespace else KINDS)
-    discovered_facts = draft.given(sources, cluster) if namespace else draft.facts_of(sources, cluster, notes)
+    discovered_facts = (
+        draft.collect_option_facts(sources, cluster)
+        if namespace
+        else draft.collect_facts(sources, cluster, notes)
+    )
     return Survey(_build_inventory(sources, discovered_facts), namespace, tuple(notes))
 
 
-def infer_inventory(sources: Sources, snapshot: Objects, version: str) -> Inventory:
+def infer_inventory(sources: DiscoverySources, snapshot: Objects, version: str) -> Inventory:
     """Build the minimal inventory that selects the ``@health`` scenarios, without sending requests."""
-    identity = part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
+    identity = get_mapping(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     cluster = Cluster(snapshot, version=version, identity=str(identity))
     discovered_facts = (
-        draft.given(sources, cluster)
+        draft.collect_option_facts(sources, cluster)
         if snapshot.namespace
         else _discover_from_snapshot(sources, DiscoveredCluster.of(cluster))
     )
     return _build_inventory(sources, discovered_facts)
 
 
-def _build_inventory(sources: Sources, discovered_facts: Iterable[Fact]) -> Inventory:
+def _build_inventory(sources: DiscoverySources, discovered_facts: Iterable[Fact]) -> Inventory:
     facts = (fact for fact in discovered_facts if not fact.key.endswith(".kubernetes_secret"))
     inventory = validate_document(tomllib.loads(draft.render_draft(facts, sources.path).text), sources.path)
     return replace(inventory, patience=dict.fromkeys(inventory.patience, _SHORT_TIMEOUT))
 
 
-def _discover_from_snapshot(sources: Sources, known: DiscoveredCluster) -> Iterator[Fact]:
-    yield from draft.given(sources, known.cluster)
-    yield from (fact for fact in networks.nodes(known) if fact.key == "nodes")
+def _discover_from_snapshot(sources: DiscoverySources, known: DiscoveredCluster) -> Iterator[Fact]:
+    yield from draft.collect_option_facts(sources, known.cluster)
+    yield from (fact for fact in networks.discover_nodes(known) if fact.key == "nodes")
     yield from gitops.discover_flux(known)
     if "ClusterSecretStore" in known.snapshot.complete:
         yield from (

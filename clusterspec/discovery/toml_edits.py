@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, cast
 
-from clusterspec.discovery.document import inline
+from clusterspec.discovery.document import format_inline_toml
 
 KeyPath = tuple[str, ...]
 _KEY = re.compile(r"""(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^="'])+=\s*""")
@@ -94,5 +94,5 @@ def _extend_inline_table(text: str, statements: Sequence[Statement], path: KeyPa
         if statement.key and path[:depth] == statement.path and (key := _KEY.match(text, statement.start)):
             before, after = text[: key.end() + 1], text[key.end() + 1 :]
             comma = "" if after.lstrip().startswith("}") else ","
-            return f"{before} {'.'.join(path[depth:])} = {inline(value)}{comma}{after}"
+            return f"{before} {'.'.join(path[depth:])} = {format_inline_toml(value)}{comma}{after}"
     return ""

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from clusterspec import text
 from clusterspec.discovery import networks
 from clusterspec.discovery.known import DiscoveredCluster
-from clusterspec.discovery.workloads import hosts_of
+from clusterspec.discovery.workloads import list_hostnames
 
 _UNSUPPORTED_PRODUCTS: Mapping[str, str] = {
     "[metrics] describes only Prometheus": "cortex mimir thanos victoria-metrics vmselect vmsingle",
@@ -37,9 +37,9 @@ def describe_unsupported(known: DiscoveredCluster) -> Iterator[str]:
             if matches := [workload for workload in known.workloads if program in workload.names]:
                 explained.update(matches)
                 yield f"{program} ({matches[0]}): {explanation}"
-    talos, all_nodes = networks.talos_nodes(known), known.snapshot.all("Node")
+    talos, all_nodes = networks.list_talos_nodes(known), known.snapshot.all("Node")
     if 0 < len(talos) < len(all_nodes):
         yield f"Talos on {len(talos)} of {len(all_nodes)} nodes: the Talos scenarios require Talos on every node"
     others = (workload for workload in known.workloads if workload not in explained)
-    if hosts := sorted({host for workload in others for host in hosts_of(known.cluster, workload)}):
+    if hosts := sorted({host for workload in others for host in list_hostnames(known.cluster, workload)}):
         yield f"the applications at {text.join_with_and(hosts)}: only the generic website checks apply"

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from clusterspec.discovery.cluster import Cluster
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import place
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import namespace_and_name
 
 _KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 _IDENTIFYING_LABELS = (
@@ -44,12 +44,12 @@ class Workload:
     @property
     def pod(self) -> JsonObject:
         """The pod template's spec."""
-        return part(self.body, "spec", "template", "spec")
+        return get_mapping(self.body, "spec", "template", "spec")
 
     @property
     def containers(self) -> list[JsonObject]:
         """The containers, followed by the init containers."""
-        return [*parts(self.pod, "containers"), *parts(self.pod, "initContainers")]
+        return [*get_list(self.pod, "containers"), *get_list(self.pod, "initContainers")]
 
     @property
     def names(self) -> frozenset[str]:
@@ -60,25 +60,25 @@ class Workload:
         return f"{self.kind} {self.namespace}/{self.name}"
 
 
-def workloads(cluster: Cluster) -> tuple[Workload, ...]:
+def list_workloads(cluster: Cluster) -> tuple[Workload, ...]:
     """Return all workloads."""
     return tuple(
         _parse_workload(kind, manifest) for kind in _KINDS for manifest in cluster.snapshot.all(kind)
     )
 
 
-def services_of(cluster: Cluster, workload: Workload) -> Iterator[JsonObject]:
+def find_services(cluster: Cluster, workload: Workload) -> Iterator[JsonObject]:
     """Yield the Services whose selector matches the workload's pods."""
     for service in cluster.snapshot.all("Service", workload.namespace):
-        selector = part(service, "spec", "selector")
+        selector = get_mapping(service, "spec", "selector")
         # A Service that selects one StatefulSet pod does not match, because the pod template lacks per-pod labels.
         if selector and all(workload.labels.get(key) == value for key, value in selector.items()):
             yield service
 
 
-def hosts_of(cluster: Cluster, workload: Workload) -> tuple[str, ...]:
+def list_hostnames(cluster: Cluster, workload: Workload) -> tuple[str, ...]:
     """Return the non-wildcard hostnames that Ingresses and routes send to the workload."""
-    services = {place(service) for service in services_of(cluster, workload)}
+    services = {namespace_and_name(service) for service in find_services(cluster, workload)}
     return tuple(
         name
         for name, host in cluster.published.items()
@@ -86,18 +86,18 @@ def hosts_of(cluster: Cluster, workload: Workload) -> tuple[str, ...]:
     )
 
 
-def addresses_of(service: JsonObject) -> tuple[str, ...]:
+def list_load_balancer_addresses(service: JsonObject) -> tuple[str, ...]:
     """Return the addresses of a Service's load balancer."""
-    assigned = parts(service, "status", "loadBalancer", "ingress")
+    assigned = get_list(service, "status", "loadBalancer", "ingress")
     return tuple(str(ingress["ip"]) for ingress in assigned if ingress.get("ip"))
 
 
 def _parse_workload(kind: str, manifest: JsonObject) -> Workload:
-    namespace, name = place(manifest)
-    template = part(manifest, "spec", "template")
-    labels = part(template, "metadata", "labels")
-    all_labels = {**part(manifest, "metadata", "labels"), **labels}
-    containers = parts(template, "spec", "containers")
+    namespace, name = namespace_and_name(manifest)
+    template = get_mapping(manifest, "spec", "template")
+    labels = get_mapping(template, "metadata", "labels")
+    all_labels = {**get_mapping(manifest, "metadata", "labels"), **labels}
+    containers = get_list(template, "spec", "containers")
     return Workload(
         kind=kind,
         namespace=namespace,

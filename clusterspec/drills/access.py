@@ -12,19 +12,19 @@ from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 
 from clusterspec.drills import pods, scripts
-from clusterspec.drills.model import CannotDrill, Origin
-from clusterspec.drills.scripts import Call
-from clusterspec.drills.site import Site
+from clusterspec.drills.model import CannotDrill, RestoreSource
+from clusterspec.drills.scripts import ResticCall
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.model import CLAIM
-from clusterspec.health.fields import Pods, containers, get_creation_time, template
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.health.backups.model import PVC_KIND
+from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_pod_template
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 RESTORE_COMMAND_ADVICE = "specify a restore command in the scenario"
 
 
 @dataclass(frozen=True, slots=True)
-class Access:
+class StorageAccess:
     """The pod configuration that a backup tool uses to reach its storage.
 
     Attributes:
@@ -45,7 +45,7 @@ class Access:
     namespace: str
     spec: JsonObject = field(repr=False)
     container: JsonObject = field(repr=False)
-    call: Call | None = None
+    call: ResticCall | None = None
     folder: str = ""
     sub_path: str = ""
     usual_host: str = ""
@@ -57,40 +57,40 @@ class Access:
     @property
     def literals(self) -> Mapping[str, str]:
         """The environment variables that have literal values in the spec."""
-        return {env["name"]: env["value"] for env in parts(self.container, "env") if "value" in env}
+        return {env["name"]: env["value"] for env in get_list(self.container, "env") if "value" in env}
 
     @property
     def stores(self) -> list[str]:
         """The mount paths where backups may be stored: PVCs, network shares and hostPath volumes."""
         persistent_volumes = {
-            volume["name"] for volume in parts(self.spec, "volumes") if not pods.settings_volume(volume)
+            volume["name"] for volume in get_list(self.spec, "volumes") if not pods.copy_config_volume(volume)
         }
         return [
             mount["mountPath"]
-            for mount in parts(self.container, "volumeMounts")
+            for mount in get_list(self.container, "volumeMounts")
             if mount["name"] in persistent_volumes
         ]
 
 
-def derive_cron_job_access(site: Site, origin: Origin) -> Access:
+def derive_cron_job_access(site: RestoreNamespace, origin: RestoreSource) -> StorageAccess:
     """Return the storage access of a CronJob, preferring the container that runs ``restic backup`` for the data."""
     plan = origin.backup.plan
-    pod = template(site.live(plan, origin.snapshot))
-    spec, metadata = pod["spec"], part(pod, "metadata")
+    pod = get_pod_template(site.live(plan, origin.snapshot))
+    spec, metadata = pod["spec"], get_mapping(pod, "metadata")
     source_volume_names = {
         volume["name"]
-        for volume in parts(spec, "volumes")
-        if Ref(CLAIM, plan.namespace, part(volume, "persistentVolumeClaim").get("claimName", ""))
+        for volume in get_list(spec, "volumes")
+        if Ref(PVC_KIND, plan.namespace, get_mapping(volume, "persistentVolumeClaim").get("claimName", ""))
         in origin.data.claims
     }
-    candidates: list[Access] = []
-    for container in containers({"spec": spec}):
-        mounts = parts(container, "volumeMounts")
+    candidates: list[StorageAccess] = []
+    for container in get_containers({"spec": spec}):
+        mounts = get_list(container, "volumeMounts")
         source = next((mount for mount in mounts if mount["name"] in source_volume_names), dict[str, str]())
         folder, sub_path = source.get("mountPath", ""), source.get("subPath", "")
         tool_container = {
             **container,
-            "env": [_with_namespace(env, plan.namespace) for env in parts(container, "env")],
+            "env": [_with_namespace(env, plan.namespace) for env in get_list(container, "env")],
             "volumeMounts": [
                 mount
                 for mount in mounts
@@ -102,9 +102,13 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
         is_restic = "restic" in container["image"] or any(
             env["name"] == "RESTIC_REPOSITORY" for env in tool_container["env"]
         )
-        calls = _find_restic_calls(site, plan.namespace, spec, container) or [Call() if is_restic else None]
+        calls = _find_restic_calls(site, plan.namespace, spec, container) or [
+            ResticCall() if is_restic else None
+        ]
         candidates += (
-            Access(plan.namespace, spec, tool_container, call, folder, sub_path, f"{plan.name}-", metadata)
+            StorageAccess(
+                plan.namespace, spec, tool_container, call, folder, sub_path, f"{plan.name}-", metadata
+            )
             for call in calls
         )
     # A CronJob may back up several PVCs with separate restic invocations.
@@ -112,11 +116,11 @@ def derive_cron_job_access(site: Site, origin: Origin) -> Access:
 
 
 def _with_namespace(env: JsonObject, namespace: str) -> JsonObject:
-    is_namespace = part(env, "valueFrom", "fieldRef").get("fieldPath") == "metadata.namespace"
+    is_namespace = get_mapping(env, "valueFrom", "fieldRef").get("fieldPath") == "metadata.namespace"
     return {"name": env["name"], "value": namespace} if is_namespace else env
 
 
-def _reads_source(access: Access) -> bool:
+def _reads_source(access: StorageAccess) -> bool:
     paths = (
         [PurePosixPath(scripts.to_glob(path, access.literals)) for path in access.call.paths]
         if access.call
@@ -130,33 +134,37 @@ def _reads_source(access: Access) -> bool:
     )
 
 
-def _find_restic_calls(site: Site, namespace: str, spec: JsonObject, container: JsonObject) -> list[Call]:
+def _find_restic_calls(
+    site: RestoreNamespace, namespace: str, spec: JsonObject, container: JsonObject
+) -> list[ResticCall]:
     command: Sequence[str] = [*container.get("command", ()), *container.get("args", ())]
-    mounted = {mount["name"] for mount in parts(container, "volumeMounts")}
+    mounted = {mount["name"] for mount in get_list(container, "volumeMounts")}
     texts = [
         text
-        for volume in parts(spec, "volumes")
-        if volume["name"] in mounted and (name := part(volume, "configMap").get("name"))
-        for key, text in part(site.get(Ref("ConfigMap", namespace, name)) or {}, "data").items()
-        if key in " ".join(command) or len(part(volume, "configMap").get("items", ())) == 1
+        for volume in get_list(spec, "volumes")
+        if volume["name"] in mounted and (name := get_mapping(volume, "configMap").get("name"))
+        for key, text in get_mapping(site.get(Ref("ConfigMap", namespace, name)) or {}, "data").items()
+        if key in " ".join(command) or len(get_mapping(volume, "configMap").get("items", ())) == 1
     ]
     return scripts.find_restic_calls(
         command, texts, is_restic="command" not in container and "restic" in container["image"]
     )
 
 
-def adapt_volumes(site: Site, origin: Origin, access: Access) -> tuple[list[JsonObject], JsonObject]:
+def adapt_volumes(
+    site: RestoreNamespace, origin: RestoreSource, access: StorageAccess
+) -> tuple[list[JsonObject], JsonObject]:
     """Return the tool's volumes, adapted to another namespace, and the node placement that they require.
 
     Raises:
         CannotDrill: a volume can be mounted only in its own namespace.
 
     """
-    mounted = {mount["name"] for mount in parts(access.container, "volumeMounts")}
+    mounted = {mount["name"] for mount in get_list(access.container, "volumeMounts")}
     pod_volumes: list[JsonObject] = []
     placement: JsonObject = {}
-    for volume in (volume for volume in parts(access.spec, "volumes") if volume["name"] in mounted):
-        if settings := pods.settings_volume(volume):
+    for volume in (volume for volume in get_list(access.spec, "volumes") if volume["name"] in mounted):
+        if settings := pods.copy_config_volume(volume):
             pod_volumes.append(settings)
         elif "ephemeral" in volume or "cache" in volume["name"]:
             pod_volumes.append({"name": volume["name"], "emptyDir": {}})
@@ -168,21 +176,28 @@ def adapt_volumes(site: Site, origin: Origin, access: Access) -> tuple[list[Json
 
 
 def _resolve_shared_volume(
-    site: Site, origin: Origin, access: Access, volume: JsonObject
+    site: RestoreNamespace, origin: RestoreSource, access: StorageAccess, volume: JsonObject
 ) -> tuple[JsonObject, JsonObject]:
     """Return a volume source and node placement that mount an NFS share or host directory without its PVC."""
     spec, description = volume, f"its volume {volume['name']}"
-    if name := part(volume, "persistentVolumeClaim").get("claimName"):
-        pvc = Ref(CLAIM, access.namespace, name)
-        bound_volume = Ref("PersistentVolume", "", part(site.get(pvc) or {}, "spec").get("volumeName", ""))
-        spec, description = part(site.get(bound_volume) or {}, "spec") if bound_volume.name else {}, str(pvc)
-    if share := part(spec, "nfs"):
+    if name := get_mapping(volume, "persistentVolumeClaim").get("claimName"):
+        pvc = Ref(PVC_KIND, access.namespace, name)
+        bound_volume = Ref(
+            "PersistentVolume", "", get_mapping(site.get(pvc) or {}, "spec").get("volumeName", "")
+        )
+        spec, description = (
+            get_mapping(site.get(bound_volume) or {}, "spec") if bound_volume.name else {},
+            str(pvc),
+        )
+    if share := get_mapping(spec, "nfs"):
         return {"nfs": {**share, "readOnly": True}}, {}
-    if part(spec, "csi").get("driver") == "nfs.csi.k8s.io":
-        attributes = {key.lower(): value for key, value in part(spec, "csi", "volumeAttributes").items()}
+    if get_mapping(spec, "csi").get("driver") == "nfs.csi.k8s.io":
+        attributes = {
+            key.lower(): value for key, value in get_mapping(spec, "csi", "volumeAttributes").items()
+        }
         path = PurePosixPath("/", attributes.get("share", ""), attributes.get("subdir", "").lstrip("/"))
         return {"nfs": {"server": attributes.get("server"), "path": str(path), "readOnly": True}}, {}
-    if folder := part(spec, "hostPath") or part(spec, "local"):
+    if folder := get_mapping(spec, "hostPath") or get_mapping(spec, "local"):
         return {"hostPath": {"path": folder["path"], "type": "Directory"}}, _get_volume_placement(
             origin, access, spec
         )
@@ -191,14 +206,14 @@ def _resolve_shared_volume(
     )
 
 
-def _get_volume_placement(origin: Origin, access: Access, volume: JsonObject) -> JsonObject:
-    if terms := part(volume, "nodeAffinity", "required"):
+def _get_volume_placement(origin: RestoreSource, access: StorageAccess, volume: JsonObject) -> JsonObject:
+    if terms := get_mapping(volume, "nodeAffinity", "required"):
         affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
-        return {**pods.placement(access.spec), "affinity": affinity}
+        return {**pods.get_node_constraints(access.spec), "affinity": affinity}
     backup_pods = [
-        origin.snapshot.get(pod) for pod in origin.snapshot.derived(Pods).of.get(origin.backup.plan, ())
+        origin.snapshot.get(pod) for pod in origin.snapshot.derived(PodIndex).of.get(origin.backup.plan, ())
     ]
-    node = part(max(backup_pods, key=get_creation_time, default={}), "spec").get(
+    node = get_mapping(max(backup_pods, key=get_creation_time, default={}), "spec").get(
         "nodeName"
     ) or access.spec.get("nodeName")
-    return pods.on_node(access.spec, node or "")
+    return pods.pin_to_node(access.spec, node or "")

@@ -15,16 +15,21 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 
 from clusterspec.drills import isolation, pods, rules, watch
-from clusterspec.drills.model import Files, Place, Watched
-from clusterspec.drills.site import Site, broken_container, is_running, list_container_statuses
+from clusterspec.drills.model import ContainerRef, DiskWatchdog, RestoredFiles
+from clusterspec.drills.site import (
+    RestoreNamespace,
+    find_broken_container,
+    is_running,
+    list_container_statuses,
+)
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.model import CLAIM
-from clusterspec.health.fields import is_ready, labels, template
+from clusterspec.health.backups.model import PVC_KIND
+from clusterspec.health.fields import get_labels, get_pod_template, is_ready
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.waiting import Timeouts
 
-READER, _GATE = "clusterspec-reader", "clusterspec-gate"
+READER_CONTAINER, _GATE = "clusterspec-reader", "clusterspec-gate"
 _GATE_OPEN_FILE = "/clusterspec/gate/open"
 _STAYS_UP_SECONDS = 3.0
 """Minimum uptime of a container without a readiness probe, which is reported ready as soon as it starts."""
@@ -32,7 +37,7 @@ _MIN_SIDECAR_MINOR_VERSION = 29
 
 
 @dataclass(frozen=True, slots=True)
-class Application:
+class RestoredApplication:
     """A workload running on restored data.
 
     Attributes:
@@ -63,20 +68,20 @@ class Application:
         return f"a copy of {self.workload} is ready; {isolation_note}"
 
 
-def get_mount_path(files: Files) -> str:
+def get_mount_path(files: RestoredFiles) -> str:
     """Return the additional mount path of a restored PVC in an application's pod."""
     return f"/clusterspec/{files.claim}"
 
 
-def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
+def map_volumes_to_pvcs(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
     """Map a workload's volume names to their PVCs, for the PVCs in `known`. `item` is the workload's manifest."""
     volume_claims = {
         volume["name"]: Ref(
-            CLAIM, workload.namespace, part(volume, "persistentVolumeClaim").get("claimName", "")
+            PVC_KIND, workload.namespace, get_mapping(volume, "persistentVolumeClaim").get("claimName", "")
         )
-        for volume in parts(template(item), "spec", "volumes")
+        for volume in get_list(get_pod_template(item), "spec", "volumes")
     }
-    for claim_template in parts(item, "spec", "volumeClaimTemplates"):
+    for claim_template in get_list(item, "spec", "volumeClaimTemplates"):
         name = claim_template["metadata"]["name"]
         for claim in known:
             stem, _, ordinal = claim.name.rpartition("-")
@@ -88,13 +93,13 @@ def claims_by_volume(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> d
     return {name: claim for name, claim in volume_claims.items() if claim in known}
 
 
-def path_in_claim(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
+def resolve_path_in_pvc(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
     """Convert a container path to a path within a PVC; return None if it is outside the PVC."""
-    volumes, container_path = claims_by_volume(workload, item, [claim]), PurePosixPath(path)
+    volumes, container_path = map_volumes_to_pvcs(workload, item, [claim]), PurePosixPath(path)
     mounts = [
         mount
-        for container in parts(template(item), "spec", "containers")
-        for mount in parts(container, "volumeMounts")
+        for container in get_list(get_pod_template(item), "spec", "containers")
+        for mount in get_list(container, "volumeMounts")
         if mount["name"] in volumes and container_path.is_relative_to(mount["mountPath"])
     ]
     mount = max(mounts, key=lambda mount: len(mount["mountPath"]), default=None)
@@ -116,37 +121,41 @@ def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: 
         initialised: Whether to keep the init containers.
 
     """
-    source = template(item)["spec"]
+    source = get_pod_template(item)["spec"]
 
     def has_data(container: JsonObject) -> bool:
-        return any(mount["name"] in claims for mount in parts(container, "volumeMounts"))
+        return any(mount["name"] in claims for mount in get_list(container, "volumeMounts"))
 
     main = [container for container in source["containers"] if has_data(container)] or source["containers"]
     init_containers = [
         container
-        for container in parts(source, "initContainers")
+        for container in get_list(source, "initContainers")
         if initialised and "restartPolicy" not in container
     ]
-    config_volumes = {volume["name"]: pods.settings_volume(volume) for volume in parts(source, "volumes")}
+    config_volumes = {
+        volume["name"]: pods.copy_config_volume(volume) for volume in get_list(source, "volumes")
+    }
     mounted = {
-        mount["name"] for container in (*init_containers, *main) for mount in parts(container, "volumeMounts")
+        mount["name"]
+        for container in (*init_containers, *main)
+        for mount in get_list(container, "volumeMounts")
     }
     read_only = {
         volume["name"]
-        for volume in parts(source, "volumes")
-        if part(volume, "persistentVolumeClaim").get("readOnly")
+        for volume in get_list(source, "volumes")
+        if get_mapping(volume, "persistentVolumeClaim").get("readOnly")
     }
 
     def copy_container(container: JsonObject) -> JsonObject:
         container_copy = pods.sanitize_container(container)
         # The volume stays writable so that the disk watchdog can empty it.
-        for mount in parts(container_copy, "volumeMounts"):
+        for mount in get_list(container_copy, "volumeMounts"):
             if mount["name"] in read_only:
                 mount["readOnly"] = True
         return container_copy
 
     return {
-        **pods.confinement(source),
+        **pods.get_sandbox_fields(source),
         "initContainers": [copy_container(container) for container in init_containers],
         "containers": [copy_container(container) for container in main],
         "volumes": [
@@ -162,17 +171,17 @@ def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: 
 
 
 def start(
-    site: Site,
+    site: RestoreNamespace,
     snapshot: Snapshot,
     workload: Ref,
     *,
     claims: Mapping[Ref, str],
-    files: Sequence[Files],
-    tools: Files,
-    others: Sequence[Application],
+    files: Sequence[RestoredFiles],
+    tools: RestoredFiles,
+    others: Sequence[RestoredApplication],
     initialised: bool = True,
     dedicated: Collection[str] = (),
-) -> Application:
+) -> RestoredApplication:
     """Start a copy of a workload, and wait until it is ready.
 
     Args:
@@ -192,34 +201,38 @@ def start(
 
     """
     manifest = site.live(workload, snapshot)
-    source = template(manifest)["spec"]
+    source = get_pod_template(manifest)["spec"]
     by_volume = {
-        name: claims[claim] for name, claim in claims_by_volume(workload, manifest, [*claims]).items()
+        name: claims[claim] for name, claim in map_volumes_to_pvcs(workload, manifest, [*claims]).items()
     }
     spec = build_pod_spec(manifest, by_volume, initialised=initialised)
-    spec["imagePullSecrets"] = pods.pull_secrets(site, workload.namespace, source)
+    spec["imagePullSecrets"] = pods.list_pull_secrets(site, workload.namespace, source)
     spec = pods.copy_referenced_config(site, workload.namespace, spec)
     main = spec["containers"][0]
     container_names = {
         container["name"]: container["name"] for container in (*spec["initContainers"], *spec["containers"])
     }
     _add_helper_containers(spec, files, tools, dedicated, has_sidecars=_supports_native_sidecars(snapshot))
-    spec |= tools.placement if files else pods.placement(source)
+    spec |= tools.placement if files else pods.get_node_constraints(source)
     spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
     name = site.new_name("copy")
-    pods.create(site, name, "copy", spec, pods.restricting_annotations(template(manifest), container_names))
-    site.watches.append(Watched(Place(name, READER), Ref("StorageClass", "", tools.class_name)))
+    pods.create(
+        site, name, "copy", spec, pods.get_security_annotations(get_pod_template(manifest), container_names)
+    )
+    site.watches.append(
+        DiskWatchdog(ContainerRef(name, READER_CONTAINER), Ref("StorageClass", "", tools.class_name))
+    )
     for restored in files:
         # Some drivers attach a volume to one pod only.
-        if restored.reader.container != READER:
-            watch.hand_over(site, restored.reader)
+        if restored.reader.container != READER_CONTAINER:
+            watch.disarm_and_delete_pod(site, restored.reader)
 
     _require_started(
         site, workload, name, site.wait_for_pod(name, is_running(_GATE), "its pod starts", "volume_mounted")
     )
     site.scratch.discard_volumes()
-    is_isolated = isolation.isolate(site, Place(name, _GATE), workload)
-    gate, user = site.shell(Place(name, _GATE)), pods.get_run_as_user(spec, main)
+    is_isolated = isolation.isolate(site, ContainerRef(name, _GATE), workload)
+    gate, user = site.shell(ContainerRef(name, _GATE)), pods.get_run_as_user(spec, main)
     for restored in files:
         if restored.owner and user not in {None, restored.owner}:
             gate('chown -R "$1" "$2"', str(user), get_mount_path(restored))
@@ -230,15 +243,22 @@ def start(
     _require_started(
         site, workload, name, site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
     )
-    ports = [port["containerPort"] for container in spec["containers"] for port in parts(container, "ports")]
-    address = part(site.pod(name), "status").get("podIP", "")
-    names = tuple(list_service_hostnames(snapshot, workload.namespace, labels(template(manifest))))
-    return Application(workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated)
+    ports = [
+        port["containerPort"] for container in spec["containers"] for port in get_list(container, "ports")
+    ]
+    address = get_mapping(site.pod(name), "status").get("podIP", "")
+    names = tuple(
+        list_service_hostnames(snapshot, workload.namespace, get_labels(get_pod_template(manifest)))
+    )
+    return RestoredApplication(
+        workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated
+    )
 
 
 def _supports_native_sidecars(snapshot: Snapshot) -> bool:
     versions = (
-        str(part(node, "status", "nodeInfo").get("kubeletVersion")) for node in snapshot.of("Node").values()
+        str(get_mapping(node, "status", "nodeInfo").get("kubeletVersion"))
+        for node in snapshot.of("Node").values()
     )
     return all(
         int(match[1]) >= _MIN_SIDECAR_MINOR_VERSION
@@ -248,12 +268,18 @@ def _supports_native_sidecars(snapshot: Snapshot) -> bool:
 
 
 def _add_helper_containers(
-    spec: JsonObject, files: Sequence[Files], tools: Files, dedicated: Collection[str], *, has_sidecars: bool
+    spec: JsonObject,
+    files: Sequence[RestoredFiles],
+    tools: RestoredFiles,
+    dedicated: Collection[str],
+    *,
+    has_sidecars: bool,
 ) -> None:
     """Add an init container that blocks startup until the pod is isolated, and the watchdog, which also reads files."""
     image = tools.tools["containers"][0]
     names = {
-        part(volume, "persistentVolumeClaim").get("claimName"): volume["name"] for volume in spec["volumes"]
+        get_mapping(volume, "persistentVolumeClaim").get("claimName"): volume["name"]
+        for volume in spec["volumes"]
     }
     mounts: list[JsonObject] = []
     for number, restored in enumerate(files):
@@ -268,10 +294,15 @@ def _add_helper_containers(
         "name": _GATE,
         "command": ["sh", "-c", f"trap 'exit 1' TERM; until [ -e {_GATE_OPEN_FILE} ]; do sleep 0.2; done"],
         "volumeMounts": [*mounts, {"name": _GATE, "mountPath": str(PurePosixPath(_GATE_OPEN_FILE).parent)}],
-        "securityContext": pods.AS_ROOT,
+        "securityContext": pods.ROOT_SECURITY_CONTEXT,
     }
-    reader: JsonObject = {**image, "name": READER, "volumeMounts": mounts, "securityContext": pods.AS_ROOT}
-    watch.add(spec, reader, dedicated, armed=True)
+    reader: JsonObject = {
+        **image,
+        "name": READER_CONTAINER,
+        "volumeMounts": mounts,
+        "securityContext": pods.ROOT_SECURITY_CONTEXT,
+    }
+    watch.add_watchdog(spec, reader, dedicated, armed=True)
     spec["initContainers"].insert(0, gate)
     spec["volumes"].append({"name": _GATE, "emptyDir": {}})
     if has_sidecars:
@@ -282,14 +313,16 @@ def _add_helper_containers(
     spec["imagePullSecrets"] += tools.tools["imagePullSecrets"]
 
 
-def _require_started(site: Site, workload: Ref, name: str, failure_reason: str) -> None:
+def _require_started(site: RestoreNamespace, workload: Ref, name: str, failure_reason: str) -> None:
     if failure_reason:
         pod = site.pod(name)
-        unready_status = broken_container(pod) or next(
+        unready_status = find_broken_container(pod) or next(
             (status for status in list_container_statuses(pod) if not status.get("ready")), None
         )
-        output = (site.log(Place(name, unready_status["name"])) if unready_status else "") or site.warnings()
-        raise rules.failed(
+        output = (
+            site.log(ContainerRef(name, unready_status["name"])) if unready_status else ""
+        ) or site.warnings()
+        raise rules.build_failure(
             workload,
             rules.NOT_STARTING_ON_COPY,
             f"the application does not start on the restored data: {failure_reason}",
@@ -302,6 +335,6 @@ def list_service_hostnames(
 ) -> Iterator[str]:
     """Yield the host names of the Services that select pods with these labels."""
     for service, item in snapshot.of("Service", namespace).items():
-        if (selector := part(item, "spec", "selector")) and selector.items() <= pod_labels.items():
+        if (selector := get_mapping(item, "spec", "selector")) and selector.items() <= pod_labels.items():
             suffixes = ("", f".{namespace}", f".{namespace}.svc", f".{namespace}.svc.cluster.local")
             yield from (f"{service.name}{ending}" for ending in suffixes)

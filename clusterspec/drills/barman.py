@@ -14,14 +14,14 @@ from urllib.parse import urlsplit
 
 from clusterspec.drills import pods, rules
 from clusterspec.drills.model import CannotDrill
-from clusterspec.drills.site import Site
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.backups.objects import uid_of
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
-BUILT_IN, PLUGIN = "barmanObjectStore", "barman-cloud.cloudnative-pg.io"
-SIDECAR = "plugin-barman-cloud"
+BUILT_IN_METHOD, PLUGIN_NAME = "barmanObjectStore", "barman-cloud.cloudnative-pg.io"
+SIDECAR_CONTAINER = "plugin-barman-cloud"
 """The container in which the plugin runs barman-cloud."""
 _API_VERSION = "barmancloud.cnpg.io/v1"
 _WORKLOAD_IDENTITY_KEYS = (
@@ -32,7 +32,7 @@ _WORKLOAD_IDENTITY_KEYS = (
 )
 
 
-def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
+def get_plugin_store(site: RestoreNamespace, source: JsonObject, plan: JsonObject, ref: Ref) -> JsonObject:
     """Return the spec of the ObjectStore of a Backup or ScheduledBackup; empty if it does not use the plugin.
 
     The plugin reads the ObjectStore name from the Cluster and ignores the Backup's parameters.
@@ -42,7 +42,7 @@ def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref)
         CannotDrill: the Cluster names no ObjectStore.
 
     """
-    if _get_backup_method(plan) != PLUGIN:
+    if _get_backup_method(plan) != PLUGIN_NAME:
         return {}
     if not (name := _get_plugin_parameters(source).get("barmanObjectName")):
         raise CannotDrill(
@@ -50,21 +50,23 @@ def get_plugin_store(site: Site, source: JsonObject, plan: JsonObject, ref: Ref)
         )
     store = Ref("ObjectStore", ref.namespace, name)
     if not (manifest := site.get(store, _API_VERSION)):
-        raise rules.failed(store, NOT_FOUND, "the restore needs this object, but it does not exist")
+        raise rules.build_failure(store, NOT_FOUND, "the restore needs this object, but it does not exist")
     return manifest["spec"]
 
 
 def _get_backup_method(plan: JsonObject) -> str:
-    method = part(plan, "spec").get("method") or BUILT_IN
-    return part(plan, "spec", "pluginConfiguration").get("name", method) if method == "plugin" else method
+    method = get_mapping(plan, "spec").get("method") or BUILT_IN_METHOD
+    return (
+        get_mapping(plan, "spec", "pluginConfiguration").get("name", method) if method == "plugin" else method
+    )
 
 
 def _get_plugin_parameters(source: JsonObject) -> JsonObject:
-    entries = (entry for entry in parts(source, "spec", "plugins") if entry["name"] == PLUGIN)
-    return part(next(entries, {}), "parameters")
+    entries = (entry for entry in get_list(source, "spec", "plugins") if entry["name"] == PLUGIN_NAME)
+    return get_mapping(next(entries, {}), "parameters")
 
 
-def object_store(
+def get_object_store(
     source: JsonObject, plan: JsonObject, ref: Ref, plugin: JsonObject | None = None
 ) -> JsonObject:
     """Return the object store configuration that a Backup or ScheduledBackup writes to.
@@ -73,15 +75,15 @@ def object_store(
     test cannot read that store.
     """
     if plugin:
-        store, server = part(plugin, "configuration"), _get_plugin_parameters(source).get("serverName")
-    elif _get_backup_method(plan) != BUILT_IN:
+        store, server = get_mapping(plugin, "configuration"), _get_plugin_parameters(source).get("serverName")
+    elif _get_backup_method(plan) != BUILT_IN_METHOD:
         raise CannotDrill(
             f"{ref} has the method {_get_backup_method(plan)}, but restore tests only support barman-cloud"
         )
-    elif store := part(source, "spec", "backup", BUILT_IN):
+    elif store := get_mapping(source, "spec", "backup", BUILT_IN_METHOD):
         server = store.get("serverName")
     else:
-        raise CannotDrill(f"{ref} has no backup destination: its Cluster lacks spec.backup.{BUILT_IN}")
+        raise CannotDrill(f"{ref} has no backup destination: its Cluster lacks spec.backup.{BUILT_IN_METHOD}")
     if identity := next(
         (key for table in _list_credentials(store) for key in _WORKLOAD_IDENTITY_KEYS if table.get(key)), ""
     ):
@@ -92,10 +94,10 @@ def object_store(
 
 
 def _list_credentials(store: JsonObject) -> list[JsonObject]:
-    return [part(store, key) for key in store if key.endswith("Credentials")]
+    return [get_mapping(store, key) for key in store if key.endswith("Credentials")]
 
 
-def qualify_endpoint(site: Site, namespace: str, store: JsonObject) -> JsonObject:
+def qualify_endpoint(site: RestoreNamespace, namespace: str, store: JsonObject) -> JsonObject:
     """Expand a short Service name in the endpoint URL so that it resolves from another namespace."""
     url = urlsplit(store.get("endpointURL", ""))
     if not url.hostname or "." in url.hostname or not site.get(Ref("Service", namespace, url.hostname)):
@@ -112,9 +114,9 @@ def find_latest_backup(
     def is_in_store(status: JsonObject) -> bool:
         if by_plugin:
             # A plugin Backup records no location, but the plugin deletes Backups that are not in its current store.
-            plugin_metadata = part(status, "pluginMetadata")
+            plugin_metadata = get_mapping(status, "pluginMetadata")
             return (plugin_metadata.get("pluginName"), plugin_metadata.get("clusterUID")) == (
-                PLUGIN,
+                PLUGIN_NAME,
                 uid_of(source),
             )
         return all(
@@ -122,9 +124,9 @@ def find_latest_backup(
         )
 
     statuses = (
-        part(backup, "status")
+        get_mapping(backup, "status")
         for backup in backups
-        if part(backup, "spec", "cluster").get("name") == source["metadata"]["name"]
+        if get_mapping(backup, "spec", "cluster").get("name") == source["metadata"]["name"]
     )
     completed_statuses = [
         status
@@ -134,7 +136,7 @@ def find_latest_backup(
     return max(completed_statuses, key=lambda status: status.get("stoppedAt", ""), default={})
 
 
-def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
+def copy_access(site: RestoreNamespace, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
     """Copy the object store credentials into the test namespace, and make `external` refer to the copies.
 
     With the plugin, an ObjectStore is created too. This cannot alter the backups, because the plugin archives WAL and
@@ -147,25 +149,25 @@ def copy_access(site: Site, namespace: str, external: JsonObject, plugin: JsonOb
         plugin: The ObjectStore spec from `get_plugin_store`; empty if the plugin is not used.
 
     """
-    store = external[BUILT_IN]
+    store = external[BUILT_IN_METHOD]
     selectors = [
-        part(store, "endpointCA"),
-        *(part(table, key) for table in _list_credentials(store) for key in table),
+        get_mapping(store, "endpointCA"),
+        *(get_mapping(table, key) for table in _list_credentials(store) for key in table),
     ]
     for selector in filter(None, selectors):
         selector["name"] = site.copy_object("Secret", namespace, selector["name"], {selector["key"]})
     if not plugin:
         return
-    sidecar_config = part(plugin, "instanceSidecarConfiguration")
+    sidecar_config = get_mapping(plugin, "instanceSidecarConfiguration")
     sidecar = {
-        "env": parts(sidecar_config, "env"),
+        "env": get_list(sidecar_config, "env"),
         "resources": pods.sanitize_container(sidecar_config)["resources"],
     }
     (sidecar,) = pods.copy_referenced_config(site, namespace, {"containers": [sidecar]})["containers"]
     name = site.new_name("store")
     external["plugin"] = {
-        "name": PLUGIN,
+        "name": PLUGIN_NAME,
         "parameters": {"barmanObjectName": name, "serverName": store.pop("serverName")},
     }
-    spec = {"configuration": external.pop(BUILT_IN), "instanceSidecarConfiguration": sidecar}
+    spec = {"configuration": external.pop(BUILT_IN_METHOD), "instanceSidecarConfiguration": sidecar}
     site.create({"apiVersion": _API_VERSION, "kind": "ObjectStore", "metadata": {"name": name}, "spec": spec})

@@ -13,10 +13,10 @@ from collections.abc import Mapping
 
 from clusterspec.drills import rules
 from clusterspec.drills.model import CannotDrill
-from clusterspec.drills.site import Shell, Site
+from clusterspec.drills.site import RestoreNamespace, Shell
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.quantities import quantity
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.outcomes import CannotObserve
 
 _GIB, _MIB, _KIB = 2**30, 2**20, 2**10
@@ -37,7 +37,7 @@ _ARCHIVES_BY_DEFAULT = re.compile(r"nfs-subdir|nfs-client|fuseim\.pri/ifs")
 _BLOCK_FILE_SYSTEMS = frozenset({"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs"})
 
 
-def choose_storage_class(site: Site, source_class_name: str) -> str:
+def choose_storage_class(site: RestoreNamespace, source_class_name: str) -> str:
     """Choose a dynamic StorageClass for a restore: the inventory's, the source PVC's, or the default, in this order.
 
     Raises:
@@ -58,14 +58,14 @@ def choose_storage_class(site: Site, source_class_name: str) -> str:
     defaults = [
         name
         for name, item in classes.items()
-        if part(item, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
+        if get_mapping(item, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
     ]
     name = next(
         (name for name in (configured_class, source_class_name, *defaults) if name and name in classes), None
     )
     if name is None:
         raise CannotDrill(f"no StorageClass can provision a volume for the restore: {_STORAGE_CLASS_ADVICE}")
-    for key, pattern in part(classes[name], "parameters").items():
+    for key, pattern in get_mapping(classes[name], "parameters").items():
         if key.lower() in _FOLDER_PARAMETERS and not _PER_VOLUME_PLACEHOLDER.search(pattern):
             raise CannotDrill(
                 f"the {key} parameter of StorageClass {name} may give two PVCs the same directory: "
@@ -77,7 +77,7 @@ def choose_storage_class(site: Site, source_class_name: str) -> str:
             f"which would leave decrypted data behind: {_STORAGE_CLASS_ADVICE}"
         )
     for volume in site.api.list("the volumes", "/api/v1/persistentvolumes"):
-        if volume["spec"].get("storageClassName") == name and not part(volume, "spec", "claimRef"):
+        if volume["spec"].get("storageClassName") == name and not get_mapping(volume, "spec", "claimRef"):
             unbound = volume["metadata"]["name"]
             raise CannotDrill(
                 f"the restore might use the unbound volume {unbound}, which may contain data: {_STORAGE_CLASS_ADVICE}"
@@ -90,7 +90,9 @@ def _explain_file_retention(item: JsonObject) -> str:
 
     As a safeguard for cases not detected here, restore test pods also empty their volumes when they terminate.
     """
-    parameters = {key.lower(): (key, str(value).lower()) for key, value in part(item, "parameters").items()}
+    parameters = {
+        key.lower(): (key, str(value).lower()) for key, value in get_mapping(item, "parameters").items()
+    }
     for parameter, deleting_values in (("ondelete", {"delete"}), ("archiveondelete", {"false", "f", "0"})):
         key, value = parameters.get(parameter, ("", ""))
         if value:
@@ -102,15 +104,17 @@ def _explain_file_retention(item: JsonObject) -> str:
     )
 
 
-def size_for(needed_bytes: float) -> int:
+def compute_pvc_size(needed_bytes: float) -> int:
     """Return the PVC size in bytes for this amount of data."""
     return math.ceil(needed_bytes * _OVERHEAD / _GIB) * _GIB or _GIB
 
 
-def create(site: Site, class_name: str, size_bytes: int, annotations: Mapping[str, str] | None = None) -> str:
+def create_pvc(
+    site: RestoreNamespace, class_name: str, size_bytes: int, annotations: Mapping[str, str] | None = None
+) -> str:
     """Create an empty PVC and return its name. Raises Found if the CSI driver reports insufficient capacity."""
     capacities = [
-        quantity(item.get("maximumVolumeSize") or item.get("capacity"))
+        parse_quantity(item.get("maximumVolumeSize") or item.get("capacity"))
         for item in site.api.list("the free storage", f"{_STORAGE_API_PATH}/csistoragecapacities")
         if item.get("storageClassName") == class_name
     ]
@@ -151,7 +155,7 @@ def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
     return False
 
 
-def require_room(
+def require_free_space(
     shell: Shell, folder: str, class_name: str, needed_bytes: int, *, dedicated: bool = False, note: str = ""
 ) -> None:
     """Raise Found unless the data fits on the volume at this path without using a shared disk's reserve."""
@@ -167,12 +171,12 @@ def require_room_beside(
     shell: Shell, folder: str, class_name: str, size_bytes: int, needed_bytes: int
 ) -> None:
     """Require free space for an additional volume, unless the volume at this path is dedicated."""
-    if not is_dedicated(shell, folder, size_for(size_bytes)):
-        require_room(shell, folder, class_name, needed_bytes)
+    if not is_dedicated(shell, folder, compute_pvc_size(size_bytes)):
+        require_free_space(shell, folder, class_name, needed_bytes)
 
 
 def _build_no_space_error(
     class_name: str, needed_bytes: float, usable_bytes: float, note: str = ""
 ) -> Exception:
     message = f"the restore needs {needed_bytes / _MIB:,.0f} MiB, but only {usable_bytes / _MIB:,.0f} MiB is available"
-    return rules.failed(Ref("StorageClass", "", class_name), rules.NO_ROOM_FOR_RESTORE, message + note)
+    return rules.build_failure(Ref("StorageClass", "", class_name), rules.NO_ROOM_FOR_RESTORE, message + note)

@@ -27,16 +27,22 @@ from clusterspec.drills import (
     sizes,
     watch,
 )
-from clusterspec.drills.access import Access
-from clusterspec.drills.barman import find_latest_backup, object_store
-from clusterspec.drills.model import Copy, Files, Origin, Place, Server
-from clusterspec.drills.recovery_network import CLUSTER_LABEL, policy
-from clusterspec.drills.site import Site, list_container_statuses
+from clusterspec.drills.access import StorageAccess
+from clusterspec.drills.barman import find_latest_backup, get_object_store
+from clusterspec.drills.model import (
+    ContainerRef,
+    RestoredBackup,
+    RestoredFiles,
+    RestoredServer,
+    RestoreSource,
+)
+from clusterspec.drills.recovery_network import CLUSTER_LABEL, build_isolation_policy
+from clusterspec.drills.site import RestoreNamespace, list_container_statuses
 from clusterspec.drills.workshop import RestorePods
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.quantities import quantity
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.outcomes import CannotObserve
 
 _API_VERSION = "postgresql.cnpg.io/v1"
@@ -86,7 +92,7 @@ _LOG_LINES = 200
 """A stopping container logs many lines after its last error."""
 
 
-def restore(site: Site, origin: Origin) -> Copy:
+def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     """Recover the newest backup with all archived WAL, and return the server of the copy.
 
     Raises:
@@ -97,23 +103,25 @@ def restore(site: Site, origin: Origin) -> Copy:
     """
     source, plan = (site.live(ref, origin.snapshot) for ref in (origin.data.ref, origin.backup.plan))
     plugin = barman.get_plugin_store(site, source, plan, origin.backup.plan)
-    store = object_store(source, plan, origin.backup.plan, plugin)
+    store = get_object_store(source, plan, origin.backup.plan, plugin)
     backup = find_latest_backup(_list_backups(site, origin.data.ref), source, store, by_plugin=bool(plugin))
     class_name = claims.choose_storage_class(
-        site, part(source, "spec", "storage").get("storageClass") or _get_source_storage_class(origin)
+        site, get_mapping(source, "spec", "storage").get("storageClass") or _get_source_storage_class(origin)
     )
     used_bytes = _used_bytes(site, origin, source)
     preflight_pvc = _check_space_and_isolation(site, origin, source, used_bytes)
     name, namespace = site.new_name("copy"), origin.data.ref.namespace
     store = barman.qualify_endpoint(site, namespace, store)
     cluster = build_recovery_cluster(name, source, store, backup, class_name)
-    cluster["spec"]["affinity"]["nodeAffinity"] = part(preflight_pvc.placement, "affinity", "nodeAffinity")
+    cluster["spec"]["affinity"]["nodeAffinity"] = get_mapping(
+        preflight_pvc.placement, "affinity", "nodeAffinity"
+    )
     # Create the NetworkPolicies and the owning Job before the Cluster that they constrain.
-    site.create(policy(name, recovery_network.api_servers(site)))
-    variables = [*parts(source, "spec", "env"), *parts(plugin, "instanceSidecarConfiguration", "env")]
+    site.create(build_isolation_policy(name, recovery_network.list_api_endpoint_slices(site)))
+    variables = [*get_list(source, "spec", "env"), *get_list(plugin, "instanceSidecarConfiguration", "env")]
     storage_policy = recovery_network.build_storage_policy(site, name, store, variables)
     site.create(storage_policy)
-    job = keeper.create(
+    job = keeper.create_job(
         site,
         preflight_pvc,
         _list_pvc_names(cluster),
@@ -122,43 +130,48 @@ def restore(site: Site, origin: Origin) -> Copy:
     barman.copy_access(site.owned_by(job), namespace, cluster["spec"]["externalClusters"][0], plugin)
     _copy_references(site.owned_by(job), namespace, cluster["spec"])
     site.owned_by(job).create(cluster)
-    keeper.wait_for(site, job, preflight_pvc)
+    keeper.wait_for_watchdog(site, job, preflight_pvc)
     pod = _wait_for_instance(site, origin, name, "Initialized", "the backup is recovered")
     site.scratch.delete("NetworkPolicy", storage_policy["metadata"]["name"])
     _wait_for_instance(site, origin, name, "Ready", "the restored database server is ready")
-    return Copy(
+    return RestoredBackup(
         origin,
         backup.get("stoppedAt", ""),
         f"the backup {backup['backupId']}" if backup else "",
-        server=Server(pod, _CONTAINER, "postgresql", _get_database_and_owner(source).get("database", "")),
+        server=RestoredServer(
+            pod, _CONTAINER, "postgresql", _get_database_and_owner(source).get("database", "")
+        ),
         began=backup.get("startedAt", ""),
     )
 
 
-def _list_backups(site: Site, cluster: Ref) -> list[JsonObject]:
+def _list_backups(site: RestoreNamespace, cluster: Ref) -> list[JsonObject]:
     return site.api.list("the Backups", f"/apis/{_API_VERSION}/namespaces/{cluster.namespace}/backups")
 
 
-def _get_source_storage_class(origin: Origin) -> str:
+def _get_source_storage_class(origin: RestoreSource) -> str:
     classes = (
-        part(origin.snapshot.get(claim), "spec").get("storageClassName", "") for claim in origin.data.claims
+        get_mapping(origin.snapshot.get(claim), "spec").get("storageClassName", "")
+        for claim in origin.data.claims
     )
     return next(classes, "")
 
 
-def _check_space_and_isolation(site: Site, origin: Origin, source: JsonObject, used_bytes: int) -> Files:
+def _check_space_and_isolation(
+    site: RestoreNamespace, origin: RestoreSource, source: JsonObject, used_bytes: int
+) -> RestoredFiles:
     """Check disk space and network isolation with a temporary pod and PVC, and return the PVC's description.
 
     The operator's own pod cannot be used, because it would start the server before the checks had run.
     """
     spec = source["spec"]
-    container = {"image": part(source, "status").get("image") or spec.get("imageName")}
+    container = {"image": get_mapping(source, "status").get("image") or spec.get("imageName")}
     container |= {key: spec[key] for key in ("imagePullPolicy",) if key in spec}
-    access = Access(
-        origin.data.ref.namespace, {"imagePullSecrets": parts(spec, "imagePullSecrets")}, container
+    access = StorageAccess(
+        origin.data.ref.namespace, {"imagePullSecrets": get_list(spec, "imagePullSecrets")}, container
     )
-    nodes = part(spec, "affinity")
-    placement = pods.placement({**nodes, "affinity": nodes})
+    nodes = get_mapping(spec, "affinity")
+    placement = pods.get_node_constraints({**nodes, "affinity": nodes})
     files, _ = RestorePods(site, origin, access, placement).with_claim(used_bytes)
     try:
         isolation.isolate(site, files.reader, origin.data.ref)
@@ -183,30 +196,32 @@ def _list_pvc_names(cluster: JsonObject) -> list[str]:
     ]
 
 
-def _used_bytes(site: Site, origin: Origin, source: JsonObject) -> int:
+def _used_bytes(site: RestoreNamespace, origin: RestoreSource, source: JsonObject) -> int:
     """Return the primary's disk usage, falling back to its volume sizes. Backup objects record no size."""
-    primary = Place(part(source, "status").get("currentPrimary", ""), _CONTAINER)
+    primary = ContainerRef(get_mapping(source, "status").get("currentPrimary", ""), _CONTAINER)
     if used_bytes := sizes.measure_disk_usage(
         site.for_namespace(origin.data.ref.namespace), primary, 'du -skL "$PGDATA"'
     ):
         return used_bytes
     spec = source["spec"]
     volumes = (
-        part(spec, "storage"),
-        part(spec, "walStorage"),
-        *(part(tablespace, "storage") for tablespace in parts(spec, "tablespaces")),
+        get_mapping(spec, "storage"),
+        get_mapping(spec, "walStorage"),
+        *(get_mapping(tablespace, "storage") for tablespace in get_list(spec, "tablespaces")),
     )
-    return int(sum(quantity(_get_storage_size(volume)) for volume in volumes if volume))
+    return int(sum(parse_quantity(_get_storage_size(volume)) for volume in volumes if volume))
 
 
 def _get_storage_size(storage: JsonObject) -> str:
-    return storage.get("size") or part(storage, "pvcTemplate", "resources", "requests").get("storage", "")
+    return storage.get("size") or get_mapping(storage, "pvcTemplate", "resources", "requests").get(
+        "storage", ""
+    )
 
 
 def _get_database_and_owner(source: JsonObject) -> JsonObject:
     """Return the source's database and owner names. Without them, the operator would create new ones."""
     methods = (
-        part(source, "spec", "bootstrap", method) for method in ("initdb", "recovery", "pg_basebackup")
+        get_mapping(source, "spec", "bootstrap", method) for method in ("initdb", "recovery", "pg_basebackup")
     )
     return {key: method[key] for method in methods for key in ("database", "owner") if method.get(key)}
 
@@ -216,7 +231,7 @@ def build_recovery_cluster(
 ) -> JsonObject:
     """Build a single-instance recovery Cluster with only the source's settings that the data needs."""
     spec = copy.deepcopy(source["spec"])
-    settings, limits = part(spec, "postgresql"), part(spec, "resources", "limits")
+    settings, limits = get_mapping(spec, "postgresql"), get_mapping(spec, "resources", "limits")
 
     def storage(source_storage: JsonObject) -> JsonObject:
         return {"size": _get_storage_size(source_storage), "storageClass": class_name}
@@ -231,7 +246,7 @@ def build_recovery_cluster(
             if key in spec
         },
         **{
-            key: pods.security_context({"securityContext": spec[key]})
+            key: pods.sanitize_security_context({"securityContext": spec[key]})
             for key in ("podSecurityContext", "securityContext")
             if key in spec
         },
@@ -240,22 +255,27 @@ def build_recovery_cluster(
         # The copy is disposable, so deleting the namespace need not wait for a clean shutdown.
         "smartShutdownTimeout": 0,
         "stopDelay": 15,
-        "inheritedMetadata": exclusions.exclude_from_backups({"labels": {pods.ROLE: "copy"}}, is_claim=True),
+        "inheritedMetadata": exclusions.exclude_from_backups(
+            {"labels": {pods.ROLE_LABEL: "copy"}}, is_claim=True
+        ),
         "affinity": {
             key: value
-            for key, value in part(spec, "affinity").items()
+            for key, value in get_mapping(spec, "affinity").items()
             if key in {"nodeSelector", "nodeAffinity", "tolerations"}
         },
         # The operator rejects a memory request below shared_buffers.
-        "resources": {"limits": limits, "requests": {**part(spec, "resources", "requests"), "cpu": "10m"}},
+        "resources": {
+            "limits": limits,
+            "requests": {**get_mapping(spec, "resources", "requests"), "cpu": "10m"},
+        },
         "postgresql": _without_workers(settings),
         **{key: storage(spec[key]) for key in ("storage", "walStorage") if key in spec},
         "tablespaces": [
             {**tablespace, "storage": storage(tablespace["storage"])}
-            for tablespace in parts(spec, "tablespaces")
+            for tablespace in get_list(spec, "tablespaces")
         ],
         "bootstrap": {"recovery": recovery},
-        "externalClusters": [{"name": "origin", barman.BUILT_IN: copy.deepcopy(store)}],
+        "externalClusters": [{"name": "origin", barman.BUILT_IN_METHOD: copy.deepcopy(store)}],
     }
     metadata = {"name": name, "annotations": _restricting_annotations(source) | _NO_RESTART_ANNOTATION}
     return {"apiVersion": _API_VERSION, "kind": "Cluster", "metadata": metadata, "spec": recovery_spec}
@@ -266,7 +286,7 @@ def _without_workers(settings: JsonObject) -> JsonObject:
     library_settings = {
         key: settings[key] for key in ("shared_preload_libraries", "extensions") if key in settings
     }
-    parameters = {**part(settings, "parameters"), **_NO_WORKERS}
+    parameters = {**get_mapping(settings, "parameters"), **_NO_WORKERS}
     if libraries := library_settings.get("shared_preload_libraries"):
         library_settings["shared_preload_libraries"] = [
             library for library in libraries if library not in _OUTBOUND_LIBRARIES
@@ -279,25 +299,27 @@ def _without_workers(settings: JsonObject) -> JsonObject:
 def _restricting_annotations(source: JsonObject) -> dict[str, str]:
     """Return the annotations that confine the operator's pods: AppArmor profiles and the pod patch."""
     containers = (_CONTAINER, "bootstrap-controller", "full-recovery")
-    security_annotations = pods.restricting_annotations(source, {name: name for name in containers})
-    patch = json.loads(part(source, "metadata", "annotations").get(_POD_PATCH) or "[]")
+    security_annotations = pods.get_security_annotations(source, {name: name for name in containers})
+    patch = json.loads(get_mapping(source, "metadata", "annotations").get(_POD_PATCH) or "[]")
     if confining := [step for step in patch if _CONFINING_PATCH.fullmatch(step["path"]) and "value" in step]:
         security_annotations[_POD_PATCH] = json.dumps(confining)
     return security_annotations
 
 
-def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
+def _copy_references(site: RestoreNamespace, namespace: str, spec: JsonObject) -> None:
     """Copy the objects that a Cluster references into the test namespace and update the references."""
     variables = {key: spec[key] for key in ("env", "envFrom") if key in spec}
     pod = pods.copy_referenced_config(
-        site, namespace, {"containers": [variables], "imagePullSecrets": parts(spec, "imagePullSecrets")}
+        site, namespace, {"containers": [variables], "imagePullSecrets": get_list(spec, "imagePullSecrets")}
     )
     spec.update(pod["containers"][0], imagePullSecrets=pod["imagePullSecrets"])
-    reference = part(spec, "imageCatalogRef")
+    reference = get_mapping(spec, "imageCatalogRef")
     if reference.get("kind") == "ImageCatalog":
         catalog = Ref("ImageCatalog", namespace, reference["name"])
         if not (manifest := site.get(catalog, _API_VERSION)):
-            raise rules.failed(catalog, NOT_FOUND, "the restore needs this object, but it does not exist")
+            raise rules.build_failure(
+                catalog, NOT_FOUND, "the restore needs this object, but it does not exist"
+            )
         reference["name"] = site.new_name("catalog")
         site.create(
             {
@@ -309,13 +331,15 @@ def _copy_references(site: Site, namespace: str, spec: JsonObject) -> None:
         )
 
 
-def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, expected: str) -> str:
+def _wait_for_instance(
+    site: RestoreNamespace, origin: RestoreSource, name: str, condition: str, expected: str
+) -> str:
     """Wait until the instance's pod has the given condition, and return the pod's name.
 
     `expected` describes the wait in progress output. Raises the same errors as `restore`.
     """
 
-    def poll_pods() -> tuple[str, Place | None]:
+    def poll_pods() -> tuple[str, ContainerRef | None]:
         cluster_pods = site.api.list(
             "the pods of the restored Cluster",
             f"/api/v1/namespaces/{site.namespace}/pods",
@@ -323,7 +347,7 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
         )
         if watchdog_error := watch.find_stop_error(site):
             raise watchdog_error
-        return find_instance_pod(cluster_pods, condition), failed_container(cluster_pods)
+        return find_instance_pod(cluster_pods, condition), find_failed_container(cluster_pods)
 
     pod, failed = site.wait(poll_pods, any, expected)
     site.scratch.discard_volumes()
@@ -331,11 +355,11 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
         return pod
     if failed:
         # With the plugin, barman-cloud's output appears only in the sidecar's log.
-        log_containers = dict.fromkeys((Place(failed.pod, barman.SIDECAR), failed))
+        log_containers = dict.fromkeys((ContainerRef(failed.pod, barman.SIDECAR_CONTAINER), failed))
         raise classify_failure(
             origin.backup.plan, "\n".join(site.log(container, _LOG_LINES) for container in log_containers)
         )
-    status = part(site.get(Ref("Cluster", site.namespace, name), _API_VERSION) or {}, "status")
+    status = get_mapping(site.get(Ref("Cluster", site.namespace, name), _API_VERSION) or {}, "status")
     phase = (
         f"{status.get('phase', 'no status from the operator yet')} {status.get('phaseReason', '')}".strip()
     )
@@ -346,25 +370,29 @@ def _wait_for_instance(site: Site, origin: Origin, name: str, condition: str, ex
 def find_instance_pod(cluster_pods: list[JsonObject], condition: str) -> str:
     """Return the name of the instance pod with this condition, ignoring the recovery Job's pod."""
     for pod in cluster_pods:
-        is_instance = any(container["name"] == _CONTAINER for container in parts(pod, "spec", "containers"))
+        is_instance = any(
+            container["name"] == _CONTAINER for container in get_list(pod, "spec", "containers")
+        )
         if is_instance and any(
             pod_condition["type"] == condition and pod_condition["status"] == "True"
-            for pod_condition in parts(pod, "status", "conditions")
+            for pod_condition in get_list(pod, "status", "conditions")
         ):
             return pod["metadata"]["name"]
     return ""
 
 
-def failed_container(cluster_pods: list[JsonObject]) -> Place | None:
+def find_failed_container(cluster_pods: list[JsonObject]) -> ContainerRef | None:
     """Return the first failed container. Recovery runs in a Job or, from 1.31, in a restarting init container."""
     for pod in cluster_pods:
         for status in list_container_statuses(pod):
             # The plugin's container is always terminated with its pod, even after a successful recovery.
-            terminated = (status["name"] != barman.SIDECAR and part(status, "state", "terminated")) or (
-                "waiting" in part(status, "state") and part(status, "lastState", "terminated")
+            terminated = (
+                status["name"] != barman.SIDECAR_CONTAINER and get_mapping(status, "state", "terminated")
+            ) or (
+                "waiting" in get_mapping(status, "state") and get_mapping(status, "lastState", "terminated")
             )
             if terminated and terminated.get("exitCode"):
-                return Place(pod["metadata"]["name"], status["name"])
+                return ContainerRef(pod["metadata"]["name"], status["name"])
     return None
 
 
@@ -374,8 +402,8 @@ def classify_failure(plan: Ref, log: str) -> Exception:
     for error_text, rule, message in _KNOWN_ERRORS:
         if error_text in errors:
             remediation = _MISSING_WAL_ADVICE if rule is rules.BACKUP_DAMAGED else None
-            return rules.failed(plan, rule, message, errors, remediation=remediation)
-    return rules.failed(plan, rules.RESTORE_FAILED, "its recovery fails", errors or log)
+            return rules.build_failure(plan, rule, message, errors, remediation=remediation)
+    return rules.build_failure(plan, rules.RESTORE_FAILED, "its recovery fails", errors or log)
 
 
 def _extract_errors(log: str) -> Iterator[str]:
@@ -385,7 +413,7 @@ def _extract_errors(log: str) -> Iterator[str]:
             entry: JsonObject = dict(json.loads(line))
         except (ValueError, TypeError):
             continue
-        record = part(entry, "record")
+        record = get_mapping(entry, "record")
         if record.get("error_severity") in {"FATAL", "PANIC"}:
             yield record.get("message", "")
         elif entry.get("level") == "error" or "ERROR" in entry.get("msg", ""):

@@ -9,8 +9,8 @@ import re
 from collections.abc import Mapping
 
 from clusterspec.drills import rules
-from clusterspec.drills.model import Dump, Engine
-from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.drills.model import DatabaseEngine, Dump
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, Shell
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import Completed
 
@@ -26,7 +26,7 @@ setting() {
 }
 """
 # Connect over TCP: during initialization, the images run a temporary server that only listens on the socket.
-_CLIENT_SCRIPTS: Mapping[Engine, str] = {
+_CLIENT_SCRIPTS: Mapping[DatabaseEngine, str] = {
     "mariadb": """
 if MYSQL_PWD=$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD); then user=root
 else MYSQL_PWD=$(setting MARIADB_PASSWORD MYSQL_PASSWORD); user=$(setting MARIADB_USER MYSQL_USER) || user=root
@@ -51,7 +51,7 @@ client() { server -d "$database" -v ON_ERROR_STOP=1 "$@"; }
 """,
 }
 # Recreate the database so that data from the image's init scripts is not mistaken for restored data.
-_LOAD_SCRIPTS: Mapping[Engine, str] = {
+_LOAD_SCRIPTS: Mapping[DatabaseEngine, str] = {
     "mariadb": """
 [ -z "$database" ] || server -e "drop database if exists \\`$database\\`; create database \\`$database\\`" || exit
 $unpack <"$file" | client
@@ -69,7 +69,7 @@ _HARMLESS_SQLSTATES = frozenset({"42710", "42P04", "42P06", "42704", "55006", "2
 
 
 def _run(
-    shell: Shell, engine: Engine, database: str, script: str, *arguments: str, stdin: str = ""
+    shell: Shell, engine: DatabaseEngine, database: str, script: str, *arguments: str, stdin: str = ""
 ) -> Completed:
     return shell(
         f"database=$1; shift\n{_READ_SETTING_SCRIPT}{_CLIENT_SCRIPTS[engine]}{script}",
@@ -79,7 +79,7 @@ def _run(
     )
 
 
-def detect_engine(shell: Shell) -> Engine | None:
+def detect_engine(shell: Shell) -> DatabaseEngine | None:
     """Detect the database engine from the executables in a container."""
     executable = shell(
         "command -v postgres || command -v psql || command -v mariadb || command -v mysql"
@@ -93,17 +93,17 @@ def detect_engine(shell: Shell) -> Engine | None:
     )
 
 
-def ping(shell: Shell, engine: Engine) -> Completed:
+def ping(shell: Shell, engine: DatabaseEngine) -> Completed:
     """Sign in to the server."""
     return _run(shell, engine, "", "echo 'select 1' | server")
 
 
-def query(shell: Shell, engine: Engine, database: str, statement: str) -> Completed:
+def query(shell: Shell, engine: DatabaseEngine, database: str, statement: str) -> Completed:
     """Run a query; each line of the output is a row, with tabs between its columns."""
     return _run(shell, engine, database, "client", stdin=statement)
 
 
-def query_each(shell: Shell, engine: Engine, database: str, statements: str) -> Completed:
+def query_each(shell: Shell, engine: DatabaseEngine, database: str, statements: str) -> Completed:
     """Run statements like `query`, but continue after a failure."""
     # Do not reconnect, because a new connection would lose the resource limits that were set for this session.
     option = "--force --skip-reconnect" if engine == "mariadb" else "-v ON_ERROR_STOP=0"
@@ -111,7 +111,10 @@ def query_each(shell: Shell, engine: Engine, database: str, statements: str) -> 
 
 
 def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
-    """Run a query on a SQLite file, with output like `query`. Exits with `NO_PROGRAM` if sqlite3 is missing."""
+    """Run a query on a SQLite file, with output like `query`.
+
+    Exits with `EXIT_PROGRAM_MISSING` if sqlite3 is missing.
+    """
     script = (
         'command -v sqlite3 >/dev/null || exit 127; [ -s "$1" ] || { echo "no such file" >&2; exit 1; }\n'
     )
@@ -120,7 +123,7 @@ def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
     )
 
 
-def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
+def load_dump(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
     """Load a dump into an empty database. Raises Found, with a finding, if loading fails.
 
     Args:
@@ -135,12 +138,12 @@ def load(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
     process = _run(shell, dump.engine, dump.database, script, *arguments)
     if "ARCHIVE ENDS" in process.stderr:
         message = f"pg_restore cannot read the dump {dump.file} to the end"
-        raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
-    if process.returncode == NO_PROGRAM:
+        raise rules.build_failure(plan, rules.DUMP_TRUNCATED, message)
+    if process.returncode == EXIT_PROGRAM_MISSING:
         message = f"the database server's image lacks either the database client or {dump.unpack.split()[0]}"
-        raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, process.stderr)
+        raise rules.build_failure(plan, rules.DUMP_NOT_LOADED, message, process.stderr)
     if process.returncode or set(_SQLSTATE.findall(process.stderr)) - _HARMLESS_SQLSTATES:
         message = f"a new database server failed to load the dump {dump.file}"
         # The MariaDB client echoes the failed statement, which contains row data.
         errors = [line for line in process.stderr.splitlines() if "error" in line[:80].lower()]
-        raise rules.failed(plan, rules.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))
+        raise rules.build_failure(plan, rules.DUMP_NOT_LOADED, message, "\n".join(errors[:5]))

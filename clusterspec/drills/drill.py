@@ -1,8 +1,9 @@
 """Coordinates one restore test: restores backups and starts applications on the restored data.
 
-A `Drill` is one restore test, a `Copy` is a restored backup, and an `Origin` is the production data together with the
-backup to restore. A `Site` gives access to the cluster and to the test's temporary namespace. The disk watchdog is a
-container that stops the pod before a disk fills up, and empties the restored volumes when the pod terminates.
+A `RestoreTest` is one restore test, a `RestoredBackup` is a restored backup, and an `RestoreSource` is the production
+data together with the backup to restore. A `RestoreNamespace` gives access to the cluster and to the test's temporary
+namespace. The disk watchdog is a container that stops the pod before a disk fills up, and empties the restored
+volumes when the pod terminates.
 """
 
 from __future__ import annotations
@@ -14,17 +15,17 @@ from collections.abc import Callable, Generator, Mapping, Sequence
 from dataclasses import replace
 
 from clusterspec.drills import applications, claims, databases, restorers, rules, watch
-from clusterspec.drills.applications import READER, Application
-from clusterspec.drills.model import CannotDrill, Copy, Origin, Place, Server
-from clusterspec.drills.site import NO_PROGRAM, Site
+from clusterspec.drills.applications import READER_CONTAINER, RestoredApplication
+from clusterspec.drills.model import CannotDrill, ContainerRef, RestoredBackup, RestoredServer, RestoreSource
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace
 from clusterspec.findings.finding import Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.backups import data as all_data
 from clusterspec.health.backups.data import Data
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part
-from clusterspec.kube.quantities import quantity
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import join_with_and
 
@@ -32,7 +33,7 @@ _DUMP_EXPANSION_FACTOR = 20
 """Assumed ratio of a loaded database's size to the size of its compressed dump."""
 
 
-class Drill:
+class RestoreTest:
     """Restores backups into one namespace.
 
     Attributes:
@@ -43,10 +44,10 @@ class Drill:
 
     """
 
-    def __init__(self, site: Site, snapshot: Callable[[], Snapshot]) -> None:
+    def __init__(self, site: RestoreNamespace, snapshot: Callable[[], Snapshot]) -> None:
         self.site, self._snapshot = site, snapshot
-        self.copies: list[Copy] = []
-        self.applications: list[Application] = []
+        self.copies: list[RestoredBackup] = []
+        self.applications: list[RestoredApplication] = []
         self.tried: list[Ref] = []
         self.is_refuted = False
         self._started_at = time.monotonic()
@@ -69,7 +70,7 @@ class Drill:
         return time.monotonic() - self._started_at
 
     @property
-    def copy(self) -> Copy:
+    def copy(self) -> RestoredBackup:
         """The most recently restored backup. Raises ValueError if there is none."""
         if not self.copies:
             raise ValueError(
@@ -77,7 +78,7 @@ class Drill:
             )
         return self.copies[-1]
 
-    def restore(self, name: str, plan: str = "", path: str = "") -> Copy:
+    def restore(self, name: str, plan: str = "", path: str = "") -> RestoredBackup:
         """Restore the newest backup of a PVC or database. A database dump is also loaded into a new server.
 
         Args:
@@ -103,14 +104,14 @@ class Drill:
 
     def restore_by(
         self, script: str, name: str, plan: str, path: str, image: str, *, secrets: Sequence[str]
-    ) -> Copy:
+    ) -> RestoredBackup:
         """Restore like `restore`, but with a script; see `restorers.restore_with_command`."""
         origin = max(self._origins(name, plan, path), key=lambda origin: origin.backup.tool == "CronJob")
         with self.watched():
             copy = restorers.restore_with_command(self.site, origin, script, image, secrets)
         return self._register_copy(copy)
 
-    def restore_in_place(self, name: str, variables: Mapping[str, str] | None = None) -> Copy:
+    def restore_in_place(self, name: str, variables: Mapping[str, str] | None = None) -> RestoredBackup:
         """Overwrite a PVC's files with its newest backup, after a cluster rebuild.
 
         Stop the application first. No built-in step calls this method. See `restorers.restore_in_place`.
@@ -121,13 +122,13 @@ class Drill:
             self.site, _list_restore_sources(snapshot, data_set, "", "")[0], variables or {}
         )
 
-    def _origins(self, name: str, plan: str, path: str) -> list[Origin]:
+    def _origins(self, name: str, plan: str, path: str) -> list[RestoreSource]:
         snapshot = self._snapshot()
         data_set = _find_data(snapshot, name)
         self.tried.append(data_set.ref)
         return _list_restore_sources(snapshot, data_set, plan, path)
 
-    def _register_copy(self, copy: Copy) -> Copy:
+    def _register_copy(self, copy: RestoredBackup) -> RestoredBackup:
         self.copies.append(copy)
         if copy.files and copy.files.is_dedicated:
             self._dedicated_pvcs.add(copy.files.claim)
@@ -144,33 +145,34 @@ class Drill:
         shell = site.shell(files.reader)
         # The server's user must be able to read the dump.
         size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
-        source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
+        source = get_mapping(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
-        max_bytes = int(quantity(part(source, "resources", "requests").get("storage")))
+        max_bytes = int(parse_quantity(get_mapping(source, "resources", "requests").get("storage")))
         needed_bytes = min(int(size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(size)
         if not files.is_dedicated:
-            claims.require_room(shell, files.folder, class_name, needed_bytes)
-        empty_pvc = claims.create(site, class_name, claims.size_for(needed_bytes))
+            claims.require_free_space(shell, files.folder, class_name, needed_bytes)
+        empty_pvc = claims.create_pvc(site, class_name, claims.compute_pvc_size(needed_bytes))
         if files.is_dedicated:
             self._dedicated_pvcs.add(empty_pvc)
         application = self._start(
             self._get_default_workload(), {origin.data.ref: empty_pvc}, initialised=True
         )
-        server = site.shell(Place(application.pod, application.container))
+        server = site.shell(ContainerRef(application.pod, application.container))
         ping = site.wait(
             lambda: databases.ping(server, dump.engine),
-            lambda process: process.returncode in {0, NO_PROGRAM},
+            lambda process: process.returncode in {0, EXIT_PROGRAM_MISSING},
             "the new server accepts its configured credentials",
             "pod_ready",
         )
-        if ping.returncode == NO_PROGRAM:
+        if ping.returncode == EXIT_PROGRAM_MISSING:
             raise CannotDrill(f"the image of {application.workload} has no client to load the dump")
         if ping.returncode:
             message = "the new database server rejects the credentials in its environment variables"
-            raise rules.failed(application.workload, rules.NOT_STARTING_ON_COPY, message, ping.stderr)
-        databases.load(server, origin.backup.plan, dump, applications.get_mount_path(files))
+            raise rules.build_failure(application.workload, rules.NOT_STARTING_ON_COPY, message, ping.stderr)
+        databases.load_dump(server, origin.backup.plan, dump, applications.get_mount_path(files))
         self.copies[-1] = replace(
-            self.copy, server=Server(application.pod, application.container, dump.engine, dump.database)
+            self.copy,
+            server=RestoredServer(application.pod, application.container, dump.engine, dump.database),
         )
 
     def _get_default_workload(self) -> Ref:
@@ -185,7 +187,9 @@ class Drill:
             )
         return origin.applications[0]
 
-    def start(self, workload: Ref | None = None, *, initialised: bool = True) -> Application | Server:
+    def start(
+        self, workload: Ref | None = None, *, initialised: bool = True
+    ) -> RestoredApplication | RestoredServer:
         """Start a workload on the restored PVCs. Raises the same errors as `restore`.
 
         The default is the workload that mounts the most recently restored PVC. `initialised` controls whether the
@@ -194,7 +198,7 @@ class Drill:
         if workload is None and self.copy.server:
             return self.copy.server
         if workload is not None and workload not in self.copy.origin.snapshot.objects:
-            raise rules.failed(
+            raise rules.build_failure(
                 workload, NOT_FOUND, "the restore test refers to this workload, but it does not exist"
             )
         restored = {
@@ -203,9 +207,9 @@ class Drill:
         with self.watched():
             return self._start(workload or self._get_default_workload(), restored, initialised=initialised)
 
-    def _start(self, workload: Ref, restored: dict[Ref, str], *, initialised: bool) -> Application:
+    def _start(self, workload: Ref, restored: dict[Ref, str], *, initialised: bool) -> RestoredApplication:
         site, snapshot = self.site, self.copy.origin.snapshot
-        mounted = applications.claims_by_volume(workload, snapshot.get(workload), [*restored]).values()
+        mounted = applications.map_volumes_to_pvcs(workload, snapshot.get(workload), [*restored]).values()
         mounted_files = {
             number: copy.files
             for number, copy in enumerate(self.copies)
@@ -233,7 +237,9 @@ class Drill:
         )
         for number, files in mounted_files.items():
             moved = replace(
-                files, reader=Place(application.pod, READER), folder=applications.get_mount_path(files)
+                files,
+                reader=ContainerRef(application.pod, READER_CONTAINER),
+                folder=applications.get_mount_path(files),
             )
             self.copies[number] = replace(self.copies[number], files=moved)
         self.applications.append(application)
@@ -253,16 +259,16 @@ def _find_data(snapshot: Snapshot, name: str) -> Data:
         raise CannotObserve(f"the PVCs in {namespace}", "the workstation", "the PVCs could not be listed")
     suggestions = difflib.get_close_matches(name, data_by_name, n=1)
     message = f"there is no such PVC or database{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
-    raise rules.failed(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
+    raise rules.build_failure(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
 
 
-def _list_restore_sources(snapshot: Snapshot, data_set: Data, plan: str, path: str) -> list[Origin]:
+def _list_restore_sources(snapshot: Snapshot, data_set: Data, plan: str, path: str) -> list[RestoreSource]:
     """Return the data's backups, the most recently successful first."""
     backups = [backup for backup in data_set.backups if plan in {"", backup.plan.name}]
     if not backups and data_set.doubt:
         raise CannotObserve(f"the backups of {data_set.ref}", "the workstation", data_set.doubt)
     if not backups:
         message = f"no backup named {plan} covers this data" if plan else "nothing backs it up"
-        raise rules.failed(data_set.ref, rules.NOT_BACKED_UP, message)
+        raise rules.build_failure(data_set.ref, rules.NOT_BACKED_UP, message)
     backups.sort(key=lambda backup: backup.last_success or "", reverse=True)
-    return [Origin(snapshot, data_set, backup, path) for backup in backups]
+    return [RestoreSource(snapshot, data_set, backup, path) for backup in backups]

@@ -12,8 +12,8 @@ from fnmatch import fnmatchcase
 
 from clusterspec.drills import rules
 from clusterspec.drills.access import RESTORE_COMMAND_ADVICE
-from clusterspec.drills.model import CannotDrill, Dump, Engine
-from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.drills.model import CannotDrill, DatabaseEngine, Dump
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, Shell
 from clusterspec.findings.ref import Ref
 
 _DUMP_FILE_NAME = re.compile(
@@ -26,7 +26,7 @@ _UNPACKERS: Mapping[str, str] = {
     "425a": "bzip2 -dc",
 }
 """Decompression commands by the first two bytes of a file."""
-_DUMP_MARKERS: tuple[tuple[Engine, str, str], ...] = (
+_DUMP_MARKERS: tuple[tuple[DatabaseEngine, str, str], ...] = (
     ("postgresql", "-- PostgreSQL database cluster dump\n", "-- PostgreSQL database cluster dump complete"),
     ("postgresql", "-- PostgreSQL database dump\n", "-- PostgreSQL database dump complete"),
     ("mariadb", "-- MariaDB dump ", "-- Dump completed"),
@@ -56,14 +56,14 @@ def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") ->
         (int(fields[0]), fields[2].removeprefix("."), int(fields[1])) for fields in lines if fields[2:]
     )
     if not files:
-        raise rules.failed(plan, rules.BACKUP_MISSING, "there is no file where it stores its dumps")
+        raise rules.build_failure(plan, rules.BACKUP_MISSING, "there is no file where it stores its dumps")
     dump_files = [
         file
         for file in files
         if (fnmatchcase(file[1], f"*{pattern}") if pattern else _DUMP_FILE_NAME.search(file[1]))
     ]
     if pattern and not dump_files:
-        raise rules.failed(
+        raise rules.build_failure(
             plan, rules.BACKUP_MISSING, f"none of the backup's {len(files)} files matches {pattern}"
         )
     if not dump_files and files[1:]:
@@ -84,12 +84,12 @@ def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
     magic, _, mtime = shell(_MAGIC_AND_TIME, path).stdout.partition(":")
     unpack, modified_at = _UNPACKERS.get("".join(magic.split()), "cat"), int(mtime.strip() or 0)
     tail = shell(_TAIL_SCRIPT, unpack, path)
-    if tail.returncode == NO_PROGRAM:
+    if tail.returncode == EXIT_PROGRAM_MISSING:
         raise CannotDrill(f"the image of {plan} has no {unpack.split()[0]} to unpack {file}")
     if tail.stderr.strip():
-        raise rules.failed(plan, rules.DUMP_TRUNCATED, f"the dump {file} cannot be fully decompressed")
+        raise rules.build_failure(plan, rules.DUMP_TRUNCATED, f"the dump {file} cannot be fully decompressed")
     if not tail.stdout.strip():
-        raise rules.failed(plan, rules.BACKUP_EMPTY, f"the dump {file} is empty")
+        raise rules.build_failure(plan, rules.BACKUP_EMPTY, f"the dump {file} is empty")
     head = shell(_HEAD_SCRIPT, unpack, path).stdout
     if head.startswith("PGDMP"):
         # The custom archive format needs no check here, because pg_restore detects truncation.
@@ -98,7 +98,7 @@ def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:
         if beginning in head:
             if end not in tail.stdout:
                 message = f"the dump {file} is truncated: it does not end with “{end}”"
-                raise rules.failed(plan, rules.DUMP_TRUNCATED, message)
+                raise rules.build_failure(plan, rules.DUMP_TRUNCATED, message)
             database = _DATABASE_HEADER.search(head)
             return Dump(file, unpack, engine, database[1] if database else "", written=modified_at)
     raise CannotDrill(

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 
 LABELS: Mapping[str, str] = {"velero.io/exclude-from-backup": "true"}
 ANNOTATIONS: Mapping[str, str] = {"k8up.io/backup": "false", "stork.libopenstorage.org/skip-resource": "true"}
@@ -24,6 +24,6 @@ def exclude_from_backups(metadata: JsonObject, *, is_claim: bool = False) -> Jso
     """Return the metadata with the exclusion labels and annotations added. Set `is_claim` for a PVC."""
     return {
         **metadata,
-        "labels": {**part(metadata, "labels"), **LABELS, **(PVC_LABELS if is_claim else {})},
-        "annotations": {**part(metadata, "annotations"), **ANNOTATIONS},
+        "labels": {**get_mapping(metadata, "labels"), **LABELS, **(PVC_LABELS if is_claim else {})},
+        "annotations": {**get_mapping(metadata, "annotations"), **ANNOTATIONS},
     }

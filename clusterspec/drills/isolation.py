@@ -12,12 +12,12 @@ from fnmatch import fnmatchcase
 from operator import not_
 
 from clusterspec.drills import pods
-from clusterspec.drills.model import CannotDrill, Place
-from clusterspec.drills.site import NO_PROGRAM, Site
+from clusterspec.drills.model import CannotDrill, ContainerRef
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import format_name
-from clusterspec.health.fields import is_ready, labels, selects
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.health.fields import get_labels, is_ready, matches_label_selector
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.text import join_with_and
@@ -43,14 +43,14 @@ _CNI_POLICY_RESOURCES = (
 )
 
 
-def has_consent(site: Site, workload: Ref) -> bool:
+def has_consent(site: RestoreNamespace, workload: Ref) -> bool:
     """Whether the inventory allows a copy of this workload to start without network isolation."""
     return any(
         fnmatchcase(format_name(workload), pattern) for pattern in site.inventory.drills.without_isolation
     )
 
 
-def require_consent(site: Site, workload: Ref, reason: str) -> None:
+def require_consent(site: RestoreNamespace, workload: Ref, reason: str) -> None:
     """Raise CannotDrill unless the inventory waives isolation. `reason` says why the copy is not isolated."""
     if not has_consent(site, workload):
         raise CannotDrill(
@@ -59,7 +59,7 @@ def require_consent(site: Site, workload: Ref, reason: str) -> None:
         )
 
 
-def isolate(site: Site, gate: Place, workload: Ref) -> bool:
+def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
     """Isolate a pod with a NetworkPolicy, and return whether the isolation was verified.
 
     Raises CannotDrill if verification fails and the inventory does not waive isolation.
@@ -83,12 +83,12 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
 
     baseline_exit_code = site.wait(
         lambda: shell(_CONNECT_SCRIPT).returncode,
-        lambda code: code in {0, NO_PROGRAM},
+        lambda code: code in {0, EXIT_PROGRAM_MISSING},
         "the copy can connect",
         _BASELINE_TIMEOUTS,
     )
     _create_policy(site, gate.pod)
-    if baseline_exit_code == NO_PROGRAM:
+    if baseline_exit_code == EXIT_PROGRAM_MISSING:
         reason = "the backup's image has neither nc nor bash to test the NetworkPolicy"
     elif baseline_exit_code:
         reason = "the NetworkPolicy could not be verified because the API server was already unreachable"
@@ -121,7 +121,7 @@ def isolate(site: Site, gate: Place, workload: Ref) -> bool:
     return False
 
 
-def _list_probe_targets(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...]]:
+def _list_probe_targets(site: RestoreNamespace, pod: JsonObject) -> dict[str, tuple[str, ...]]:
     """Return the port and address of each test target. CNI plugins treat pods, local and remote nodes differently."""
     targets: dict[str, tuple[str, ...]] = {_API_SERVER: ()}
     path = "/api/v1/namespaces/kube-system/services"
@@ -129,9 +129,9 @@ def _list_probe_targets(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...
         if (address := service["spec"].get("clusterIP", "None")) != "None":
             targets["the cluster's DNS"] = ("53", address)
     for node in site.api.list("the nodes", "/api/v1/nodes"):
-        is_own = node["metadata"]["name"] == part(pod, "spec").get("nodeName")
-        port = part(node, "status", "daemonEndpoints", "kubeletEndpoint").get("Port") or KUBELET_PORT
-        for node_address in parts(node, "status", "addresses"):
+        is_own = node["metadata"]["name"] == get_mapping(pod, "spec").get("nodeName")
+        port = get_mapping(node, "status", "daemonEndpoints", "kubeletEndpoint").get("Port") or KUBELET_PORT
+        for node_address in get_list(node, "status", "addresses"):
             if node_address.get("type") == "InternalIP" and (is_own or is_ready(node)):
                 targets.setdefault(
                     "its own node" if is_own else "another node", (str(port), node_address["address"])
@@ -139,7 +139,7 @@ def _list_probe_targets(site: Site, pod: JsonObject) -> dict[str, tuple[str, ...
     return targets
 
 
-def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
+def _foreign_policies(site: RestoreNamespace, pod: JsonObject) -> list[str]:
     """Return policies that a controller added to the namespace and that may allow the pod's traffic."""
     namespace_path = f"namespaces/{site.namespace}"
     policies = [
@@ -147,11 +147,11 @@ def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
         for policy in site.api.list(
             "the restore test's policies", f"/apis/networking.k8s.io/v1/{namespace_path}/networkpolicies"
         )
-        if pods.ROLE not in labels(policy)
-        and _has_allow_rules(part(policy, "spec"))
-        and selects(part(policy, "spec", "podSelector"), labels(pod))
+        if pods.ROLE_LABEL not in get_labels(policy)
+        and _has_allow_rules(get_mapping(policy, "spec"))
+        and matches_label_selector(get_mapping(policy, "spec", "podSelector"), get_labels(pod))
     ]
-    groups = {group["name"] for group in parts(site.api.get("the API's groups", "/apis") or {}, "groups")}
+    groups = {group["name"] for group in get_list(site.api.get("the API's groups", "/apis") or {}, "groups")}
     for group, version, plural in _CNI_POLICY_RESOURCES:
         if group in groups:
             policies += (
@@ -159,7 +159,7 @@ def _foreign_policies(site: Site, pod: JsonObject) -> list[str]:
                 for policy in site.api.list(
                     "the restore test's policies", f"/apis/{group}/{version}/{namespace_path}/{plural}"
                 )
-                if any(map(_has_allow_rules, (part(policy, "spec"), *parts(policy, "specs"))))
+                if any(map(_has_allow_rules, (get_mapping(policy, "spec"), *get_list(policy, "specs"))))
             )
     return policies
 
@@ -168,8 +168,8 @@ def _has_allow_rules(spec: JsonObject) -> bool:
     return bool(spec.get("egress") or spec.get("ingress"))
 
 
-def _create_policy(site: Site, pod: str) -> None:
-    copies = [{"podSelector": {"matchLabels": {pods.ROLE: "copy"}}}]
+def _create_policy(site: RestoreNamespace, pod: str) -> None:
+    copies = [{"podSelector": {"matchLabels": {pods.ROLE_LABEL: "copy"}}}]
     spec = {
         "podSelector": {"matchLabels": {"clusterspec/pod": pod}},
         "policyTypes": ["Ingress", "Egress"],
@@ -180,7 +180,7 @@ def _create_policy(site: Site, pod: str) -> None:
         {
             "apiVersion": "networking.k8s.io/v1",
             "kind": "NetworkPolicy",
-            "metadata": {"name": pod, "labels": {pods.ROLE: "policy"}},
+            "metadata": {"name": pod, "labels": {pods.ROLE_LABEL: "policy"}},
             "spec": spec,
         }
     )

@@ -1,7 +1,8 @@
 """Reconstructs the pod in which K8up runs restic, so that a restore test can read K8up backups directly.
 
-The pod configuration (`Access`) is derived from the Schedule or Backup, its PodConfig, and the operator's settings. A
-K8up Restore object is not used, because it would lock the repository and cannot write into another namespace.
+The pod configuration (`StorageAccess`) is derived from the Schedule or Backup, its PodConfig, and the operator's
+settings. A K8up Restore object is not used, because it would lock the repository and cannot write into another
+namespace.
 
 `site` gives access to the cluster. `origin` identifies the data and its backup; `origin.backup.plan` is the object
 that defines the backup. `CannotDrill` means that the backup cannot be tested.
@@ -17,13 +18,13 @@ import itertools
 import json
 from collections.abc import Iterator, Sequence
 
-from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
-from clusterspec.drills.model import CannotDrill, Origin
-from clusterspec.drills.scripts import Call
-from clusterspec.drills.site import Site
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, StorageAccess
+from clusterspec.drills.model import CannotDrill, RestoreSource
+from clusterspec.drills.scripts import ResticCall
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers, template
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.health.fields import get_containers, get_pod_template
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 _REPOSITORIES = {
     "azure": "azure:{container}:{path}",
@@ -65,15 +66,15 @@ _COMMAND_ANNOTATION, _CONTAINER_ANNOTATION, _EXTENSION_ANNOTATION = (
 class _Operator:
     """The K8up operator's settings. Secrets are only read on demand."""
 
-    def __init__(self, site: Site, origin: Origin) -> None:
+    def __init__(self, site: RestoreNamespace, origin: RestoreSource) -> None:
         self._site = site
         self.namespace, self.container = next(self._find_containers(origin), ("", {}))
         if not self.container:
             raise CannotDrill(f"no K8up Deployment specifies the restic image: {RESTORE_COMMAND_ADVICE}")
 
-    def _find_containers(self, origin: Origin) -> Iterator[tuple[str, JsonObject]]:
+    def _find_containers(self, origin: RestoreSource) -> Iterator[tuple[str, JsonObject]]:
         def is_operator(container: JsonObject) -> bool:
-            names = {env["name"] for env in parts(container, "env")}
+            names = {env["name"] for env in get_list(container, "env")}
             has_operator_settings = "BACKUP_IMAGE" in names or "operator" in container.get("args", ())
             return "BACKUP_OPERATOR_NAMESPACE" in names or (
                 has_operator_settings and "k8up" in container["image"]
@@ -82,9 +83,11 @@ class _Operator:
         for ref, item in origin.snapshot.of("Deployment").items():
             if any(
                 "k8up" in str(container.get("image")) or "k8up" in ref.name
-                for container in containers(template(item))
+                for container in get_containers(get_pod_template(item))
             ):
-                deployment_containers = containers(template(self._site.live(ref, origin.snapshot)))
+                deployment_containers = get_containers(
+                    get_pod_template(self._site.live(ref, origin.snapshot))
+                )
                 yield from (
                     (ref.namespace, container)
                     for container in deployment_containers
@@ -101,15 +104,15 @@ class _Operator:
         return self._read_variable(f"BACKUP_{option.upper().replace('-', '_')}")
 
     def _read_variable(self, name: str) -> str:
-        for env in reversed(parts(self.container, "env")):
+        for env in reversed(get_list(self.container, "env")):
             if env["name"] == name:
-                source = part(env, "valueFrom")
-                if key := part(source, "secretKeyRef") or part(source, "configMapKeyRef"):
+                source = get_mapping(env, "valueFrom")
+                if key := get_mapping(source, "secretKeyRef") or get_mapping(source, "configMapKeyRef"):
                     return self._read_key("secretKeyRef" in source, key["name"], key["key"])
                 return env.get("value", "")
-        for source in reversed(parts(self.container, "envFrom")):
+        for source in reversed(get_list(self.container, "envFrom")):
             reference, prefix = (
-                part(source, "secretRef") or part(source, "configMapRef"),
+                get_mapping(source, "secretRef") or get_mapping(source, "configMapRef"),
                 source.get("prefix", ""),
             )
             if name.startswith(prefix) and (
@@ -120,24 +123,26 @@ class _Operator:
 
     def _read_key(self, is_secret: bool, name: str, key: str) -> str:  # noqa: FBT001
         item = self._site.get(Ref("Secret" if is_secret else "ConfigMap", self.namespace, name)) or {}
-        value = part(item, "data").get(key, "")
+        value = get_mapping(item, "data").get(key, "")
         return base64.b64decode(value).decode(errors="replace") if is_secret else value
 
 
-def derive_k8up_access(site: Site, origin: Origin) -> Access:
+def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> StorageAccess:
     """Return the storage access of a Schedule or Backup. Raises CannotDrill if it cannot be derived."""
     backup_ref, operator = origin.backup.plan, _Operator(site, origin)
     backup_spec = _get_backup_spec(site, origin)
-    backend, pod = part(backup_spec, "backend"), _pod_config(site, backup_ref, backup_spec)
-    configured = next(iter(parts(pod, "containers")), dict[str, object]())
+    backend, pod = get_mapping(backup_spec, "backend"), _pod_config(site, backup_ref, backup_spec)
+    configured = next(iter(get_list(pod, "containers")), dict[str, object]())
     kind = next((kind for kind in _REPOSITORIES if kind in backend), "s3")
-    secrets = {variable: part(backend, kind).get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()}
+    secrets = {
+        variable: get_mapping(backend, kind).get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()
+    }
     secrets["RESTIC_PASSWORD"] = backend.get("repoPasswordSecretRef")
     env: list[JsonObject] = [
         *({"name": name, "valueFrom": {"secretKeyRef": key}} for name, key in secrets.items() if key),
         {
             "name": "RESTIC_REPOSITORY",
-            "value": _build_repository_url(backup_ref, kind, part(backend, kind), operator),
+            "value": _build_repository_url(backup_ref, kind, get_mapping(backend, kind), operator),
         },
     ]
     inherited = {
@@ -150,11 +155,11 @@ def derive_k8up_access(site: Site, origin: Origin) -> Access:
         **{key: configured[key] for key in ("imagePullPolicy", "securityContext") if key in configured},
         "image": operator.setting("image") or operator.container["image"],
         "env": [
-            *(variable for variable in parts(configured, "env") if variable["name"] not in defined_names),
+            *(variable for variable in get_list(configured, "env") if variable["name"] not in defined_names),
             *env,
         ],
-        "envFrom": [*parts(configured, "envFrom"), *parts(backend, "envFrom")],
-        "volumeMounts": parts(backend, "volumeMounts"),
+        "envFrom": [*get_list(configured, "envFrom"), *get_list(backend, "envFrom")],
+        "volumeMounts": get_list(backend, "volumeMounts"),
     }
     if (
         kind == "s3"
@@ -165,38 +170,42 @@ def derive_k8up_access(site: Site, origin: Origin) -> Access:
             f"{backup_ref} has no access key, and a restore test cannot use its ServiceAccount: "
             f"{RESTORE_COMMAND_ADVICE}"
         )
-    spec = {"securityContext": part(backup_spec, "podSecurityContext"), **pod}
-    spec["volumes"] = [*parts(pod, "volumes"), *parts(backup_spec, "volumes")]
+    spec = {"securityContext": get_mapping(backup_spec, "podSecurityContext"), **pod}
+    spec["volumes"] = [*get_list(pod, "volumes"), *get_list(backup_spec, "volumes")]
     if secret := operator.setting("image-pull-secret"):
         spec["imagePullSecrets"] = [{"name": secret}]
     dump = _find_dump_pattern(site, origin)
     folder = "" if dump else f"/data/{origin.data.ref.name}"
     tags = tuple(tag for tags in backup_spec.get("tags", ()) for tag in tags.split(","))
-    call = Call(
+    call = ResticCall(
         {},
         _build_connection_args(backup_ref, backend, operator),
         backup_ref.namespace,
         tags,
         (dump or folder,),
     )
-    return Access(backup_ref.namespace, spec, container, call, folder, confidential=inherited)
+    return StorageAccess(backup_ref.namespace, spec, container, call, folder, confidential=inherited)
 
 
-def _get_backup_spec(site: Site, origin: Origin) -> JsonObject:
+def _get_backup_spec(site: RestoreNamespace, origin: RestoreSource) -> JsonObject:
     """Return the spec of the next Backup. A Schedule's top-level fields are deep-merged into `backup` as defaults."""
 
     def deep_merge(defaults: JsonObject, overrides: JsonObject) -> JsonObject:
         shared = (key for key in overrides if isinstance(overrides[key], dict) and key in defaults)
-        return defaults | overrides | {key: deep_merge(part(defaults, key), overrides[key]) for key in shared}
+        return (
+            defaults
+            | overrides
+            | {key: deep_merge(get_mapping(defaults, key), overrides[key]) for key in shared}
+        )
 
-    spec = part(site.live(origin.backup.plan, origin.snapshot), "spec")
-    return deep_merge(spec, part(spec, "backup"))
+    spec = get_mapping(site.live(origin.backup.plan, origin.snapshot), "spec")
+    return deep_merge(spec, get_mapping(spec, "backup"))
 
 
-def _pod_config(site: Site, backup_ref: Ref, backup_spec: JsonObject) -> JsonObject:
-    name = part(backup_spec, "podConfigRef").get("name")
+def _pod_config(site: RestoreNamespace, backup_ref: Ref, backup_spec: JsonObject) -> JsonObject:
+    name = get_mapping(backup_spec, "podConfigRef").get("name")
     pod_config = site.get(Ref("PodConfig", backup_ref.namespace, name), "k8up.io/v1") if name else None
-    return part(pod_config or {}, "spec", "template", "spec")
+    return get_mapping(pod_config or {}, "spec", "template", "spec")
 
 
 def _build_repository_url(backup_ref: Ref, kind: str, store: JsonObject, operator: _Operator) -> str:
@@ -218,7 +227,7 @@ def _build_repository_url(backup_ref: Ref, kind: str, store: JsonObject, operato
 
 
 def _build_connection_args(backup_ref: Ref, backend: JsonObject, operator: _Operator) -> tuple[str, ...]:
-    tls = part(backend, "tlsOptions")
+    tls = get_mapping(backend, "tlsOptions")
     if tls.get("clientCert") and tls.get("clientKey"):
         raise CannotDrill(
             f"{backup_ref} authenticates to its storage with a client certificate: {RESTORE_COMMAND_ADVICE}"
@@ -228,20 +237,23 @@ def _build_connection_args(backup_ref: Ref, backend: JsonObject, operator: _Oper
     return tuple(word for option in options for word in option)
 
 
-def read_backup_selection(site: Site, origin: Origin) -> tuple[Access, str]:
+def read_backup_selection(site: RestoreNamespace, origin: RestoreSource) -> tuple[StorageAccess, str]:
     """Return the settings that determine a backup's content: restic's exclusions and the dump command."""
     backup_ref, pvc = origin.backup.plan, origin.data.ref
     backup_spec = _get_backup_spec(site, origin)
     pod = _pod_config(site, backup_ref, backup_spec)
     variables = {
         env["name"]: env.get("value", "")
-        for pod_container in parts(pod, "containers")[:1]
-        for env in parts(pod_container, "env")
+        for pod_container in get_list(pod, "containers")[:1]
+        for env in get_list(pod_container, "env")
     }
     try:
         args = [
             *map(
-                str, json.loads(part(site.get(pvc) or {}, "metadata", "annotations")[_RESTIC_ARGS_ANNOTATION])
+                str,
+                json.loads(
+                    get_mapping(site.get(pvc) or {}, "metadata", "annotations")[_RESTIC_ARGS_ANNOTATION]
+                ),
             )
         ]
     except (KeyError, TypeError, ValueError):
@@ -253,9 +265,11 @@ def read_backup_selection(site: Site, origin: Origin) -> tuple[Access, str]:
         for value in values.split(",")
         if value
     )
-    spec = {"volumes": [*parts(pod, "volumes"), *parts(backup_spec, "volumes")]}
-    container = {"volumeMounts": parts(backup_spec, "backend", "volumeMounts")}
-    access = Access(backup_ref.namespace, spec, container, Call(exclusions=exclusions), f"/data/{pvc.name}")
+    spec = {"volumes": [*get_list(pod, "volumes"), *get_list(backup_spec, "volumes")]}
+    container = {"volumeMounts": get_list(backup_spec, "backend", "volumeMounts")}
+    access = StorageAccess(
+        backup_ref.namespace, spec, container, ResticCall(exclusions=exclusions), f"/data/{pvc.name}"
+    )
     dump_pods = (
         (pod for _, pod in _list_dump_pods(site, pvc) if _mounts_pvc(pod, pvc)) if _is_dumped(origin) else ()
     )
@@ -269,17 +283,17 @@ def _find_option_values(args: Sequence[str], option: str) -> Iterator[str]:
             yield value if equals else following
 
 
-def _is_dumped(origin: Origin) -> bool:
+def _is_dumped(origin: RestoreSource) -> bool:
     return bool(origin.path) or origin.data.ref not in origin.backup.data
 
 
-def _list_dump_pods(site: Site, pvc: Ref) -> list[tuple[str, JsonObject]]:
+def _list_dump_pods(site: RestoreNamespace, pvc: Ref) -> list[tuple[str, JsonObject]]:
     """Return the dump path and the pod for each pod with a backup command in the PVC's namespace."""
     pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{pvc.namespace}/pods")
     return [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
 
 
-def _find_dump_pattern(site: Site, origin: Origin) -> str:
+def _find_dump_pattern(site: RestoreNamespace, origin: RestoreSource) -> str:
     """Return the path pattern of the PVC's dump; "" if the PVC is backed up as files."""
     pvc = origin.data.ref
     if origin.path:
@@ -295,18 +309,20 @@ def _find_dump_pattern(site: Site, origin: Origin) -> str:
 
 
 def _path_of_dump(pod: JsonObject) -> str:
-    annotations = part(pod, "metadata", "annotations")
-    if _COMMAND_ANNOTATION not in annotations or part(pod, "status").get("phase") != "Running":
+    annotations = get_mapping(pod, "metadata", "annotations")
+    if _COMMAND_ANNOTATION not in annotations or get_mapping(pod, "status").get("phase") != "Running":
         return ""
     container = annotations.get(_CONTAINER_ANNOTATION) or pod["spec"]["containers"][0]["name"]
     return f"/{pod['metadata']['namespace']}-{container}{annotations.get(_EXTENSION_ANNOTATION, '')}"
 
 
 def _mounts_pvc(pod: JsonObject, pvc: Ref) -> bool:
-    volumes = parts(pod, "spec", "volumes")
-    return any(part(volume, "persistentVolumeClaim").get("claimName") == pvc.name for volume in volumes)
+    volumes = get_list(pod, "spec", "volumes")
+    return any(
+        get_mapping(volume, "persistentVolumeClaim").get("claimName") == pvc.name for volume in volumes
+    )
 
 
 def _first_owner(pod: JsonObject) -> str:
     """Return the name of a pod's first owner. K8up runs the backup command in only one pod per owner."""
-    return next(iter(parts(pod, "metadata", "ownerReferences")), pod["metadata"])["name"]
+    return next(iter(get_list(pod, "metadata", "ownerReferences")), pod["metadata"])["name"]

@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from clusterspec.drills import exclusions, pods, watch
-from clusterspec.drills.model import Files, Place, Watched
-from clusterspec.drills.site import Site, is_running
+from clusterspec.drills.model import ContainerRef, DiskWatchdog, RestoredFiles
+from clusterspec.drills.site import RestoreNamespace, is_running
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import CannotObserve
@@ -19,7 +19,9 @@ from clusterspec.probes.outcomes import CannotObserve
 _API_VERSION, _CONTAINER = "batch/v1", "watch"
 
 
-def create(site: Site, preflight_pvc: Files, pvc_names: Sequence[str], user: int) -> JsonObject:
+def create_job(
+    site: RestoreNamespace, preflight_pvc: RestoredFiles, pvc_names: Sequence[str], user: int
+) -> JsonObject:
     """Create the Job and return it as stored by the API server. Raises CannotObserve.
 
     Args:
@@ -40,7 +42,7 @@ def create(site: Site, preflight_pvc: Files, pvc_names: Sequence[str], user: int
         for number, pvc_name in enumerate(() if preflight_pvc.is_dedicated else pvc_names)
     ]
     pod = {**preflight_pvc.tools, **preflight_pvc.placement, "containers": [container], "volumes": volumes}
-    watch.add(pod, container, armed=True)
+    watch.add_watchdog(pod, container, armed=True)
     metadata = exclusions.exclude_from_backups({"labels": pods.build_labels(name, "keeper")})
     spec = {
         "activeDeadlineSeconds": pods.deadline_seconds(site),
@@ -56,7 +58,7 @@ def create(site: Site, preflight_pvc: Files, pvc_names: Sequence[str], user: int
     )
 
 
-def wait_for(site: Site, job: JsonObject, preflight_pvc: Files) -> None:
+def wait_for_watchdog(site: RestoreNamespace, job: JsonObject, preflight_pvc: RestoredFiles) -> None:
     """Wait until the Job's watchdog container runs. Raises CannotObserve on timeout.
 
     The Job's pod cannot start before the operator has created the PVCs that the pod mounts.
@@ -72,5 +74,5 @@ def wait_for(site: Site, job: JsonObject, preflight_pvc: Files) -> None:
         raise CannotObserve("the disk watchdog", "the restore test's namespace", reason.strip())
     site.scratch.discard_volumes()
     site.watches.append(
-        Watched(Place(names[0], _CONTAINER), Ref("StorageClass", "", preflight_pvc.class_name))
+        DiskWatchdog(ContainerRef(names[0], _CONTAINER), Ref("StorageClass", "", preflight_pvc.class_name))
     )

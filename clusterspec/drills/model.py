@@ -8,11 +8,11 @@ from typing import Literal
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import Backup
-from clusterspec.health.backups.objects import Users
+from clusterspec.health.backups.objects import PvcUsers
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 
-Engine = Literal["mariadb", "postgresql"]
+DatabaseEngine = Literal["mariadb", "postgresql"]
 """The supported database engines. "mariadb" includes MySQL, because the same client works for both."""
 
 
@@ -21,7 +21,7 @@ class CannotDrill(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Origin:
+class RestoreSource:
     """A PVC or database, and the backup to restore it from.
 
     Attributes:
@@ -40,12 +40,12 @@ class Origin:
     @property
     def applications(self) -> list[Ref]:
         """The workloads that mount the data, excluding CronJobs."""
-        workloads = self.snapshot.derived(Users).workloads.get(self.data.ref, {})
+        workloads = self.snapshot.derived(PvcUsers).workloads.get(self.data.ref, {})
         return [workload for workload in workloads if workload.kind != "CronJob"]
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class ContainerRef:
     """A container in the restore test's namespace."""
 
     pod: str
@@ -53,19 +53,19 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True)
-class Watched:
+class DiskWatchdog:
     """A disk watchdog container and the StorageClass of the volumes that it monitors.
 
     The disk watchdog is a container that stops the pod before a disk fills up, and empties the restored volumes when
     the pod terminates.
     """
 
-    place: Place
+    place: ContainerRef
     storage_class: Ref
 
 
 @dataclass(frozen=True, slots=True)
-class Server:
+class RestoredServer:
     """A database server that runs on restored data.
 
     Queries use `database` unless they name another one; "" means the server's default database.
@@ -73,7 +73,7 @@ class Server:
 
     pod: str
     container: str
-    engine: Engine
+    engine: DatabaseEngine
     database: str = ""
 
     def __str__(self) -> str:
@@ -95,14 +95,14 @@ class Dump:
 
     file: str
     unpack: str
-    engine: Engine
+    engine: DatabaseEngine
     database: str = ""
     is_archive: bool = False
     written: int = 0
 
 
 @dataclass(frozen=True, slots=True)
-class Files:
+class RestoredFiles:
     """A PVC with restored files in the test namespace.
 
     Attributes:
@@ -119,7 +119,7 @@ class Files:
     """
 
     claim: str
-    reader: Place
+    reader: ContainerRef
     folder: str
     tools: JsonObject = field(repr=False)
     placement: JsonObject = field(repr=False)
@@ -130,7 +130,7 @@ class Files:
 
 
 @dataclass(frozen=True, slots=True)
-class Copy:
+class RestoredBackup:
     """A restored backup: files, a dump file, or a running server.
 
     Attributes:
@@ -144,12 +144,12 @@ class Copy:
 
     """
 
-    origin: Origin
+    origin: RestoreSource
     taken: str = ""
     name: str = ""
-    files: Files | None = None
+    files: RestoredFiles | None = None
     dump: Dump | None = None
-    server: Server | None = None
+    server: RestoredServer | None = None
     began: str = ""
     excluded: tuple[str, ...] = ()
 

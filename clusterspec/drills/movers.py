@@ -1,8 +1,8 @@
 """Reconstructs the pod in which VolSync runs restic (its "mover"), so that a restore test can read backups.
 
-Mover pods exist only while a backup runs, so their configuration (`Access`) is derived from the ReplicationSource and
-the operator's Deployment. `site` gives access to the cluster, and `origin` identifies the data and its backup.
-`CannotDrill` means that the backup cannot be tested.
+Mover pods exist only while a backup runs, so their configuration (`StorageAccess`) is derived from the
+ReplicationSource and the operator's Deployment. `site` gives access to the cluster, and `origin` identifies the data
+and its backup. `CannotDrill` means that the backup cannot be tested.
 
 Source: backube/volsync, internal/controller/mover/restic/mover.go and mover-restic/entry.sh.
 """
@@ -11,30 +11,31 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, StorageAccess
 from clusterspec.drills.k8up import derive_k8up_access
-from clusterspec.drills.model import CannotDrill, Origin
-from clusterspec.drills.scripts import Call
-from clusterspec.drills.site import Site
+from clusterspec.drills.model import CannotDrill, RestoreSource
+from clusterspec.drills.scripts import ResticCall
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers, template
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.health.fields import get_containers, get_pod_template
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 _GOOGLE_CREDENTIALS_VARIABLE = "GOOGLE_APPLICATION_CREDENTIALS"
 
 
-def derive_volsync_access(site: Site, origin: Origin) -> Access:
+def derive_volsync_access(site: RestoreNamespace, origin: RestoreSource) -> StorageAccess:
     """Return the storage access of a ReplicationSource. Raises CannotDrill unless it uses the restic mover."""
     replication_source = origin.backup.plan
-    mover = part(site.live(replication_source, origin.snapshot), "spec", "restic")
+    mover = get_mapping(site.live(replication_source, origin.snapshot), "spec", "restic")
     if not mover:
         raise CannotDrill(f"{replication_source} does not use the restic mover: {RESTORE_COMMAND_ADVICE}")
-    secret, custom_ca = mover.get("repository", ""), part(mover, "customCA")
+    secret, custom_ca = mover.get("repository", ""), get_mapping(mover, "customCA")
     volumes_by_path = {
-        f"/mnt/{volume['mountPath']}": part(volume, "volumeSource") for volume in parts(mover, "moverVolumes")
+        f"/mnt/{volume['mountPath']}": get_mapping(volume, "volumeSource")
+        for volume in get_list(mover, "moverVolumes")
     }
     env: list[JsonObject] = []
-    if _GOOGLE_CREDENTIALS_VARIABLE in part(
+    if _GOOGLE_CREDENTIALS_VARIABLE in get_mapping(
         site.get(Ref("Secret", replication_source.namespace, secret)) or {}, "data"
     ):
         volumes_by_path["/credentials"] = {
@@ -60,25 +61,31 @@ def derive_volsync_access(site: Site, origin: Origin) -> Access:
         ],
     }
     spec = {
-        "securityContext": part(mover, "moverSecurityContext"),
+        "securityContext": get_mapping(mover, "moverSecurityContext"),
         "volumes": [
             {"name": f"mover-{number}", **source} for number, source in enumerate(volumes_by_path.values())
         ],
     }
     connection = ("--cacert", "/customCA/ca.crt") if "/customCA" in volumes_by_path else ()
-    return Access(
-        replication_source.namespace, spec, container, Call({}, connection, "volsync", (), (".",)), "/data"
+    return StorageAccess(
+        replication_source.namespace,
+        spec,
+        container,
+        ResticCall({}, connection, "volsync", (), (".",)),
+        "/data",
     )
 
 
-BY_TOOL = {"VolSync": derive_volsync_access, "K8up": derive_k8up_access}
+ACCESS_BUILDERS = {"VolSync": derive_volsync_access, "K8up": derive_k8up_access}
 
 
-def _find_mover_image(site: Site, origin: Origin) -> str:
+def _find_mover_image(site: RestoreNamespace, origin: RestoreSource) -> str:
     """Return the restic image that the VolSync operator is configured to use for mover pods."""
     for ref, item in origin.snapshot.of("Deployment").items():
-        if any("volsync" in str(container.get("image")) for container in containers(template(item))):
-            operator_containers = containers(template(site.live(ref, origin.snapshot)))
+        if any(
+            "volsync" in str(container.get("image")) for container in get_containers(get_pod_template(item))
+        ):
+            operator_containers = get_containers(get_pod_template(site.live(ref, origin.snapshot)))
             if image := next(
                 (image for container in operator_containers for image in _list_configured_images(container)),
                 "",
@@ -90,5 +97,5 @@ def _find_mover_image(site: Site, origin: Origin) -> str:
 def _list_configured_images(container: JsonObject) -> Iterator[str]:
     args: list[str] = container.get("args", [])
     yield from (arg.partition("=")[2] for arg in args if arg.startswith("--restic-container-image="))
-    variables = (env for env in parts(container, "env") if env["name"] == "RELATED_IMAGE_RESTIC_CONTAINER")
+    variables = (env for env in get_list(container, "env") if env["name"] == "RELATED_IMAGE_RESTIC_CONTAINER")
     yield from (env["value"] for env in variables if env.get("value"))

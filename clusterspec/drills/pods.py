@@ -12,15 +12,15 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from clusterspec.drills.site import Site
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import deadlines
 
-ROLE = "clusterspec/drill"
+ROLE_LABEL = "clusterspec/drill"
 """The label that distinguishes a "restorer" pod, which can access backups, from a "copy" of an application."""
-IDLE = ("sh", "-c", "trap exit TERM; while :; do sleep 1; done")
-AS_ROOT: JsonObject = {
+IDLE_COMMAND = ("sh", "-c", "trap exit TERM; while :; do sleep 1; done")
+ROOT_SECURITY_CONTEXT: JsonObject = {
     "runAsUser": 0,
     "runAsGroup": 0,
     "runAsNonRoot": False,
@@ -98,18 +98,18 @@ def _build_resources(owner: JsonObject) -> JsonObject:
 
     Requests are set to zero, because a node may not have room for both the production pod and its copy.
     """
-    limits = _pick_keys(part(owner, "resources", "limits"), ("cpu", "memory", "ephemeral-storage"))
+    limits = _pick_keys(get_mapping(owner, "resources", "limits"), ("cpu", "memory", "ephemeral-storage"))
     return {"limits": limits, "requests": dict.fromkeys(limits, "0")}
 
 
-def confinement(spec: JsonObject) -> JsonObject:
+def get_sandbox_fields(spec: JsonObject) -> JsonObject:
     """Return the fields of a pod's spec that a copy keeps as they are, such as its runtime and its user namespace."""
     inherited_settings = {
         key: value
         for key, value in _omit_keys(spec, _DROPPED_POD_FIELDS).items()
         if not key.startswith("host") or (key, value) == ("hostUsers", False)
     }
-    inherited_settings["securityContext"] = security_context(spec)
+    inherited_settings["securityContext"] = sanitize_security_context(spec)
     return (
         inherited_settings | {"resources": _build_resources(spec)}
         if "resources" in inherited_settings
@@ -117,13 +117,13 @@ def confinement(spec: JsonObject) -> JsonObject:
     )
 
 
-def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[str, str]:
+def get_security_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[str, str]:
     """Return the annotations of the manifest `item` that restrict a pod, such as AppArmor profiles.
 
     `names` maps the original container names to the container names in the copied pod.
     """
     annotations: dict[str, str] = {}
-    for key, value in part(item, "metadata", "annotations").items():
+    for key, value in get_mapping(item, "metadata", "annotations").items():
         match = _RESTRICTING_ANNOTATION.fullmatch(key)
         if not match or value == "unconfined":
             continue
@@ -134,108 +134,114 @@ def restricting_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[
     return annotations
 
 
-def security_context(owner: JsonObject) -> JsonObject:
+def sanitize_security_context(owner: JsonObject) -> JsonObject:
     """Return a pod's or container's security context without privileges over the node or its network."""
-    context = _omit_keys(part(owner, "securityContext"), _DROPPED_SECURITY_FIELDS)
+    context = _omit_keys(get_mapping(owner, "securityContext"), _DROPPED_SECURITY_FIELDS)
     for key, types in _UNCONFINED.items():
-        if part(context, key).get("type") in types:
+        if get_mapping(context, key).get("type") in types:
             del context[key]
-    if added := part(context, "capabilities").get("add"):
+    if added := get_mapping(context, "capabilities").get("add"):
         context["capabilities"]["add"] = sorted(_HARMLESS_CAPABILITIES.intersection(added))
     return context
 
 
 def get_run_as_user(spec: JsonObject, container: JsonObject) -> int | None:
     """Return a container's effective `runAsUser`."""
-    return {**part(spec, "securityContext"), **part(container, "securityContext")}.get("runAsUser")
+    return {**get_mapping(spec, "securityContext"), **get_mapping(container, "securityContext")}.get(
+        "runAsUser"
+    )
 
 
 def sanitize_container(source: JsonObject) -> JsonObject:
     """Copy a container without devices, host ports, lifecycle hooks and resource requests."""
-    sanitized = _omit_keys(source, _DROPPED_CONTAINER_FIELDS) | {"securityContext": security_context(source)}
+    sanitized = _omit_keys(source, _DROPPED_CONTAINER_FIELDS) | {
+        "securityContext": sanitize_security_context(source)
+    }
     sanitized["ports"] = [
-        _pick_keys(port, ("name", "containerPort", "protocol")) for port in parts(source, "ports")
+        _pick_keys(port, ("name", "containerPort", "protocol")) for port in get_list(source, "ports")
     ]
     sanitized["resources"] = _build_resources(source)
-    for mount in parts(sanitized, "volumeMounts"):
+    for mount in get_list(sanitized, "volumeMounts"):
         mount.pop("mountPropagation", None)
-    for probe in (part(sanitized, "readinessProbe"), part(sanitized, "startupProbe")):
+    for probe in (get_mapping(sanitized, "readinessProbe"), get_mapping(sanitized, "startupProbe")):
         # The kubelet would connect to this host, bypassing NetworkPolicies.
         for action in ("httpGet", "tcpSocket"):
-            part(probe, action).pop("host", None)
+            get_mapping(probe, action).pop("host", None)
     if "readinessProbe" in sanitized:
         sanitized["readinessProbe"] |= {"initialDelaySeconds": 0, "periodSeconds": 1, "successThreshold": 1}
     return sanitized
 
 
-def settings_volume(volume: JsonObject) -> JsonObject | None:
+def copy_config_volume(volume: JsonObject) -> JsonObject | None:
     """Copy a configuration or emptyDir volume without issued credentials; return None for other volume types."""
     if not (sanitized := _pick_keys(volume, _CONFIG_VOLUME_TYPES)):
         return None
     if "projected" in sanitized:
-        sources = parts(sanitized, "projected", "sources")
+        sources = get_list(sanitized, "projected", "sources")
         sanitized["projected"]["sources"] = [
             allowed for source in sources if (allowed := _pick_keys(source, _SAFE_PROJECTED_SOURCES))
         ]
     return {"name": volume["name"], **sanitized}
 
 
-def placement(spec: JsonObject) -> JsonObject:
+def get_node_constraints(spec: JsonObject) -> JsonObject:
     """Return a pod's node constraints. Pod affinity is dropped because it is meaningless in another namespace."""
     constraints = _pick_keys(spec, ("nodeSelector", "tolerations"))
-    if affinity := _pick_keys(part(spec, "affinity"), ("nodeAffinity",)):
+    if affinity := _pick_keys(get_mapping(spec, "affinity"), ("nodeAffinity",)):
         constraints["affinity"] = affinity
     return constraints
 
 
-def on_node(spec: JsonObject, node: str) -> JsonObject:
+def pin_to_node(spec: JsonObject, node: str) -> JsonObject:
     """Return scheduling constraints that pin a pod to `node`, or the pod's own constraints if `node` is "".
 
     Node affinity is used instead of nodeName, so that the scheduler still runs and binds the PVCs.
     """
     if not node:
-        return placement(spec)
+        return get_node_constraints(spec)
     terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
     affinity = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}
     return {**_pick_keys(spec, ("tolerations",)), "affinity": {"nodeAffinity": affinity}}
 
 
-def pull_secrets(site: Site, namespace: str, spec: JsonObject) -> list[JsonObject]:
+def list_pull_secrets(site: RestoreNamespace, namespace: str, spec: JsonObject) -> list[JsonObject]:
     """Return the image pull Secrets of a pod, or else of its ServiceAccount."""
     service_account = Ref("ServiceAccount", namespace, spec.get("serviceAccountName") or "default")
-    return parts(spec, "imagePullSecrets") or parts(site.get(service_account) or {}, "imagePullSecrets")
+    return get_list(spec, "imagePullSecrets") or get_list(site.get(service_account) or {}, "imagePullSecrets")
 
 
 def _find_references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
     """Yield the kind, reference object and name field of each Secret and ConfigMap reference in a pod."""
     for kind, field_prefix in (("Secret", "secret"), ("ConfigMap", "configMap")):
-        for pod_container in (*parts(spec, "initContainers"), *parts(spec, "containers")):
+        for pod_container in (*get_list(spec, "initContainers"), *get_list(spec, "containers")):
             yield from (
-                (kind, part(env, "valueFrom", f"{field_prefix}KeyRef"), "name")
-                for env in parts(pod_container, "env")
+                (kind, get_mapping(env, "valueFrom", f"{field_prefix}KeyRef"), "name")
+                for env in get_list(pod_container, "env")
             )
             yield from (
-                (kind, part(env, f"{field_prefix}Ref"), "name") for env in parts(pod_container, "envFrom")
+                (kind, get_mapping(env, f"{field_prefix}Ref"), "name")
+                for env in get_list(pod_container, "envFrom")
             )
-        for volume in parts(spec, "volumes"):
-            yield kind, part(volume, field_prefix), "secretName" if kind == "Secret" else "name"
+        for volume in get_list(spec, "volumes"):
+            yield kind, get_mapping(volume, field_prefix), "secretName" if kind == "Secret" else "name"
             yield from (
-                (kind, part(source, field_prefix), "name") for source in parts(volume, "projected", "sources")
+                (kind, get_mapping(source, field_prefix), "name")
+                for source in get_list(volume, "projected", "sources")
             )
 
 
-def copy_referenced_config(site: Site, namespace: str, source: JsonObject) -> JsonObject:
+def copy_referenced_config(site: RestoreNamespace, namespace: str, source: JsonObject) -> JsonObject:
     """Copy the Secret and ConfigMap keys that a pod uses, and return a spec that references the copies."""
     spec = copy.deepcopy(source)
-    for pod_container in (*parts(spec, "initContainers"), *parts(spec, "containers")):
-        site.hide_variables({env["name"]: env.get("value", "") for env in parts(pod_container, "env")})
+    for pod_container in (*get_list(spec, "initContainers"), *get_list(spec, "containers")):
+        site.hide_variables({env["name"]: env.get("value", "") for env in get_list(pod_container, "env")})
     references_by_object = defaultdict[tuple[str, str], list[tuple[JsonObject, str]]](list)
     for kind, reference, field in _find_references(spec):
         if reference.get(field):
             references_by_object[kind, reference[field]].append((reference, field))
     for (kind, name), references in references_by_object.items():
         keys_per_reference = [
-            [item["key"] for item in parts(reference, "items") or [reference] if "key" in item]
+            [item["key"] for item in get_list(reference, "items") or [reference] if "key" in item]
             for reference, _ in references
         ]
         keys = (
@@ -247,17 +253,17 @@ def copy_referenced_config(site: Site, namespace: str, source: JsonObject) -> Js
         copy_name = site.copy_object(kind, namespace, name, keys, optional=optional)
         for reference, field in references:
             reference[field] = copy_name
-    for secret in parts(spec, "imagePullSecrets"):
+    for secret in get_list(spec, "imagePullSecrets"):
         secret["name"] = site.copy_object("Secret", namespace, secret["name"], optional=True)
     return spec
 
 
-def deadline_seconds(site: Site) -> int:
+def deadline_seconds(site: RestoreNamespace) -> int:
     """Return the `activeDeadlineSeconds` of a restore test pod."""
     return round(_DEADLINE_FACTOR * deadlines.compute_cap(site.inventory.timeouts["restored"].within))
 
 
-def make_transient(site: Site, spec: Mapping[str, object]) -> JsonObject:
+def make_transient(site: RestoreNamespace, spec: Mapping[str, object]) -> JsonObject:
     """Return the pod spec with a deadline, and without ServiceAccount token, Service links and restarts."""
     return {
         **spec,
@@ -271,11 +277,15 @@ def make_transient(site: Site, spec: Mapping[str, object]) -> JsonObject:
 
 def build_labels(name: str, role: str) -> dict[str, str]:
     """Return the labels of a pod."""
-    return {ROLE: role, "clusterspec/pod": name}
+    return {ROLE_LABEL: role, "clusterspec/pod": name}
 
 
 def create(
-    site: Site, name: str, role: str, spec: Mapping[str, object], annotations: Mapping[str, str] | None = None
+    site: RestoreNamespace,
+    name: str,
+    role: str,
+    spec: Mapping[str, object],
+    annotations: Mapping[str, str] | None = None,
 ) -> None:
     """Create a pod in the test namespace, with the deadline and restrictions from `make_transient`."""
     metadata = {"name": name, "labels": build_labels(name, role), "annotations": dict(annotations or {})}

@@ -14,10 +14,10 @@ from datetime import UTC, datetime, timedelta
 from pathlib import PurePosixPath
 
 from clusterspec.drills import applications, databases, rules, watch
-from clusterspec.drills.applications import Application
-from clusterspec.drills.drill import Drill
-from clusterspec.drills.model import CannotDrill, Files, Place, Server
-from clusterspec.drills.site import NO_PROGRAM
+from clusterspec.drills.applications import RestoredApplication
+from clusterspec.drills.drill import RestoreTest
+from clusterspec.drills.model import CannotDrill, ContainerRef, RestoredFiles, RestoredServer
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.outcomes import CannotObserve
@@ -38,7 +38,7 @@ _COLUMN_SEPARATOR = " | "
 
 
 @dataclass(frozen=True, slots=True)
-class OnePort(Forwarded):
+class FixedPortForward(Forwarded):
     """A port forward that sends every connection to one port of a pod, regardless of the port in the URL."""
 
     port: int = 0
@@ -49,20 +49,20 @@ class OnePort(Forwarded):
         return Forwarded.dial(self, host, self.port, timeout=timeout)
 
 
-def _report_wrong_data(drill: Drill, message: str, output: str = "") -> list[Finding]:
+def _report_wrong_data(drill: RestoreTest, message: str, output: str = "") -> list[Finding]:
     copy, drill.is_refuted = drill.copy, True
     if watchdog_error := watch.find_stop_error(drill.site):
         return [*watchdog_error.findings]
     where = f"in the copy of {copy.origin.data.ref} from {copy.name or 'its newest backup'}"
     redacted_message = drill.site.without_secrets(message)
     return [
-        rules.finding(
+        rules.build_finding(
             copy.origin.backup.plan, rules.RESTORED_DATA_WRONG, f"{where}, {redacted_message}", output
         )
     ]
 
 
-def _get_restored_files(drill: Drill) -> Files:
+def _get_restored_files(drill: RestoreTest) -> RestoredFiles:
     if drill.copy.files is None or drill.copy.dump:
         raise ValueError(
             f"the backup of {drill.copy.origin.data.ref} is a database and has no files: use a query step"
@@ -70,14 +70,14 @@ def _get_restored_files(drill: Drill) -> Files:
     return drill.copy.files
 
 
-def _restored_path(drill: Drill, path: str) -> str:
+def _restored_path(drill: RestoreTest, path: str) -> str:
     """Return a file's path in the container that mounts the restored PVC; "" if the backup does not cover it.
 
     `path` is either absolute, as the application sees it, or relative to the PVC root.
     """
     origin, files = drill.copy.origin, _get_restored_files(drill)
     candidate_paths = (
-        applications.path_in_claim(
+        applications.resolve_path_in_pvc(
             workload, drill.site.live(workload, origin.snapshot), origin.data.ref, path
         )
         for workload in origin.applications
@@ -89,7 +89,7 @@ def _restored_path(drill: Drill, path: str) -> str:
     return str(PurePosixPath(files.folder, pvc_path.relative_to(files.sub_path))) if is_backed_up else ""
 
 
-def check_file(drill: Drill, path: str, text: str = "") -> list[Finding]:
+def check_file(drill: RestoreTest, path: str, text: str = "") -> list[Finding]:
     """Check that a file contains the text or, if no text is given, is not empty."""
     process = drill.site.shell(_get_restored_files(drill).reader)(
         _CONTAINS_SCRIPT, _restored_path(drill, path), text
@@ -103,7 +103,7 @@ def check_file(drill: Drill, path: str, text: str = "") -> list[Finding]:
 
 
 def check_row(
-    drill: Drill, statement: str, wanted: str, database: str = "", sqlite: str = ""
+    drill: RestoreTest, statement: str, wanted: str, database: str = "", sqlite: str = ""
 ) -> list[Finding]:
     """Check that an SQL query returns the row `wanted`, which is written with " | " between its columns.
 
@@ -129,38 +129,42 @@ def _format_rows(rows: Sequence[str]) -> str:
     return ", ".join(f"“{row[:80]}”" for row in rows[:_SHOWN_ROWS]) + more or "no row"
 
 
-def _query_sqlite(drill: Drill, path: str, statement: str) -> Completed:
+def _query_sqlite(drill: RestoreTest, path: str, statement: str) -> Completed:
     site, files = drill.site, _get_restored_files(drill)
     process = databases.query_sqlite(site.shell(files.reader), _restored_path(drill, path), statement)
     for application in drill.applications:
-        if process.returncode == NO_PROGRAM and application.pod == files.reader.pod and path.startswith("/"):
+        if (
+            process.returncode == EXIT_PROGRAM_MISSING
+            and application.pod == files.reader.pod
+            and path.startswith("/")
+        ):
             process = databases.query_sqlite(
-                site.shell(Place(application.pod, application.container)), path, statement
+                site.shell(ContainerRef(application.pod, application.container)), path, statement
             )
-    if process.returncode == NO_PROGRAM:
+    if process.returncode == EXIT_PROGRAM_MISSING:
         raise CannotDrill("neither the backup's image nor a started application's image has sqlite3")
     return process
 
 
-def started_server(drill: Drill, application: Application) -> Server | None:
+def await_database_server(drill: RestoreTest, application: RestoredApplication) -> RestoredServer | None:
     """Return the application as a database server once it has replayed its log; None if it is not a server."""
-    shell = drill.site.shell(Place(application.pod, application.container))
+    shell = drill.site.shell(ContainerRef(application.pod, application.container))
     if not (engine := databases.detect_engine(shell)):
         return None
     drill.site.wait(
         lambda: databases.ping(shell, engine).returncode,
-        lambda status: status in {0, NO_PROGRAM},
+        lambda status: status in {0, EXIT_PROGRAM_MISSING},
         "the server accepts its configured credentials",
         "pod_ready",
     )
-    return Server(application.pod, application.container, engine)
+    return RestoredServer(application.pod, application.container, engine)
 
 
-def _find_server(drill: Drill) -> Server:
+def _find_server(drill: RestoreTest) -> RestoredServer:
     if server := next((copy.server for copy in reversed(drill.copies) if copy.server), None):
         return server
     for application in reversed(drill.applications):
-        if server := started_server(drill, application):
+        if server := await_database_server(drill, application):
             return server
     raise ValueError(
         "no MariaDB, MySQL or PostgreSQL server runs on the restored data: start its application first, "
@@ -168,16 +172,16 @@ def _find_server(drill: Drill) -> Server:
     )
 
 
-def _query_server(drill: Drill, database: str, statement: str) -> Completed:
+def _query_server(drill: RestoreTest, database: str, statement: str) -> Completed:
     server = _find_server(drill)
-    shell = drill.site.shell(Place(server.pod, server.container))
+    shell = drill.site.shell(ContainerRef(server.pod, server.container))
     process = databases.query(shell, server.engine, database or server.database, statement)
-    if process.returncode == NO_PROGRAM:
+    if process.returncode == EXIT_PROGRAM_MISSING:
         raise CannotDrill(f"the image of the container {server.container} has no client for its database")
     return process
 
 
-def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Finding]:
+def check_page(drill: RestoreTest, path: str, text: str, port: int = 0) -> list[Finding]:
     """Check that the last started application serves a page containing the text.
 
     `path` is "/PATH", or "http://HOST/PATH" if the application needs its hostname. `port` defaults to the
@@ -193,7 +197,7 @@ def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Findin
     if not (port or application.port):
         raise ValueError(f'{application.workload} declares no port: write `the page "{path}" on port NUMBER`')
     url = f"http://localhost{path}" if path.startswith("/") else path
-    vantage = OnePort(site.api, site.namespace, application.pod, port=port or application.port)
+    vantage = FixedPortForward(site.api, site.namespace, application.pod, port=port or application.port)
     visit = site.wait(
         lambda: pages.visit(vantage, url),
         lambda visit: isinstance(visit, pages.Page) and not visit.dead_end,
@@ -205,8 +209,8 @@ def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Findin
         drill.is_refuted = True
         if watchdog_error := watch.find_stop_error(site):
             return [*watchdog_error.findings]
-        log = site.log(Place(application.pod, application.container))
-        return [rules.finding(application.workload, rules.NOT_STARTING_ON_COPY, message, log)]
+        log = site.log(ContainerRef(application.pod, application.container))
+        return [rules.build_finding(application.workload, rules.NOT_STARTING_ON_COPY, message, log)]
     if not visit.served:
         return _report_wrong_data(drill, f"the page {path} returns HTTP status {visit.response.status}")
     if intercepting_page := visit.interception.description:
@@ -217,7 +221,7 @@ def check_page(drill: Drill, path: str, text: str, port: int = 0) -> list[Findin
     return [] if visit.has(text) else _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
 
 
-def check_age(drill: Drill, at_most: timedelta) -> list[Finding]:
+def check_age(drill: RestoreTest, at_most: timedelta) -> list[Finding]:
     """Check the age of the restored backup, using the timestamp in backup storage."""
     copy = drill.copy
     if not copy.taken:
@@ -225,4 +229,4 @@ def check_age(drill: Drill, at_most: timedelta) -> list[Finding]:
     if datetime.now(UTC) - datetime.fromisoformat(copy.taken) <= at_most:
         return []
     message = f"the newest backup in the backup storage was taken at {copy.taken}"
-    return [rules.finding(copy.origin.backup.plan, rules.BACKUP_TOO_OLD, message)]
+    return [rules.build_finding(copy.origin.backup.plan, rules.BACKUP_TOO_OLD, message)]

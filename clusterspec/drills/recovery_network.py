@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from urllib.parse import urlsplit
 
 from clusterspec.drills import pods
-from clusterspec.drills.site import Site
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.drills.site import RestoreNamespace
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 CLUSTER_LABEL = "cnpg.io/cluster"
 _ROLE_LABEL = "cnpg.io/instanceRole"
@@ -21,19 +21,19 @@ _STATUS_PORT, _HTTP_PORT, _HTTPS_PORT, _DNS_PORT = 8000, 80, 443, 53
 _PROXY_VARIABLES = frozenset({"http_proxy", "https_proxy", "all_proxy"})
 
 
-def api_servers(site: Site) -> list[JsonObject]:
+def list_api_endpoint_slices(site: RestoreNamespace) -> list[JsonObject]:
     """Return the EndpointSlices of the API server."""
     path = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
     return site.api.list("the API servers", path, labelSelector="kubernetes.io/service-name=kubernetes")
 
 
-def policy(name: str, api_servers: list[JsonObject]) -> JsonObject:
+def build_isolation_policy(name: str, api_servers: list[JsonObject]) -> JsonObject:
     """Build the NetworkPolicy that isolates the recovered Cluster `name`.
 
     The policy allows traffic with other restored pods, egress to the API server, which the instance manager needs,
     and ingress to the status port, which the operator polls.
     """
-    restored_pods = [{"podSelector": {"matchLabels": {pods.ROLE: "copy"}}}]
+    restored_pods = [{"podSelector": {"matchLabels": {pods.ROLE_LABEL: "copy"}}}]
     spec = {
         "podSelector": {"matchLabels": {CLUSTER_LABEL: name}},
         "policyTypes": ["Ingress", "Egress"],
@@ -47,7 +47,7 @@ def policy(name: str, api_servers: list[JsonObject]) -> JsonObject:
 
 
 def _build_manifest(name: str, spec: JsonObject) -> JsonObject:
-    metadata = {"name": name, "labels": {pods.ROLE: "policy"}}
+    metadata = {"name": name, "labels": {pods.ROLE_LABEL: "policy"}}
     return {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": metadata, "spec": spec}
 
 
@@ -58,10 +58,10 @@ def _build_ip_block(address: str) -> JsonObject:
 def _build_endpoint_rules(endpoints: JsonObject) -> Iterator[JsonObject]:
     blocks = [
         _build_ip_block(address)
-        for endpoint in parts(endpoints, "endpoints")
+        for endpoint in get_list(endpoints, "endpoints")
         for address in endpoint["addresses"]
     ]
-    for port in (port["port"] for port in parts(endpoints, "ports")):
+    for port in (port["port"] for port in get_list(endpoints, "ports")):
         # In Cilium, ipBlock never matches nodes, so allow the port alone, unless that would open all HTTPS traffic.
         if port != _HTTPS_PORT:
             yield {"ports": [{"port": port}]}
@@ -69,7 +69,9 @@ def _build_endpoint_rules(endpoints: JsonObject) -> Iterator[JsonObject]:
             yield {"to": blocks, "ports": [{"port": port}]}
 
 
-def build_storage_policy(site: Site, name: str, store: JsonObject, env: Sequence[JsonObject]) -> JsonObject:
+def build_storage_policy(
+    site: RestoreNamespace, name: str, store: JsonObject, env: Sequence[JsonObject]
+) -> JsonObject:
     """Build the policy that allows DNS and object store traffic until the recovered server has started.
 
     `env` holds the Cluster's environment variables, which may set a proxy.
@@ -83,7 +85,9 @@ def build_storage_policy(site: Site, name: str, store: JsonObject, env: Sequence
     ]
     services = site.api.list("the Services", "/api/v1/services")
     nodes = site.api.list("the nodes", "/api/v1/nodes")
-    node_addresses = {address["address"] for node in nodes for address in parts(node, "status", "addresses")}
+    node_addresses = {
+        address["address"] for node in nodes for address in get_list(node, "status", "addresses")
+    }
     rules: list[JsonObject] = [
         {"ports": [{"port": _DNS_PORT, "protocol": protocol} for protocol in ("UDP", "TCP")]}
     ]
@@ -118,7 +122,7 @@ def _build_backend_rules(service: JsonObject, host: str, port: int) -> Iterator[
 
     A LoadBalancer or external IP matches any host, because any hostname could resolve to its address.
     """
-    spec, metadata = part(service, "spec"), service["metadata"]
+    spec, metadata = get_mapping(service, "spec"), service["metadata"]
     is_named = host.split(".")[:2] == [metadata["name"], metadata.get("namespace")] or host == spec.get(
         "clusterIP"
     )
@@ -127,7 +131,7 @@ def _build_backend_rules(service: JsonObject, host: str, port: int) -> Iterator[
         "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": metadata.get("namespace")}},
         "podSelector": {"matchLabels": spec.get("selector")},
     }
-    for service_port in parts(spec, "ports"):
+    for service_port in get_list(spec, "ports"):
         if service_port.get("nodePort") == port or (
             service_port.get("port") == port and (is_named or is_exposed)
         ):

@@ -15,12 +15,12 @@ from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
 from clusterspec.drills import rules, scripts
-from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, StorageAccess
 from clusterspec.drills.model import CannotDrill
-from clusterspec.drills.scripts import UNKNOWN, Call
-from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.drills.scripts import UNKNOWN_VALUE, ResticCall
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, Shell
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, require_object_list
+from clusterspec.jsonobjects import JsonObject, get_mapping, parse_json_object, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
 from clusterspec.text import join_with_and as in_words
@@ -79,21 +79,21 @@ class Repository:
     """
 
     plan: Ref
-    access: Access
+    access: StorageAccess
     shell: Shell
 
     @property
-    def _call(self) -> Call:
-        return self.access.call or Call()
+    def _call(self) -> ResticCall:
+        return self.access.call or ResticCall()
 
     def _run(self, *arguments: str, limit: str = "", output: str = "") -> Completed:
         """Run restic. The script is passed on stdin because it may contain a password."""
-        if any(UNKNOWN in word for word in self._call.connection):
+        if any(UNKNOWN_VALUE in word for word in self._call.connection):
             raise CannotDrill(
                 f"{self.plan} determines its repository only at run time: {RESTORE_COMMAND_ADVICE}"
             )
         static_variables = {
-            name: value for name, value in self._call.variables.items() if UNKNOWN not in value
+            name: value for name, value in self._call.variables.items() if UNKNOWN_VALUE not in value
         }
         lines = [
             f"export {name}={scripts.quote_for_shell(value)}" for name, value in static_variables.items()
@@ -113,7 +113,7 @@ class Repository:
         if process.returncode == _MISSING_SETTING_EXIT_CODE:
             message = f"the variables and options of {self.plan} do not show its repository and password"
             raise CannotDrill(f"{message}: {RESTORE_COMMAND_ADVICE}")
-        if process.returncode == NO_PROGRAM:
+        if process.returncode == EXIT_PROGRAM_MISSING:
             raise CannotDrill(f"the image of {self.plan} has no restic on its PATH: {RESTORE_COMMAND_ADVICE}")
         return process
 
@@ -147,7 +147,7 @@ class Repository:
                 rules.BACKUP_DAMAGED,
                 "the files in the newest restic snapshot cannot be listed",
             )
-        raise rules.failed(self.plan, rule, message, _extract_messages(process.stderr))
+        raise rules.build_failure(self.plan, rule, message, _extract_messages(process.stderr))
 
     def newest(self, path: str = "") -> ResticSnapshot:
         """Return the newest snapshot of this backup. The glob pattern `path` selects a dump by its path.
@@ -171,16 +171,16 @@ class Repository:
                 f"none of the {len(snapshots)} snapshots in the repository matches this backup's host, tags "
                 "and paths"
             )
-            raise rules.failed(
+            raise rules.build_failure(
                 self.plan, rules.BACKUP_MISSING, message if snapshots else "its repository is empty"
             )
         snapshot = max(matching_snapshots, key=_get_snapshot_time)
         name, taken = snapshot["id"][:8], _get_snapshot_time(snapshot).strftime("%Y-%m-%dT%H:%M:%SZ")
-        size = part(snapshot, "summary").get("total_bytes_processed")
+        size = get_mapping(snapshot, "summary").get("total_bytes_processed")
         if size is None:
             size = json.loads(self._read("stats", name).splitlines()[-1])["total_size"]
         if not size:
-            raise rules.failed(
+            raise rules.build_failure(
                 self.plan, rules.BACKUP_EMPTY, f"its newest snapshot, {name} taken at {taken}, has no data"
             )
         if not self.access.folder:
@@ -249,7 +249,7 @@ class Repository:
             return
         self.require_readable(stored)
         message = f"restic snapshot {stored.id} can be read, but was not written to the new volume"
-        raise rules.failed(self.plan, rules.RESTORE_FAILED, message, process.stderr)
+        raise rules.build_failure(self.plan, rules.RESTORE_FAILED, message, process.stderr)
 
     def require_readable(self, snapshot: ResticSnapshot) -> None:
         """Read a whole snapshot without writing, to distinguish repository errors from volume errors. Raises Found."""
@@ -262,10 +262,10 @@ class Repository:
             message = (
                 f"its newest snapshot, {snapshot.id} taken at {snapshot.taken}, cannot be read completely"
             )
-            raise rules.failed(self.plan, rules.BACKUP_DAMAGED, message, read.stderr)
+            raise rules.build_failure(self.plan, rules.BACKUP_DAMAGED, message, read.stderr)
 
 
-def require_source(plan: Ref, access: Access) -> None:
+def require_source(plan: Ref, access: StorageAccess) -> None:
     """Raise CannotDrill if the backup mounts the PVC but stores something else, such as an export of it."""
     backup_paths = (
         [scripts.to_glob(path, access.literals) for path in access.call.paths] if access.call else []
@@ -284,7 +284,7 @@ def require_source(plan: Ref, access: Access) -> None:
 
 
 def _is_unresolved_setting(name: str, value: str) -> bool:
-    return UNKNOWN in value and name.startswith(
+    return UNKNOWN_VALUE in value and name.startswith(
         ("RESTIC_", "AWS_", "B2_", "AZURE_", "GOOGLE_", "OS_", "RCLONE_")
     )
 
@@ -300,7 +300,9 @@ def _extract_messages(stderr: str) -> str:
     )
 
 
-def _find_tree_root(paths: Sequence[str], top_level_nodes: Sequence[JsonObject], call: Call) -> PurePosixPath:
+def _find_tree_root(
+    paths: Sequence[str], top_level_nodes: Sequence[JsonObject], call: ResticCall
+) -> PurePosixPath:
     """Return the source directory that corresponds to the snapshot's root.
 
     If the backup used relative paths, this is the backup's working directory.

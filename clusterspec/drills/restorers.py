@@ -1,8 +1,8 @@
 """Chooses and runs the restore method for each backup tool during a restore test.
 
-A backup that cannot be read safely is rejected with `CannotDrill` and a reason. The result of a restore is a `Copy`.
-The `site` argument gives access to the cluster and to the restore test's temporary namespace. `origin` identifies the
-data and its backup; `origin.backup.plan` is the object that defines the backup.
+A backup that cannot be read safely is rejected with `CannotDrill` and a reason. The result of a restore is a
+`RestoredBackup`. The `site` argument gives access to the cluster and to the restore test's temporary namespace.
+`origin` identifies the data and its backup; `origin.backup.plan` is the object that defines the backup.
 """
 
 from __future__ import annotations
@@ -14,16 +14,16 @@ from pathlib import PurePosixPath
 
 from clusterspec.drills import access as accesses
 from clusterspec.drills import cloudnative_pg, dumps, movers, restic, rules, sizes, velero
-from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
-from clusterspec.drills.model import CannotDrill, Copy, Origin
-from clusterspec.drills.site import NO_PROGRAM, Site
-from clusterspec.drills.workshop import RESTORED, RestorePods
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, StorageAccess
+from clusterspec.drills.model import CannotDrill, RestoredBackup, RestoreSource
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace
+from clusterspec.drills.workshop import RESTORE_DIR, RestorePods
 from clusterspec.jsonobjects import JsonObject
 
-Restorer = Callable[[Site, Origin], Copy]
-ACCESSES: Mapping[str, Callable[[Site, Origin], Access]] = {
+Restorer = Callable[[RestoreNamespace, RestoreSource], RestoredBackup]
+ACCESS_BUILDERS: Mapping[str, Callable[[RestoreNamespace, RestoreSource], StorageAccess]] = {
     "CronJob": accesses.derive_cron_job_access,
-    **movers.BY_TOOL,
+    **movers.ACCESS_BUILDERS,
 }
 """Functions that derive storage access, by backup tool."""
 _NAMESPACE_WIDE_TOOLS = frozenset({"Velero", "K8up"})
@@ -38,8 +38,8 @@ _UNSUPPORTED_TOOL_REASONS: Mapping[str, str] = {
 }
 
 
-def _restore_with_access(site: Site, origin: Origin) -> Copy:
-    access = ACCESSES[origin.backup.tool](site, origin)
+def _restore_with_access(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
+    access = ACCESS_BUILDERS[origin.backup.tool](site, origin)
     if access.call:
         return _restore_restic_snapshot(site, origin, access)
     if access.stores and not access.folder:
@@ -51,14 +51,14 @@ def _restore_with_access(site: Site, origin: Origin) -> Copy:
 
 
 RESTORERS: Mapping[str, Restorer] = {
-    **dict.fromkeys(ACCESSES, _restore_with_access),
+    **dict.fromkeys(ACCESS_BUILDERS, _restore_with_access),
     "CloudNativePG": cloudnative_pg.restore,
     "Velero": velero.restore,
 }
 """Restore functions by backup tool."""
 
 
-def restore(site: Site, origin: Origin) -> Copy:
+def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     """Restore the newest backup.
 
     Raises:
@@ -75,7 +75,7 @@ def restore(site: Site, origin: Origin) -> Copy:
     return RESTORERS[tool](site, origin)
 
 
-def _require_pvc_in_latest_run(origin: Origin) -> None:
+def _require_pvc_in_latest_run(origin: RestoreSource) -> None:
     backup_ref, data = origin.backup.plan, origin.data.ref
     if data not in origin.data.claims:
         raise CannotDrill(
@@ -85,29 +85,35 @@ def _require_pvc_in_latest_run(origin: Origin) -> None:
     for omission in origin.backup.left_out:
         if omission.data == data:
             message = f"its newest completed run, {omission.run.name}, lacks {data}: {omission.why}"
-            raise rules.failed(backup_ref, rules.BACKUP_MISSING, message, remediation=omission.remediation)
+            raise rules.build_failure(
+                backup_ref, rules.BACKUP_MISSING, message, remediation=omission.remediation
+            )
 
 
-def _restore_restic_snapshot(site: Site, origin: Origin, access: Access) -> Copy:
+def _restore_restic_snapshot(
+    site: RestoreNamespace, origin: RestoreSource, access: StorageAccess
+) -> RestoredBackup:
     backup_ref, restore_pods = origin.backup.plan, RestorePods(site, origin, access)
     restic.require_source(backup_ref, access)
     with restore_pods.without_claim() as shell:
         snapshot = restic.Repository(backup_ref, access, shell).newest(origin.path)
     # Mount the PVC at the data's path in the snapshot, so that restic also restores the root's owner and mode.
-    folder = PurePosixPath(RESTORED, snapshot.inside.relative_to("/"))
+    folder = PurePosixPath(RESTORE_DIR, snapshot.inside.relative_to("/"))
     files, shell = restore_pods.with_claim(snapshot.size_bytes, str(folder), access.sub_path)
     restic.Repository(backup_ref, access, shell).restore(
-        snapshot, str(PurePosixPath(RESTORED, snapshot.below))
+        snapshot, str(PurePosixPath(RESTORE_DIR, snapshot.below))
     )
     restore_pods.require_data(files, f"its newest snapshot, {snapshot.id} taken at {snapshot.taken},")
-    copy = Copy(origin, snapshot.taken, f"the snapshot {snapshot.id}", files)
+    copy = RestoredBackup(origin, snapshot.taken, f"the snapshot {snapshot.id}", files)
     if access.folder:
         return copy
     file, _, _ = dumps.find_newest_dump(shell, backup_ref, files.folder, origin.path)
     return replace(copy, dump=dumps.verify_dump(shell, backup_ref, files.folder, file))
 
 
-def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
+def _restore_dump_file(
+    site: RestoreNamespace, origin: RestoreSource, access: StorageAccess
+) -> RestoredBackup:
     backup_ref, restore_pods, store = origin.backup.plan, RestorePods(site, origin, access), access.stores[0]
     with restore_pods.without_claim() as shell:
         file, mtime, size = dumps.find_newest_dump(shell, backup_ref, store, origin.path)
@@ -115,19 +121,19 @@ def _restore_dump_file(site: Site, origin: Origin, access: Access) -> Copy:
     files, shell = restore_pods.with_claim(size)
     process = shell('cp "$1" "$2"', f"{store}/{file}", f"{files.folder}/dump")
     if process.returncode:
-        raise rules.failed(
+        raise rules.build_failure(
             backup_ref,
             rules.RESTORE_FAILED,
             f"the dump {file} could not be copied from the backup storage",
             process.stderr,
         )
     taken = datetime.fromtimestamp(mtime, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-    return Copy(origin, taken, f"the file {file}", files, replace(dump, file="dump"))
+    return RestoredBackup(origin, taken, f"the file {file}", files, replace(dump, file="dump"))
 
 
 def restore_with_command(
-    site: Site, origin: Origin, script: str, image: str = "", secrets: Sequence[str] = ()
-) -> Copy:
+    site: RestoreNamespace, origin: RestoreSource, script: str, image: str = "", secrets: Sequence[str] = ()
+) -> RestoredBackup:
     """Restore with a user-provided script that fills the directory $TARGET. Errors are as for `restore`.
 
     The script runs in the backup's container, or in `image` with variables from `secrets` in the data's namespace.
@@ -135,7 +141,7 @@ def restore_with_command(
     backup_ref, namespace = origin.backup.plan, origin.data.ref.namespace
     if image:
         variables: list[JsonObject] = [{"secretRef": {"name": name}} for name in secrets]
-        access = Access(namespace, {}, {"image": image, "envFrom": variables})
+        access = StorageAccess(namespace, {}, {"image": image, "envFrom": variables})
     elif origin.backup.tool == "CronJob":
         access = accesses.derive_cron_job_access(site, origin)
     else:
@@ -152,33 +158,37 @@ def restore_with_command(
     if process.returncode:
         outcome = (
             "calls a missing program"
-            if process.returncode == NO_PROGRAM
+            if process.returncode == EXIT_PROGRAM_MISSING
             else f"exited with status {process.returncode}"
         )
-        raise rules.failed(backup_ref, rules.RESTORE_FAILED, f"the restore command {outcome}", process.stderr)
+        raise rules.build_failure(
+            backup_ref, rules.RESTORE_FAILED, f"the restore command {outcome}", process.stderr
+        )
     restore_pods.require_data(files, "the restore command's target directory")
-    copy = Copy(origin, files=files)
+    copy = RestoredBackup(origin, files=files)
     if not origin.path:
         return copy
     file, _, _ = dumps.find_newest_dump(shell, backup_ref, files.folder, origin.path)
     return replace(copy, dump=dumps.verify_dump(shell, backup_ref, files.folder, file))
 
 
-def restore_in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -> Copy:
+def restore_in_place(
+    site: RestoreNamespace, origin: RestoreSource, variables: Mapping[str, str]
+) -> RestoredBackup:
     """Overwrite the source PVC with its newest snapshot. Unlike a restore test, this destroys data.
 
     `variables` overrides the backup's environment variables, for example to use a previous cluster's repository.
     Raises the same errors as `restore`.
     """
     backup_ref, tool = origin.backup.plan, origin.backup.tool
-    access = ACCESSES[tool](site, origin) if tool in ACCESSES else None
+    access = ACCESS_BUILDERS[tool](site, origin) if tool in ACCESS_BUILDERS else None
     if not (access and access.call and access.folder):
         raise CannotDrill(f"{backup_ref} does not back up a PVC's files with restic")
     access = replace(access, call=replace(access.call, variables={**access.call.variables, **variables}))
     restic.require_source(backup_ref, access)
     with RestorePods(site, origin, access).without_claim() as shell:
         snapshot = restic.Repository(backup_ref, access, shell).newest()
-    folder = str(PurePosixPath(RESTORED, snapshot.inside.relative_to("/")))
+    folder = str(PurePosixPath(RESTORE_DIR, snapshot.inside.relative_to("/")))
     with RestorePods(site.for_namespace(origin.data.ref.namespace), origin, access).with_source(
         folder
     ) as shell:
@@ -186,6 +196,8 @@ def restore_in_place(site: Site, origin: Origin, variables: Mapping[str, str]) -
         repository.require_readable(snapshot)
         cleanup = shell('find "$1" -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +', folder)
         if cleanup.returncode:
-            raise rules.failed(origin.data.ref, rules.RESTORE_FAILED, "it was not emptied", cleanup.stderr)
-        repository.restore(snapshot, str(PurePosixPath(RESTORED, snapshot.below)))
-    return Copy(origin, snapshot.taken, f"the snapshot {snapshot.id}")
+            raise rules.build_failure(
+                origin.data.ref, rules.RESTORE_FAILED, "it was not emptied", cleanup.stderr
+            )
+        repository.restore(snapshot, str(PurePosixPath(RESTORE_DIR, snapshot.below)))
+    return RestoredBackup(origin, snapshot.taken, f"the snapshot {snapshot.id}")

@@ -112,7 +112,7 @@ RESTORED_DATA_WRONG = Rule(
 _LAST_LINES, _LONGEST_LINE = 8, 300
 
 
-def finding(
+def build_finding(
     about: Ref, rule: Rule, message: str, output: str = "", *, remediation: str | None = None
 ) -> Finding:
     """Build a finding for the object `about`, with the last lines of `output` as evidence.
@@ -124,8 +124,8 @@ def finding(
     return Finding.of(rule, about, message, *evidence, remediation=remediation)
 
 
-def failed(
+def build_failure(
     about: Ref, rule: Rule, message: str, output: str = "", *, remediation: str | None = None
 ) -> Found:
     """Build the exception for a finding that aborts the restore test."""
-    return Found([finding(about, rule, message, output, remediation=remediation)])
+    return Found([build_finding(about, rule, message, output, remediation=remediation)])

@@ -18,7 +18,7 @@ _SUBSTITUTION = re.compile(r"\$\([^()]*\)|`[^`]*`")
 _FILE_PLACEHOLDER = re.compile("\x01([^\x01]*)\x01")
 """Matches the placeholder that replaces `$(cat FILE)` during parsing: the file's path between two 0x01 bytes."""
 _VARIABLE_OR_FILE = re.compile(r"(\$\{\w+(?::?[-?][^{}$]*)?\}|\$\w+|\x01[^\x01]*\x01)")
-UNKNOWN = "\x00"
+UNKNOWN_VALUE = "\x00"
 """Placeholder for a value that is only known at run time."""
 _CONNECTION_OPTIONS = {
     *("-r", "--repo", "--repository-file", "-p", "--password-file", "--key-hint", "-o", "--option"),
@@ -51,8 +51,8 @@ _OTHER_OPTIONS_WITH_VALUE = {
 
 
 @dataclass(frozen=True, slots=True)
-class Call:
-    """A ``restic backup`` invocation. Values may contain environment variable references and `UNKNOWN`.
+class ResticCall:
+    """A ``restic backup`` invocation. Values may contain environment variable references and `UNKNOWN_VALUE`.
 
     Attributes:
         variables: The shell variables that the script assigned before this invocation.
@@ -72,7 +72,7 @@ class Call:
 
 def find_restic_calls(
     command: Sequence[str], scripts: Sequence[str] = (), *, is_restic: bool = False
-) -> list[Call]:
+) -> list[ResticCall]:
     """Return the ``restic backup`` invocations in a container's command, arguments and scripts.
 
     Set `is_restic` if the image's entrypoint is restic, so that `command` holds only restic's arguments.
@@ -88,7 +88,7 @@ def find_restic_calls(
 def _split_commands(script: str) -> Iterator[list[str]]:
     text = _READS_A_FILE.sub("\x01\\1\x01", script.replace("\\\n", " "))
     while _SUBSTITUTION.search(text):
-        text = _SUBSTITUTION.sub(UNKNOWN, text)
+        text = _SUBSTITUTION.sub(UNKNOWN_VALUE, text)
     for line in text.splitlines():
         lexer = shlex.shlex(
             re.sub(r"\s\d*[<>]+&?\s*[^\s;|&]+", " ", line), posix=True, punctuation_chars=";|&()"
@@ -109,7 +109,7 @@ def _split_commands(script: str) -> Iterator[list[str]]:
         yield words
 
 
-def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[Call]:
+def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[ResticCall]:
     variables: dict[str, str] = {}
     for raw_words in commands:
         words = [expand_variables(word, variables) for word in raw_words]
@@ -118,13 +118,13 @@ def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterato
                 break
             variables[assignment[1]] = assignment[2]
         if words[:1] == ["for"] and words[1:]:
-            variables[words[1]] = UNKNOWN
+            variables[words[1]] = UNKNOWN_VALUE
         programs = [PurePosixPath(word).name for word in words]
         if "restic" in programs and (call := _parse_call(words[programs.index("restic") + 1 :], variables)):
             yield call
 
 
-def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | None:
+def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> ResticCall | None:
     options: list[tuple[str, str]] = []
     positional: list[str] = []
     rest = iter(words)
@@ -142,7 +142,7 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> Call | No
         return None
     option_values = dict(options)
     is_stream = option_values.keys() & {"--stdin", "--stdin-from-command"}
-    return Call(
+    return ResticCall(
         dict(variables),
         (
             *(word for option in options if option[0] in _CONNECTION_OPTIONS for word in option),
@@ -169,14 +169,14 @@ def expand_variables(word: str, variables: Mapping[str, str]) -> str:
 def to_glob(word: str, variables: Mapping[str, str]) -> str:
     """Return an `fnmatch` pattern for all possible values of a shell word."""
     return _FILE_PLACEHOLDER.sub("*", _VARIABLE.sub("*", expand_variables(word, variables))).replace(
-        UNKNOWN, "*"
+        UNKNOWN_VALUE, "*"
     )
 
 
 def quote_for_shell(word: str) -> str:
     """Quote a parsed word so that a shell evaluates only its variable references and file placeholders.
 
-    The word must not contain `UNKNOWN`.
+    The word must not contain `UNKNOWN_VALUE`.
     """
     pieces = _VARIABLE_OR_FILE.split(word)
     return "".join(

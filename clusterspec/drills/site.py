@@ -1,7 +1,7 @@
 """Creates objects and runs commands in a restore test's namespace.
 
-A restore test restores a backup into a temporary namespace to verify that the backup is usable. The `Site`
-class is the test's access to the cluster. A `Place` identifies a container by pod name and container name.
+A restore test restores a backup into a temporary namespace to verify that the backup is usable. The `RestoreNamespace`
+class is the test's access to the cluster. A `ContainerRef` identifies a container by pod name and container name.
 `Found` reports a failed test, `CannotDrill` means that the backup cannot be tested, and `CannotObserve` means
 that the result is unknown.
 """
@@ -18,20 +18,27 @@ from operator import not_
 from typing import Any, Protocol, TypeVar
 
 from clusterspec.drills import exclusions, rules
-from clusterspec.drills.model import CannotDrill, Place, Watched
+from clusterspec.drills.model import CannotDrill, ContainerRef, DiskWatchdog
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import sent
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
-from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually, never
+from clusterspec.probes.waiting import (
+    NO_PROGRESS,
+    NeverHappened,
+    Progress,
+    Timeouts,
+    eventually,
+    never_give_up,
+)
 
 T = TypeVar("T")
-NO_PROGRAM = 125
+EXIT_PROGRAM_MISSING = 125
 """The exit status of a script that calls a missing program."""
 _CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
 _MIN_REDACTED_LENGTH, _MIN_LITERAL_SECRET_LENGTH = 4, 8
@@ -67,7 +74,7 @@ class Shell(Protocol):
         ...
 
 
-class Site:
+class RestoreNamespace:
     """Cluster access for one restore test: reads any object, and creates objects in one namespace.
 
     Attributes:
@@ -83,23 +90,23 @@ class Site:
         inventory: Inventory,
         scratch: Scratch,
         in_pod: Callable[[str, str, str], Vantage],
-        progress: Progress = SILENT,
+        progress: Progress = NO_PROGRESS,
     ) -> None:
         self.api, self.inventory, self.namespace = api, inventory, scratch.namespace
         self.scratch, self._in_pod, self._progress = scratch, in_pod, progress
         self._name_counter = itertools.count(1)
         self.nodes: dict[Ref, str] = {}
-        self.watches: list[Watched] = []
+        self.watches: list[DiskWatchdog] = []
         self._redacted_values = set[str]()
         self._owners: list[JsonObject] = []
 
-    def for_namespace(self, namespace: str) -> Site:
+    def for_namespace(self, namespace: str) -> RestoreNamespace:
         """Return a Site for another namespace. Objects created there are deleted with the test namespace."""
         other = copy.copy(self)
         other.namespace = namespace
         return other
 
-    def owned_by(self, owner: JsonObject) -> Site:
+    def owned_by(self, owner: JsonObject) -> RestoreNamespace:
         """Return a Site whose new objects have an owner reference to this object."""
         other, metadata = copy.copy(self), owner["metadata"]
         reference = {key: owner[key] for key in ("apiVersion", "kind")}
@@ -149,18 +156,22 @@ class Site:
         if manifest is None:
             if optional:
                 return object_name
-            raise rules.failed(source, NOT_FOUND, "the restore needs this object, but it does not exist")
+            raise rules.build_failure(
+                source, NOT_FOUND, "the restore needs this object, but it does not exist"
+            )
         if manifest.get("type") == _SERVICE_ACCOUNT_TOKEN_TYPE:
             raise CannotDrill(
                 f"{source} is a ServiceAccount token, which a restored application must not have"
             )
         content: JsonObject = {
-            field: {key: value for key, value in part(manifest, field).items() if not keys or key in keys}
+            field: {
+                key: value for key, value in get_mapping(manifest, field).items() if not keys or key in keys
+            }
             for field in ("data", "binaryData")
             if field in manifest
         }
         if kind == "Secret":
-            for key, value in part(content, "data").items():
+            for key, value in get_mapping(content, "data").items():
                 self.hide(f"{key} of {source}", base64.b64decode(value).decode(errors="replace"), key)
             content["type"] = "Opaque" if keys else manifest.get("type", "Opaque")
         self.create({"apiVersion": "v1", "kind": kind, "metadata": {"name": object_name}, **content})
@@ -188,7 +199,7 @@ class Site:
         """
         self._redacted_values.add(value.strip())
         if _CONFIDENTIAL_KEY.search(key) and value.strip():
-            sent.announce(name, value.strip())
+            sent.announce_secret(name, value.strip())
 
     def hide_variables(self, variables: Mapping[str, str]) -> None:
         """Redact the values of variables whose names suggest a secret."""
@@ -207,14 +218,15 @@ class Site:
             output = output.replace(value, "[redacted]") if len(value) >= _MIN_REDACTED_LENGTH else output
         return output
 
-    def shell(self, place: Place) -> Shell:
+    def shell(self, place: ContainerRef) -> Shell:
         """Return a shell in a container. Scripts are limited by the "restored" timeout."""
         container_runner = self._in_pod(self.namespace, place.pod, place.container)
 
         def run(script: str, *arguments: str, stdin: str = "") -> Completed:
             # Remap 126 and 127, which would otherwise look like a failure to start the shell.
             wrapped_script = (
-                f"({script}\n); status=$?; case $status in 126|127) exit {NO_PROGRAM};; esac; exit $status"
+                f"({script}\n); status=$?; case $status in 126|127) exit {EXIT_PROGRAM_MISSING};; esac; "
+                "exit $status"
             )
             seconds = self.inventory.timeouts["restored"].within
             try:
@@ -235,7 +247,7 @@ class Site:
         until: Callable[[T], bool],
         expected: str,
         timeouts: str | Timeouts = "restored",
-        abort_if: Callable[[T], str | None] = never,
+        abort_if: Callable[[T], str | None] = never_give_up,
     ) -> T:
         """Poll `observe` until its result satisfies `until`, and return the last result even on timeout.
 
@@ -281,7 +293,7 @@ class Site:
         self.scratch.delete("Pod", name)
         self.wait(lambda: bool(self.pod(name)), lambda exists: not exists, f"{name} is gone", "pod_ready")
 
-    def log(self, place: Place, lines: int = 20) -> str:
+    def log(self, place: ContainerRef, lines: int = 20) -> str:
         """Return the end of a container's log; "" if it has none."""
         path = f"/api/v1/namespaces/{self.namespace}/pods/{place.pod}/log?container={place.container}&tailLines={lines}"
         reply = self.api.request("GET", path, what=f"the log of {place.pod}", extra={"Accept": "*/*"})
@@ -299,24 +311,24 @@ class Site:
 
 def list_container_statuses(pod: JsonObject) -> list[JsonObject]:
     """Return the statuses of a pod's containers, in the order in which they start."""
-    return [*parts(pod, "status", "initContainerStatuses"), *parts(pod, "status", "containerStatuses")]
+    return [*get_list(pod, "status", "initContainerStatuses"), *get_list(pod, "status", "containerStatuses")]
 
 
 def is_running(container: str) -> Callable[[JsonObject], bool]:
     """Return a predicate that tests whether this container of a pod is running."""
     return lambda pod: any(
-        status["name"] == container and "running" in part(status, "state")
+        status["name"] == container and "running" in get_mapping(status, "state")
         for status in list_container_statuses(pod)
     )
 
 
-def broken_container(pod: JsonObject) -> JsonObject:
+def find_broken_container(pod: JsonObject) -> JsonObject:
     """Return the status of the first container that exited unexpectedly or cannot start; empty if none."""
     for status in list_container_statuses(pod):
-        terminated = part(status, "state", "terminated")
-        is_main = status in parts(pod, "status", "containerStatuses")
+        terminated = get_mapping(status, "state", "terminated")
+        is_main = status in get_list(pod, "status", "containerStatuses")
         if (terminated and (is_main or terminated.get("exitCode"))) or (
-            part(status, "state", "waiting").get("reason") in _FATAL_WAITING_REASONS
+            get_mapping(status, "state", "waiting").get("reason") in _FATAL_WAITING_REASONS
         ):
             return status
     return {}
@@ -324,23 +336,23 @@ def broken_container(pod: JsonObject) -> JsonObject:
 
 def has_failed(pod: JsonObject) -> bool:
     """Whether a restore test pod has failed permanently. These pods are never restarted."""
-    return part(pod, "status").get("phase") == "Failed" or bool(broken_container(pod))
+    return get_mapping(pod, "status").get("phase") == "Failed" or bool(find_broken_container(pod))
 
 
 def describe_pod_problem(pod: JsonObject) -> str:
     """Describe why a pod is not ready."""
-    if broken := broken_container(pod):
-        if terminated := part(broken, "state", "terminated"):
+    if broken := find_broken_container(pod):
+        if terminated := get_mapping(broken, "state", "terminated"):
             return (
                 f"its container {broken['name']} exited with status {terminated.get('exitCode')} "
                 f"({terminated.get('reason')})"
             )
-        waiting = part(broken, "state", "waiting")
+        waiting = get_mapping(broken, "state", "waiting")
         return f"its container {broken['name']} cannot start: {waiting.get('message') or waiting['reason']}"
     unmet = [
-        condition for condition in parts(pod, "status", "conditions") if condition.get("status") == "False"
+        condition for condition in get_list(pod, "status", "conditions") if condition.get("status") == "False"
     ]
     messages = (
-        condition["message"] for condition in (part(pod, "status"), *unmet) if condition.get("message")
+        condition["message"] for condition in (get_mapping(pod, "status"), *unmet) if condition.get("message")
     )
     return next(messages, "it is not ready")

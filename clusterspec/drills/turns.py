@@ -45,7 +45,7 @@ def select_tests(drills: Collection[str], known: Iterable[Drilled], number: int)
 
 
 def _get_state_path(out: Path, inventory: str) -> Path:
-    return out / "nights" / f"{text.slug(inventory)}.drills.json"
+    return out / "nights" / f"{text.make_slug(inventory)}.drills.json"
 
 
 def read_skipped_tests(out: Path, inventory: str, night: str) -> list[str] | None:
@@ -78,7 +78,7 @@ def choose_skipped_tests(
 
     """
     file = _get_state_path(out, inventory)
-    with locks.exclusive(file.with_suffix(".lock")):
+    with locks.lock_exclusively(file.with_suffix(".lock")):
         skipped_ids = read_skipped_tests(out, inventory, night)
         if skipped_ids is None:
             skipped_ids = sorted(

@@ -6,10 +6,10 @@ namespace's other PVCs. A PodVolumeRestore only makes the node agent write one K
 Sources: vmware-tanzu/velero v1.18.3, pkg/controller/{restore,pod_volume_restore}_controller.go,
 pkg/podvolume/restorer.go and pkg/repository/ensurer.go.
 
-A restore test restores a backup into a temporary namespace to verify that the backup is usable. A `Site` gives
-access to that namespace, an `Origin` describes the source PVC and its backup, and a `Copy` describes the
-restored data. A "run" is one Velero Backup, and the "plan" is the object that configures the runs, usually a
-Schedule.
+A restore test restores a backup into a temporary namespace to verify that the backup is usable. A `RestoreNamespace`
+gives access to that namespace, an `RestoreSource` describes the source PVC and its backup, and a `RestoredBackup`
+describes the restored data. A "run" is one Velero Backup, and the "plan" is the object that configures the runs,
+usually a Schedule.
 """
 
 from __future__ import annotations
@@ -17,14 +17,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from clusterspec.drills import dumps, rules, sizes, watch
-from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, Access
-from clusterspec.drills.model import CannotDrill, Copy, Files, Origin
-from clusterspec.drills.site import Site
+from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, StorageAccess
+from clusterspec.drills.model import CannotDrill, RestoredBackup, RestoredFiles, RestoreSource
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.drills.workshop import RestorePods
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import uid_of
-from clusterspec.health.fields import labels
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.health.fields import get_labels
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 _VERSION, _KIND = "velero.io/v1", "PodVolumeRestore"
@@ -63,7 +63,7 @@ _DAMAGED_BACKUP_ADVICE = (
 )
 
 
-def restore(site: Site, origin: Origin) -> Copy:
+def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     """Restore a PVC from the newest completed backup run.
 
     Raises:
@@ -76,22 +76,22 @@ def restore(site: Site, origin: Origin) -> Copy:
     run, run_start_time = _find_newest_run(origin)
     upload = _find_upload(site, origin, run)
     source = _build_source_fields(site, origin, run, upload)
-    status = part(upload, "status")
-    access = Access(
+    status = get_mapping(upload, "status")
+    access = StorageAccess(
         pvc.namespace,
         {},
         {"image": site.inventory.drills.image},
         init_container=_WAIT_CONTAINER,
         claim_annotations=_LOCAL_VOLUME_ANNOTATION,
     )
-    restore_pods, size = RestorePods(site, origin, access), part(status, "progress").get("totalBytes")
+    restore_pods, size = RestorePods(site, origin, access), get_mapping(status, "progress").get("totalBytes")
     files, shell = restore_pods.with_claim(size or sizes.get_pvc_capacity(origin), is_assumed=not size)
     _reject_host_path_volume(site, files)
     _run_pod_volume_restore(site, plan, run.namespace, source, files)
     shell('rm -rf "$1/.velero"', files.folder)
     restore_pods.require_data(files, f"the upload of {run}")
     upload_start_time = status.get("startTimestamp", run_start_time)
-    restored_data = Copy(
+    restored_data = RestoredBackup(
         origin,
         upload_start_time,
         f"the run {run.name}" if run != plan else "the upload",
@@ -104,7 +104,7 @@ def restore(site: Site, origin: Origin) -> Copy:
     return replace(restored_data, dump=dumps.verify_dump(shell, plan, files.folder, file))
 
 
-def _find_newest_run(origin: Origin) -> tuple[Ref, str]:
+def _find_newest_run(origin: RestoreSource) -> tuple[Ref, str]:
     """Return the newest completed Velero Backup, which a user would restore, and its start time."""
     backup, pvc = origin.backup, origin.data.ref
     starts = {run.object: run.started for run in backup.succeeded}
@@ -114,15 +114,15 @@ def _find_newest_run(origin: Origin) -> tuple[Ref, str]:
         if backup_record.data == pvc
     }
     if not starts:
-        raise rules.failed(backup.plan, rules.BACKUP_MISSING, "the backup has no completed run")
+        raise rules.build_failure(backup.plan, rules.BACKUP_MISSING, "the backup has no completed run")
     return max(starts.items(), key=lambda pair: pair[1])
 
 
-def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
+def _find_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> JsonObject:
     """Return the PodVolumeBackup or DataUpload of the PVC in a run."""
     plan, pvc = origin.backup.plan, origin.data.ref
     selector = f"velero.io/pvc-uid={uid_of(origin.snapshot.get(pvc))}"
-    served_versions = parts(
+    served_versions = get_list(
         site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}, "versions"
     )
     uploads = (
@@ -133,7 +133,7 @@ def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
         for upload in site.api.list(
             "Velero's uploads", f"/apis/{version}/namespaces/{run.namespace}/{plural}", labelSelector=selector
         )
-        if _get_backup_name(upload) == run.name and part(upload, "status").get("phase") == "Completed"
+        if _get_backup_name(upload) == run.name and get_mapping(upload, "status").get("phase") == "Completed"
     )
     upload = next(uploads, None)
     if upload is None and origin.backup.is_snapshot:
@@ -152,16 +152,16 @@ def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
         raise CannotDrill(max(uncertainties))
     if upload is None:
         message = f"its newest completed run, {run.name}, did not upload {pvc}"
-        raise rules.failed(plan, rules.BACKUP_MISSING, message)
-    if not part(upload, "status").get("snapshotID"):
-        raise rules.failed(plan, rules.BACKUP_EMPTY, f"{run} stored nothing because {pvc} was empty")
+        raise rules.build_failure(plan, rules.BACKUP_MISSING, message)
+    if not get_mapping(upload, "status").get("snapshotID"):
+        raise rules.build_failure(plan, rules.BACKUP_EMPTY, f"{run} stored nothing because {pvc} was empty")
     # A Restore needs Kubernetes objects as well as files. `backup.copied` only lists runs that have them.
     if not uncertainties:
         message = (
             f"{run} has the files of {pvc}, but lacks the PVC object or the storage location that a Velero "
             "Restore needs"
         )
-        raise rules.failed(plan, rules.BACKUP_MISSING, message)
+        raise rules.build_failure(plan, rules.BACKUP_MISSING, message)
     if all(uncertainties):
         raise CannotDrill(
             f"a restore test restores only the files, so it cannot verify this: {uncertainties[0]}"
@@ -171,11 +171,13 @@ def _find_upload(site: Site, origin: Origin, run: Ref) -> JsonObject:
 
 def _get_backup_name(upload: JsonObject) -> str:
     """Return an upload's Backup name. Owner references are preferred because labels truncate long names."""
-    owners = (owner["name"] for owner in parts(upload, "metadata", "ownerReferences"))
-    return next(owners, labels(upload).get("velero.io/backup-name", ""))
+    owners = (owner["name"] for owner in get_list(upload, "metadata", "ownerReferences"))
+    return next(owners, get_labels(upload).get("velero.io/backup-name", ""))
 
 
-def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObject) -> JsonObject:
+def _build_source_fields(
+    site: RestoreNamespace, origin: RestoreSource, run: Ref, upload: JsonObject
+) -> JsonObject:
     """Return the PodVolumeRestore fields that identify the Kopia snapshot of an upload.
 
     These fields also work for a DataUpload, because Velero's data mover writes to the same repositories.
@@ -186,7 +188,7 @@ def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObjec
         raise CannotDrill(
             f"{run} was uploaded with {uploader or 'restic'} instead of Kopia: {RESTORE_COMMAND_ADVICE}"
         )
-    if part(origin.snapshot.get(pvc), "spec").get("volumeMode") == "Block":
+    if get_mapping(origin.snapshot.get(pvc), "spec").get("volumeMode") == "Block":
         raise CannotDrill(f"{pvc} is a block volume, and a restore test reads only files")
     location = spec["backupStorageLocation"]
     path = f"/apis/{_VERSION}/namespaces/{run.namespace}/backuprepositories"
@@ -212,24 +214,26 @@ def _build_source_fields(site: Site, origin: Origin, run: Ref, upload: JsonObjec
     }
 
 
-def _reject_host_path_volume(site: Site, files: Files) -> None:
+def _reject_host_path_volume(site: RestoreNamespace, files: RestoredFiles) -> None:
     """Raise CannotDrill if the new PVC is bound to a hostPath volume, which Velero cannot write."""
     pvc = site.get(Ref("PersistentVolumeClaim", site.namespace, files.claim)) or {}
-    name = part(pvc, "spec").get("volumeName")
-    if name and "hostPath" in part(site.get(Ref("PersistentVolume", "", name)) or {}, "spec"):
+    name = get_mapping(pvc, "spec").get("volumeName")
+    if name and "hostPath" in get_mapping(site.get(Ref("PersistentVolume", "", name)) or {}, "spec"):
         raise CannotDrill(
             f"the StorageClass {files.class_name} provisions hostPath volumes, which Velero cannot restore to: "
             "set drills.storage_class in the inventory to another StorageClass"
         )
 
 
-def _run_pod_volume_restore(site: Site, plan: Ref, namespace: str, source: JsonObject, files: Files) -> None:
+def _run_pod_volume_restore(
+    site: RestoreNamespace, plan: Ref, namespace: str, source: JsonObject, files: RestoredFiles
+) -> None:
     """Run a PodVolumeRestore. The test namespace owns it, so cleanup after a killed run deletes and cancels it."""
     pod, ref = site.pod(files.reader.pod), Ref(_KIND, namespace, site.new_name("clusterspec"))
     volume = next(
         volume["name"]
         for volume in pod["spec"]["volumes"]
-        if part(volume, "persistentVolumeClaim").get("claimName") == files.claim
+        if get_mapping(volume, "persistentVolumeClaim").get("claimName") == files.claim
     )
     target = {"kind": "Pod", "namespace": site.namespace, "name": files.reader.pod, "uid": uid_of(pod)}
     metadata = {"name": ref.name, "labels": {"velero.io/pod-uid": uid_of(pod)}}
@@ -241,7 +245,7 @@ def _run_pod_volume_restore(site: Site, plan: Ref, namespace: str, source: JsonO
     def poll_status() -> JsonObject:
         if watchdog_error := watch.find_stop_error(site):
             raise watchdog_error
-        return part(site.get(ref, _VERSION) or {}, "status")
+        return get_mapping(site.get(ref, _VERSION) or {}, "status")
 
     try:
         status = site.wait(poll_status, _is_accepted, "Velero's node agent begins", "volume_mounted")
@@ -277,5 +281,7 @@ def classify_failure(plan: Ref, status: JsonObject) -> Exception:
     for error_text, rule, message in _KNOWN_ERRORS:
         if error_text in status_message:
             remediation = _DAMAGED_BACKUP_ADVICE if rule is rules.BACKUP_DAMAGED else None
-            return rules.failed(plan, rule, message, chain, remediation=remediation)
-    return rules.failed(plan, rules.RESTORE_FAILED, "Velero failed to restore the newest backup", chain)
+            return rules.build_failure(plan, rule, message, chain, remediation=remediation)
+    return rules.build_failure(
+        plan, rules.RESTORE_FAILED, "Velero failed to restore the newest backup", chain
+    )

@@ -5,7 +5,7 @@ the reserve, which is the space that must stay free. It also empties the restore
 terminates, because some provisioners keep the files of deleted volumes. The watchdog does neither until it is
 armed.
 
-A `Site` gives access to the restore test's namespace, and a `Place` identifies a container in a pod.
+A `RestoreNamespace` gives access to the restore test's namespace, and a `ContainerRef` identifies a container in a pod.
 """
 
 from __future__ import annotations
@@ -14,13 +14,13 @@ import re
 from collections.abc import Collection, Sequence
 
 from clusterspec.drills import claims, rules
-from clusterspec.drills.model import Place, Watched
-from clusterspec.drills.site import Site, list_container_statuses
+from clusterspec.drills.model import ContainerRef, DiskWatchdog
+from clusterspec.drills.site import RestoreNamespace, list_container_statuses
 from clusterspec.findings.finding import Found
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
-VOLUMES = "/clusterspec/watched"
+WATCHED_VOLUMES_DIR = "/clusterspec/watched"
 """The directory under which the watchdog mounts each volume by name."""
 _STATE_VOLUME, _STATE_FOLDER = "clusterspec-watch", "/clusterspec/watch"
 _NO_SPACE_MESSAGE = re.compile(r"^no room on (\S+): (\d+) KiB free, (\d+) KiB reserved$", re.MULTILINE)
@@ -85,7 +85,9 @@ done
 """Arguments: whether to start armed, the state directory, the volumes directory, and one directory per disk."""
 
 
-def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = (), *, armed: bool) -> None:
+def add_watchdog(
+    spec: JsonObject, container: JsonObject, dedicated: Collection[str] = (), *, armed: bool
+) -> None:
     """Configure a container as the watchdog for a pod's PVCs, its disk-backed emptyDirs and the node's disk.
 
     Args:
@@ -93,27 +95,36 @@ def add(spec: JsonObject, container: JsonObject, dedicated: Collection[str] = ()
         container: The container that runs the watchdog script, which is modified in place.
         dedicated: The names of the PVCs that have their own file system, and so need no reserve.
         armed: Whether the PVCs are known to hold only test data. If false, the watchdog changes nothing until
-            `arm` is called.
+            `arm_watchdog` is called.
 
     """
     disks, mounts = ["/", _STATE_FOLDER], [{"name": _STATE_VOLUME, "mountPath": _STATE_FOLDER}]
     for volume in spec["volumes"]:
         pvc_name, folder = (
-            part(volume, "persistentVolumeClaim").get("claimName"),
-            f"{VOLUMES}/{volume['name']}",
+            get_mapping(volume, "persistentVolumeClaim").get("claimName"),
+            f"{WATCHED_VOLUMES_DIR}/{volume['name']}",
         )
-        if pvc_name or ("emptyDir" in volume and not part(volume, "emptyDir").get("medium")):
+        if pvc_name or ("emptyDir" in volume and not get_mapping(volume, "emptyDir").get("medium")):
             mounts.append({"name": volume["name"], "mountPath": folder})
         if pvc_name and pvc_name not in dedicated:
             disks.append(folder)
     # Kubernetes unescapes "$$" in a command to "$".
     script = SCRIPT.replace("$", "$$")
-    container["command"] = ["sh", "-c", script, "sh", "armed" * armed, _STATE_FOLDER, VOLUMES, *disks]
+    container["command"] = [
+        "sh",
+        "-c",
+        script,
+        "sh",
+        "armed" * armed,
+        _STATE_FOLDER,
+        WATCHED_VOLUMES_DIR,
+        *disks,
+    ]
     container["volumeMounts"] = [*container.get("volumeMounts", ()), *mounts]
     spec["volumes"] = [*spec["volumes"], {"name": _STATE_VOLUME, "emptyDir": {"sizeLimit": "256Ki"}}]
 
 
-def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
+def arm_watchdog(site: RestoreNamespace, watched: DiskWatchdog, dedicated: Sequence[str] = ()) -> None:
     """Activate the watchdog `watched` before any data is restored. Raises CannotObserve.
 
     `dedicated` lists the mount paths of volumes that have their own file system, and so need no reserve.
@@ -125,13 +136,13 @@ def arm(site: Site, watched: Watched, dedicated: Sequence[str] = ()) -> None:
     site.watches.append(watched)
 
 
-def hand_over(site: Site, place: Place) -> None:
+def disarm_and_delete_pod(site: RestoreNamespace, place: ContainerRef) -> None:
     """Disarm a pod's watchdog and delete the pod, so that the files remain for the next pod and its watchdog."""
     site.shell(place)('rm "$1/armed"', _STATE_FOLDER)
     site.remove_pod(place.pod)
 
 
-def is_untriggered(site: Site) -> bool:
+def is_untriggered(site: RestoreNamespace) -> bool:
     """Whether the latest watchdog is running and has not triggered."""
     try:
         return all(
@@ -142,26 +153,26 @@ def is_untriggered(site: Site) -> bool:
         return False
 
 
-def find_stop_error(site: Site) -> Found | None:
+def find_stop_error(site: RestoreNamespace) -> Found | None:
     """Return the finding of a watchdog that stopped its pod, if any. The stop explains all later failures."""
     for watched in site.watches:
         # An evicted pod has no log, and the kubelet may have dropped its Event among those of a failing probe.
         log, pod = site.log(watched.place), site.pod(watched.place.pod)
         container_statuses = list_container_statuses(pod)
         termination_messages = (
-            part(status, state, "terminated").get("message", "")
+            get_mapping(status, state, "terminated").get("message", "")
             for status in container_statuses
             for state in _CONTAINER_STATE_KEYS
         )
         if match := _NO_SPACE_MESSAGE.search("\n".join((log, *termination_messages))):
-            disk = "its disk" if match[1].startswith(VOLUMES) else "the node's own disk"
+            disk = "its disk" if match[1].startswith(WATCHED_VOLUMES_DIR) else "the node's own disk"
             message = (
                 f"the restore test was stopped because free space on {disk} was near the reserve of "
                 f"{int(match[3]) / 2**10:,.0f} MiB"
             )
-            return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
+            return rules.build_failure(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
         # The termination message may be lost with the container, but only the watchdog overfills this volume.
-        if _STATE_VOLUME in part(pod, "status").get("message", ""):
+        if _STATE_VOLUME in get_mapping(pod, "status").get("message", ""):
             message = "the restore test was stopped because a disk was nearly full"
-            return rules.failed(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
+            return rules.build_failure(watched.storage_class, rules.NO_ROOM_FOR_RESTORE, message)
     return None

@@ -13,18 +13,18 @@ from functools import cached_property
 
 from clusterspec.drills import access as accesses
 from clusterspec.drills import claims, pods, rules, watch
-from clusterspec.drills.access import Access
-from clusterspec.drills.model import CannotDrill, Files, Origin, Place, Watched
-from clusterspec.drills.site import Shell, Site, is_running, list_container_statuses
+from clusterspec.drills.access import StorageAccess
+from clusterspec.drills.model import CannotDrill, ContainerRef, DiskWatchdog, RestoredFiles, RestoreSource
+from clusterspec.drills.site import RestoreNamespace, Shell, is_running, list_container_statuses
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import template
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.health.fields import get_pod_template
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
-RESTORED = "/clusterspec/restored"
+RESTORE_DIR = "/clusterspec/restored"
 _CONTAINER = "restorer"
 _PVC_VOLUME_NAME = "clusterspec-claim"
-_PVC_ROOT_PATH = f"{watch.VOLUMES}/{_PVC_VOLUME_NAME}"
+_PVC_ROOT_PATH = f"{watch.WATCHED_VOLUMES_DIR}/{_PVC_VOLUME_NAME}"
 _USER_FIELDS = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
 _FIND_FIRST_FILE_SCRIPT = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
 
@@ -33,7 +33,11 @@ class RestorePods:
     """Starts the pods in which one backup is read."""
 
     def __init__(
-        self, site: Site, origin: Origin, access: Access, placement: JsonObject | None = None
+        self,
+        site: RestoreNamespace,
+        origin: RestoreSource,
+        access: StorageAccess,
+        placement: JsonObject | None = None,
     ) -> None:
         """Store the settings without starting a pod.
 
@@ -52,7 +56,11 @@ class RestorePods:
     def _application(self) -> JsonObject:
         """The pod spec of the application that will use the restored PVC."""
         workloads, snapshot = self._origin.applications, self._origin.snapshot
-        return part(template(self._site.live(workloads[0], snapshot)), "spec") if workloads else {}
+        return (
+            get_mapping(get_pod_template(self._site.live(workloads[0], snapshot)), "spec")
+            if workloads
+            else {}
+        )
 
     @cached_property
     def _spec(self) -> JsonObject:
@@ -63,18 +71,21 @@ class RestorePods:
         empty_dir_names = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
             mount | {"readOnly": mount["name"] not in empty_dir_names or mount.get("readOnly", False)}
-            for mount in parts(pods.sanitize_container(access.container), "volumeMounts")
+            for mount in get_list(pods.sanitize_container(access.container), "volumeMounts")
         ]
         if all(mount["mountPath"] != "/tmp" for mount in mounts):  # noqa: S108 - in the pod
             volumes.append({"name": "clusterspec-tmp", "emptyDir": {}})
             mounts.append({"name": "clusterspec-tmp", "mountPath": "/tmp"})  # noqa: S108
-        original, security_settings = pods.sanitize_container(access.container), pods.confinement(access.spec)
+        original, security_settings = (
+            pods.sanitize_container(access.container),
+            pods.get_sandbox_fields(access.spec),
+        )
         copied_fields = ("image", "imagePullPolicy", "env", "envFrom", "resources", "securityContext")
         container = {key: original[key] for key in copied_fields if key in original}
-        container |= {"name": _CONTAINER, "command": pods.IDLE, "volumeMounts": mounts}
+        container |= {"name": _CONTAINER, "command": pods.IDLE_COMMAND, "volumeMounts": mounts}
         container["securityContext"]["allowPrivilegeEscalation"] = False
         if self._is_root:
-            container["securityContext"] |= pods.AS_ROOT
+            container["securityContext"] |= pods.ROOT_SECURITY_CONTEXT
             context = security_settings["securityContext"]
             security_settings["securityContext"] = {
                 key: context[key] for key in context if key not in _USER_FIELDS
@@ -84,11 +95,11 @@ class RestorePods:
         )
         spec = {
             **security_settings,
-            **(required_placement or self._placement or pods.on_node(self._application, node)),
+            **(required_placement or self._placement or pods.pin_to_node(self._application, node)),
             "containers": [container],
             "volumes": volumes,
-            "imagePullSecrets": pods.pull_secrets(site, access.namespace, access.spec),
-            "hostAliases": parts(access.spec, "hostAliases"),
+            "imagePullSecrets": pods.list_pull_secrets(site, access.namespace, access.spec),
+            "hostAliases": get_list(access.spec, "hostAliases"),
             # The backup storage may be a Service that the backup tool addresses by its short name.
             "dnsConfig": {"searches": [f"{access.namespace}.svc.cluster.local"]},
         }
@@ -105,7 +116,10 @@ class RestorePods:
     def _context(self) -> JsonObject:
         """The effective securityContext of the backup tool's container."""
         access = self._access
-        return {**part(access.spec, "securityContext"), **part(access.container, "securityContext")}
+        return {
+            **get_mapping(access.spec, "securityContext"),
+            **get_mapping(access.container, "securityContext"),
+        }
 
     @property
     def _is_root(self) -> bool:
@@ -130,7 +144,7 @@ class RestorePods:
 
     def _start_pod(
         self, pvc_name: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
-    ) -> Place:
+    ) -> ContainerRef:
         """Start a restore pod, and return the names of the pod and of its running container.
 
         If a PVC is given, its `sub_path` is mounted at `folder`. `is_copy` means that the PVC is a temporary
@@ -144,29 +158,29 @@ class RestorePods:
             spec["volumes"].append(
                 {"name": _PVC_VOLUME_NAME, "persistentVolumeClaim": {"claimName": pvc_name}}
             )
-            if folder != RESTORED:
-                mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORED})
+            if folder != RESTORE_DIR:
+                mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORE_DIR})
                 spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
             container["volumeMounts"] = [*container["volumeMounts"], *mounts]
             if uid := self._get_restore_uid():
                 # A new volume belongs to root, but restic must be able to set the mode of each parent folder.
-                command = ["sh", "-c", f"chown -R {uid} {RESTORED}; true"]
+                command = ["sh", "-c", f"chown -R {uid} {RESTORE_DIR}; true"]
                 chown_container = {
                     "name": "owner",
                     "command": command,
                     "volumeMounts": mounts,
-                    "securityContext": pods.AS_ROOT,
+                    "securityContext": pods.ROOT_SECURITY_CONTEXT,
                 }
                 spec["initContainers"] = [{**self._image, **chown_container}]
         if is_copy:
-            watch.add(spec, container, armed=False)
+            watch.add_watchdog(spec, container, armed=False)
         if self._access.init_container:
             # The init container runs until the pod is deleted, so the mandatory main container never starts.
             container["name"] = self._access.init_container
-            spec["initContainers"] = [*parts(spec, "initContainers"), container]
+            spec["initContainers"] = [*get_list(spec, "initContainers"), container]
             spec["containers"] = [{**self._image, "name": _CONTAINER, "command": ["true"]}]
         name, renamed = site.new_name("restorer"), {self._access.container.get("name", ""): _CONTAINER}
-        annotations = pods.restricting_annotations({"metadata": self._access.metadata}, renamed)
+        annotations = pods.get_security_annotations({"metadata": self._access.metadata}, renamed)
         pods.create(site, name, "restorer", spec, annotations)
         is_container_running = is_running(container["name"])
         startup_problem = site.wait_for_pod(
@@ -175,18 +189,18 @@ class RestorePods:
         # After this call, deleting the namespace also deletes the volumes, even if another process does it.
         site.scratch.discard_volumes()
         if not startup_problem:
-            return Place(name, container["name"])
+            return ContainerRef(name, container["name"])
         if any(
-            status["name"] == container["name"] and part(status, "state", "terminated")
+            status["name"] == container["name"] and get_mapping(status, "state", "terminated")
             for status in list_container_statuses(site.pod(name))
         ):
             raise CannotDrill(f"cannot start a shell in the image {container['image']}: {startup_problem}")
         reason = f"the pod for the restore does not start: {startup_problem}"
         if (
             pvc_name
-            and part(site.get(Ref("PersistentVolumeClaim", site.namespace, pvc_name)) or {}, "status").get(
-                "phase"
-            )
+            and get_mapping(
+                site.get(Ref("PersistentVolumeClaim", site.namespace, pvc_name)) or {}, "status"
+            ).get("phase")
             != "Bound"
         ):
             reason = f"the PVC for the restore is not bound: {startup_problem}"
@@ -211,12 +225,12 @@ class RestorePods:
     def with_claim(
         self,
         needed_bytes: int,
-        folder: str = RESTORED,
+        folder: str = RESTORE_DIR,
         sub_path: str = "",
         size_bytes: int = 0,
         *,
         is_assumed: bool = False,
-    ) -> tuple[Files, Shell]:
+    ) -> tuple[RestoredFiles, Shell]:
         """Create a PVC with enough free space, and return it with a shell in a pod that mounts the PVC.
 
         Args:
@@ -232,10 +246,10 @@ class RestorePods:
 
         """
         site, origin = self._site, self._origin
-        source = part(origin.snapshot.get(origin.data.claims[0]), "spec")
+        source = get_mapping(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
-        size_bytes = size_bytes or claims.size_for(needed_bytes)
-        pvc_name = claims.create(site, class_name, size_bytes, self._access.claim_annotations)
+        size_bytes = size_bytes or claims.compute_pvc_size(needed_bytes)
+        pvc_name = claims.create_pvc(site, class_name, size_bytes, self._access.claim_annotations)
         place = self._start_pod(pvc_name, folder, sub_path, is_copy=True)
         shell = site.shell(place)
         if (files := shell(_FIND_FIRST_FILE_SCRIPT.format(""), _PVC_ROOT_PATH)).stdout:
@@ -249,17 +263,19 @@ class RestorePods:
         has_own_file_system = claims.is_dedicated(shell, _PVC_ROOT_PATH, size_bytes)
         note = "; that is the size of the source PVC, whose files were not measured" * is_assumed
         if not (has_own_file_system and is_assumed):
-            claims.require_room(
+            claims.require_free_space(
                 shell, folder, class_name, needed_bytes, dedicated=has_own_file_system, note=note
             )
-        watch.arm(
-            site, Watched(place, Ref("StorageClass", "", class_name)), [_PVC_ROOT_PATH] * has_own_file_system
+        watch.arm_watchdog(
+            site,
+            DiskWatchdog(place, Ref("StorageClass", "", class_name)),
+            [_PVC_ROOT_PATH] * has_own_file_system,
         )
         helper_pod_spec = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
-        node = str(part(site.pod(place.pod), "spec").get("nodeName", ""))
+        node = str(get_mapping(site.pod(place.pod), "spec").get("nodeName", ""))
         site.nodes |= dict.fromkeys(origin.applications, node)
-        placement = pods.on_node(self._spec, node)
-        return Files(
+        placement = pods.pin_to_node(self._spec, node)
+        return RestoredFiles(
             pvc_name,
             place,
             folder,
@@ -271,7 +287,7 @@ class RestorePods:
             has_own_file_system,
         ), shell
 
-    def require_data(self, files: Files, what: str) -> None:
+    def require_data(self, files: RestoredFiles, what: str) -> None:
         """Fail the test (raise `Found`) unless at least one restored file is not empty.
 
         A backup tool may report success although it restored nothing. `what` names the backup in the error
@@ -281,4 +297,4 @@ class RestorePods:
             _FIND_FIRST_FILE_SCRIPT.format("-size +0"), files.folder
         ).stdout:
             message = f"{what} contains no files, or only empty files"
-            raise rules.failed(self._origin.backup.plan, rules.BACKUP_EMPTY, message)
+            raise rules.build_failure(self._origin.backup.plan, rules.BACKUP_EMPTY, message)

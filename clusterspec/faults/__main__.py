@@ -9,13 +9,18 @@ from clusterspec import paths
 from clusterspec.cli import faults, parsing
 from clusterspec.compat.entries import formerly
 
-DEFAULT = paths.LAB_INVENTORY
+DEFAULT_INVENTORY = paths.LAB_INVENTORY
 
 
 def main(arguments: list[str] | None = None) -> int:
     """Run one command; return 0 on success."""
     parser = argparse.ArgumentParser(prog="python -m faults", description=__doc__)
-    parsing.add(parser, "--inventory", default=DEFAULT, help="inventory file (default: inventories/lab.toml)")
+    parsing.add_shared_option(
+        parser,
+        "--inventory",
+        default=DEFAULT_INVENTORY,
+        help="inventory file (default: inventories/lab.toml)",
+    )
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
     commands.add_parser("list", help="list the faults and the scenarios that fail with each").set_defaults(
         handler=faults.list_faults

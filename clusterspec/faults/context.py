@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from functools import cache, partial
 from typing import Any
 
-from clusterspec.diagnosis.snapshot import API_SECONDS, Context, Once
+from clusterspec.diagnosis.snapshot import API_TIMEOUT_SECONDS, Context, QueryCache
 from clusterspec.faults import target_access
 from clusterspec.faults.kinds.identity import connect_keycloak
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
@@ -37,13 +37,13 @@ def build_context(target: Target) -> Context:
 
 def _make_node_vantage_lookup(target: Target) -> Callable[[str], Vantage]:
     """Return a function that maps a node name to a vantage that runs commands through the node's probe pod."""
-    compute_once = Once()
+    compute_once = QueryCache()
 
     def get_vantage(node: str) -> Vantage:
         probe = target.inventory.probe
         if probe is None:
             raise LookupError("the inventory has no [probe]")
-        api = target_access.api(target, timeout=API_SECONDS)
+        api = target_access.connect_api(target, timeout=API_TIMEOUT_SECONDS)
         pods = compute_once("the probe's pods", lambda: vantages.probe_pods(api, probe))
         if node not in pods:
             raise LookupError(f"no probe pod is ready on {node}")
@@ -54,12 +54,12 @@ def _make_node_vantage_lookup(target: Target) -> Callable[[str], Vantage]:
 
 def _list_node_services(lab: Lab) -> Mapping[str, tuple[NodeService, ...]]:
     return {
-        host.name: tuple(map(_to_node_service, supervisor.states(lab.root(host.name))))
+        host.name: tuple(map(_to_node_service, supervisor.list_program_states(lab.root(host.name))))
         for host in lab.machines
     }
 
 
-def _to_node_service(state: supervisor.State) -> NodeService:
+def _to_node_service(state: supervisor.ProgramState) -> NodeService:
     """Convert the process supervisor's state of a service. A service that should run but is down has failed."""
     inactive_state = ServiceState.FAILED if state.wanted else ServiceState.STOPPED
     return NodeService(

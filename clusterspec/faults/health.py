@@ -39,7 +39,7 @@ def _check_api_servers(target: Target) -> list[str]:
 
 
 def _check_nodes(target: Target) -> list[str]:
-    nodes = {node.name: node for node in kubernetes.nodes(target_access.api(target))}
+    nodes = {node.name: node for node in kubernetes.nodes(target_access.connect_api(target))}
     expected_names = {node.name for node in target.inventory.nodes}
     missing = [
         f"node {name} is in the inventory but not in the cluster"
@@ -51,7 +51,9 @@ def _check_nodes(target: Target) -> list[str]:
 
 def _check_workloads(target: Target) -> list[str]:
     return [
-        str(workload) for workload in kubernetes.workloads(target_access.api(target)) if not workload.complete
+        str(workload)
+        for workload in kubernetes.workloads(target_access.connect_api(target))
+        if not workload.complete
     ]
 
 
@@ -64,7 +66,7 @@ def _check_node_services(target: Target) -> list[str]:
     return power_problems + [
         f"{state.name} on {host.name} is down"
         for host in lab.machines
-        for state in supervisor.states(lab.root(host.name))
+        for state in supervisor.list_program_states(lab.root(host.name))
         if not state.up or not state.wanted
     ]
 

@@ -10,7 +10,7 @@ from clusterspec.faults import target_access
 from clusterspec.provisioning.target import Target
 
 _ORDINALS = ("first", "second", "third")
-OUTSIDE = ("gateway", "vps", "internet", "parent", "workstation")
+NON_CLUSTER_HOSTS = ("gateway", "vps", "internet", "parent", "workstation")
 """The hosts of the local test environment that are not cluster nodes.
 
 "vps" is the public server in front of the cluster, and "parent" is the name server of the parent DNS zone.
@@ -26,7 +26,7 @@ def select(target: Target, selector: str) -> tuple[str, ...]:
     """
     control_plane = tuple(node.name for node in target.inventory.controlplanes)
     workers = tuple(node.name for node in target.inventory.workers)
-    if selector in OUTSIDE:
+    if selector in NON_CLUSTER_HOSTS:
         return (selector,)
     groups = {"control-plane node": control_plane, "worker": workers, "node": (*control_plane, *workers)}
     ordinal, _, role = selector.partition(" ")

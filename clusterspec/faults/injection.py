@@ -28,7 +28,7 @@ from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.together import Together
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import NO_PROGRESS, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning.target import Target
 
 SYMPTOM_TIMEOUTS = Timeouts(within=90.0)
@@ -67,7 +67,12 @@ def get_journal_dir(target: Target) -> Path:
 
 @contextlib.contextmanager
 def inject_fault(
-    fault: Fault, target: Target, journal: Path, *, progress: Progress = SILENT, again: Timeouts = _NO_RETRY
+    fault: Fault,
+    target: Target,
+    journal: Path,
+    *,
+    progress: Progress = NO_PROGRESS,
+    again: Timeouts = _NO_RETRY,
 ) -> Generator[Injected]:
     """Inject a fault for the duration of the block. The caller checks the target's health before and after.
 
@@ -131,7 +136,7 @@ def inject_faults(
                 revert_future.result()
 
 
-def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress = SILENT) -> None:
+def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress = NO_PROGRESS) -> None:
     """Revert a fault; return when the original state is restored and the symptom has gone.
 
     Raises:
@@ -169,7 +174,7 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
     target_access.clear_crash_records(target)
 
 
-def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILENT) -> tuple[str, ...]:
+def revert_leftovers(target: Target, journal: Path, *, progress: Progress = NO_PROGRESS) -> tuple[str, ...]:
     """Revert faults left by killed runs, newest first, and return their slugs. Active runs keep their faults.
 
     After a rebuild of the lab, its faults are only removed from the journal: reverting them would write values of the
@@ -187,7 +192,7 @@ def revert_leftovers(target: Target, journal: Path, *, progress: Progress = SILE
         except UserError as problem:
             raise CannotInject(str(problem)) from None
         for entry in entries:
-            fault = faults_by_slug.get(old_journals.SLUGS.get(entry.fault, entry.fault))
+            fault = faults_by_slug.get(old_journals.RENAMED_SLUGS.get(entry.fault, entry.fault))
             if fault is None:
                 raise CannotInject(f"{entry.file} names a fault that is not in the catalogue")
             if entry.identity in {"", target.identity} or fault.kind.outlives_rebuild:

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import TextIO
 
 from clusterspec.faults.fault import SavedState
-from clusterspec.inventory.problem import refusing_unreadable
+from clusterspec.inventory.problem import reject_unreadable_files
 from clusterspec.state.formats import Format
 
 FORMAT = Format("fault journal entry")
@@ -102,7 +102,7 @@ def _try_lock_entry(locks: contextlib.ExitStack, file: Path) -> Entry | None:
             return None  # just removed, or locked by another process
         if not file.exists():
             return None
-        with refusing_unreadable():
+        with reject_unreadable_files():
             locked_entry = _read_locked_entry(file, handle)
         locks.push(file_stack.pop_all())
         return locked_entry

@@ -15,7 +15,7 @@ from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
 from clusterspec.faults.kinds.together import Together
 
 # Maps former fault names to current names.
-SLUGS: Mapping[str, str] = {"soa_of_nobody": "soa_mname_unknown"}
+RENAMED_SLUGS: Mapping[str, str] = {"soa_of_nobody": "soa_mname_unknown"}
 
 
 def is_former(memo: SavedState) -> bool:

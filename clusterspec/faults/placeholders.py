@@ -18,10 +18,10 @@ from clusterspec.inventory.cni import Cilium
 from clusterspec.probes.cluster import etcd
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.nameservers import powerdns
-from clusterspec.probes.network.pod_ranges import pod_ranges
+from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.secret_stores import external_secrets, sealed_secrets
 from clusterspec.probes.workloads.workload_images import image_of
-from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET
+from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET_IP
 from clusterspec.provisioning.target import Target
 
 _PLACEHOLDER = re.compile(r"\{([a-z][\w. -]*)\}")
@@ -91,11 +91,11 @@ def _resolve_placeholder(target: Target, name: str, host: str) -> str:
 
 def _get_probe_image(target: Target) -> str:
     probe = _get_inventory_value(target.inventory, "probe")
-    return image_of(target_access.api(target), probe.namespace, probe.daemonset)
+    return image_of(target_access.connect_api(target), probe.namespace, probe.daemonset)
 
 
 def _find_secret_store(target: Target) -> str:
-    for store in external_secrets.stores(target_access.api(target)):
+    for store in external_secrets.list_stores(target_access.connect_api(target)):
         if store.kind == "ClusterSecretStore":
             return store.name
     raise LookupError("the cluster has no ClusterSecretStore")
@@ -106,7 +106,7 @@ def _find_dns_service(target: Target) -> str:
         _get_inventory_value(target.inventory, "services.powerdns").namespace,
         str(target.inventory.vips.dns),
     )
-    for service in powerdns.services(target_access.api(target), namespace):
+    for service in powerdns.list_services(target_access.connect_api(target), namespace):
         if vip in service.external_addresses:
             return service.name
     raise LookupError(f"no Service in namespace {namespace} has the address {vip}")
@@ -114,14 +114,16 @@ def _find_dns_service(target: Target) -> str:
 
 def _find_sealed_secret_path(target: Target) -> str:
     # Use the last SealedSecret: the first ones in the lab belong to backups, whose restore tests would fail too.
-    for secret in reversed(sealed_secrets.sealed_secrets(target_access.api(target))):
+    for secret in reversed(sealed_secrets.list_sealed_secrets(target_access.connect_api(target))):
         return f"/api/v1/namespaces/{secret.namespace}/secrets/{secret.name}"
     raise LookupError("the cluster has no SealedSecret")
 
 
 def _get_git_url(target: Target) -> str:
     gitops = _get_inventory_value(target.inventory, "gitops")
-    if repository := flux.repository(target_access.api(target), gitops.namespace, gitops.source):
+    if repository := flux.get_git_repository(
+        target_access.connect_api(target), gitops.namespace, gitops.source
+    ):
         return repository.url
     raise LookupError(f"the cluster has no GitRepository {gitops.namespace}/{gitops.source}")
 
@@ -131,9 +133,9 @@ def _compute_etcd_quota(target: Target) -> str:
     files = [file for name in inventory.etcd_credentials if (file := inventory.credentials[name].file)]
     if not files:
         raise LookupError("the inventory has no etcd credential files")
-    urls = (etcd.endpoint(node.address) for node in reversed(inventory.controlplanes))
+    urls = (etcd.etcd_client_url(node.address) for node in reversed(inventory.controlplanes))
     for url in urls:
-        status = etcd.status(target.vantages["workstation"], url, etcd.Certificates(*files))
+        status = etcd.get_member_status(target.vantages["workstation"], url, etcd.Certificates(*files))
         if isinstance(status, etcd.Status):
             return str(status.database_bytes * 6 // 5)
     raise LookupError("no etcd member responds")
@@ -142,7 +144,7 @@ def _compute_etcd_quota(target: Target) -> str:
 def _find_website_service(target: Target) -> str:
     """Return the Service behind the test website."""
     namespace = _get_inventory_value(target.inventory, "services.test-app").namespace
-    ingresses = target_access.api(target).list(
+    ingresses = target_access.connect_api(target).list(
         "the Ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses"
     )
     for ingress in ingresses:
@@ -155,7 +157,7 @@ def _strip_zone(inventory: Strict, host: str) -> str:
 
 
 def _get_pod_cidr(target: Target, node: str) -> str:
-    for cidr in pod_ranges(target_access.api(target)).get(node, ()):
+    for cidr in read_pod_cidrs(target_access.connect_api(target)).get(node, ()):
         return str(ipaddress.ip_network(cidr))
     raise LookupError(f"node {node} has no pod CIDR")
 
@@ -201,7 +203,7 @@ def _pick_unrouted_range(inventory: Strict) -> str:
 _DERIVED: Mapping[str, Callable[[Strict], object]] = {
     "spare": lambda inventory: inventory.cluster.node_network[-2],  # an unused address of the node network
     "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # the node network's prefix length
-    "tailnet gateway": lambda _inventory: GATEWAY_TAILNET,
+    "tailnet gateway": lambda _inventory: GATEWAY_TAILNET_IP,
     "pool of services": lambda inventory: _find_pool(inventory).name,
     "pool of ingress": lambda inventory: _find_pool(inventory, inventory.vips.ingress).name,
     "pool of dns": lambda inventory: _find_pool(inventory, inventory.vips.dns).name,

@@ -19,9 +19,9 @@ from datetime import datetime
 from clusterspec.diagnosis.chapters import dns, identity, public_path
 from clusterspec.faults import context, hosts, target_access
 from clusterspec.faults.kinds import etcd
-from clusterspec.faults.kinds.kubernetes import get, has_rolled_out
+from clusterspec.faults.kinds.kubernetes import get_object, has_rolled_out
 from clusterspec.faults.placeholders import expand_text
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.gitops import flux, ownership
@@ -49,7 +49,7 @@ def _make_gate(expected: str, observe: Callable[[Target], bool]) -> Gate[Target]
     return Gate(observe, expected, bool)
 
 
-def both(first: Gate[Target], second: Gate[Target]) -> Gate[Target]:
+def detect_both(first: Gate[Target], second: Gate[Target]) -> Gate[Target]:
     """Detect that two symptoms are present at the same time."""
     return _make_gate(
         f"{first.expected}, and {second.expected}",
@@ -57,11 +57,11 @@ def both(first: Gate[Target], second: Gate[Target]) -> Gate[Target]:
     )
 
 
-def not_ready(on: str) -> Gate[Target]:
+def detect_unready_nodes(on: str) -> Gate[Target]:
     """Detect that none of the selected nodes is Ready."""
 
     def observe(target: Target) -> bool:
-        ready = {node.name for node in kubernetes.nodes(target_access.api(target)) if node.ready}
+        ready = {node.name for node in kubernetes.nodes(target_access.connect_api(target)) if node.ready}
         return ready.isdisjoint(hosts.select(target, on))
 
     return _make_gate(f"the {on} is not Ready", observe)
@@ -71,7 +71,9 @@ def detect_missing_node_metrics(on: str) -> Gate[Target]:
     """Detect that the Metrics API omits a node. The API serves stale values until its next scrape."""
 
     def observe(target: Target) -> bool:
-        nodes_with_metrics = {metrics.name for metrics in kubernetes.node_metrics(target_access.api(target))}
+        nodes_with_metrics = {
+            metrics.name for metrics in kubernetes.node_metrics(target_access.connect_api(target))
+        }
         return nodes_with_metrics.isdisjoint(hosts.select(target, on))
 
     return _make_gate(f"the Metrics API does not list the {on}", observe)
@@ -106,7 +108,7 @@ def detect_node_condition(on: str, condition: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         conditions_by_node = {
-            node.name: node.conditions for node in kubernetes.nodes(target_access.api(target))
+            node.name: node.conditions for node in kubernetes.nodes(target_access.connect_api(target))
         }
         return any(
             (node_condition.type, node_condition.status) == (condition, "True")
@@ -144,7 +146,7 @@ def _is_api_responding(target: Target, address: str) -> bool:
     return kubernetes.api_health(workstation, target.kubeconfig, address, timeout=3.0).answering
 
 
-API_SILENT: Gate[Target] = _make_gate(
+API_UNREACHABLE: Gate[Target] = _make_gate(
     "the API does not respond at its VIP",
     lambda target: not _is_api_responding(target, str(target.inventory.vips.api)),
 )
@@ -167,7 +169,7 @@ def detect_api_server_down(on: str) -> Gate[Target]:
 
 def _list_active_pods(target: Target, namespace: str) -> list[kubernetes.Pod]:
     """Return the pods that have not terminated. Evicted pods remain listed next to their replacements."""
-    all_pods = kubernetes.pods(target_access.api(target), expand_text(target, namespace))
+    all_pods = kubernetes.pods(target_access.connect_api(target), expand_text(target, namespace))
     return [pod for pod in all_pods if pod.phase not in {"Succeeded", "Failed"}]
 
 
@@ -175,7 +177,7 @@ def detect_ready_pods(kind: str, namespace: str, name: str, number: int) -> Gate
     """Detect that a Deployment or DaemonSet has exactly ``number`` pods, all of them ready."""
 
     def observe(target: Target) -> bool:
-        api = target_access.api(target)
+        api = target_access.connect_api(target)
         get_workload = kubernetes.deployment if kind == "Deployment" else kubernetes.daemonset
         workload_namespace, workload_name = expand_text(target, namespace), expand_text(target, name)
         workload = get_workload(api, workload_namespace, workload_name)
@@ -234,7 +236,7 @@ def detect_powerdns_setting(key: str, value: str) -> Gate[Target]:
     """Detect that PowerDNS runs with a setting value. `key` is in `probes.nameservers.powerdns.SETTINGS`."""
     return _make_gate(
         f"PowerDNS has {key} = {value!r}",
-        lambda target: dns.settings(context.build_context(target)).get(key) == value,
+        lambda target: dns.read_powerdns_settings(context.build_context(target)).get(key) == value,
     )
 
 
@@ -250,7 +252,7 @@ def detect_missing_proxy_exemption() -> Gate[Target]:
     """Detect that the PowerDNS pod lacks the annotation that exempts it from DNS proxies."""
     return _make_gate(
         "the PowerDNS pod lacks the proxy exemption annotation",
-        lambda target: not dns.pod(context.build_context(target)).kept_from_proxies,
+        lambda target: not dns.find_powerdns_pod(context.build_context(target)).kept_from_proxies,
     )
 
 
@@ -261,11 +263,11 @@ def detect_dns_server_down(which: str) -> Gate[Target]:
     """
     return _make_gate(
         f"the {which} does not respond to DNS queries",
-        lambda target: serials.soa(dns.soa(context.build_context(target), which)) is None,
+        lambda target: serials.extract_soa(dns.query_soa(context.build_context(target), which)) is None,
     )
 
 
-def dns_vip_unreachable() -> Gate[Target]:
+def detect_unreachable_dns_vip() -> Gate[Target]:
     """Detect that neither the workstation nor the VPS can connect to the DNS VIP."""
 
     def observe(target: Target) -> bool:
@@ -286,7 +288,7 @@ def detect_unknown_sni_forwarded() -> Gate[Target]:
     return _make_gate(
         "the VPS serves the cluster's certificate for an unknown hostname",
         lambda target: public_path.is_forwarded_to_ingress(
-            public_path.unknown_sni(context.build_context(target))
+            public_path.probe_unknown_sni(context.build_context(target))
         ),
     )
 
@@ -327,13 +329,13 @@ def detect_unsynced_secrets(name: str, *, ready: bool, version: str = "v2") -> G
     """
 
     def observe(target: Target) -> bool:
-        api, expected = target_access.api(target), (expand_text(target, name), ready, version)
+        api, expected = target_access.connect_api(target), (expand_text(target, name), ready, version)
         stores = [
             store
-            for store in external_secrets.stores(api)
+            for store in external_secrets.list_stores(api)
             if (store.name, store.ready, store.version) == expected
         ]
-        secrets = external_secrets.external_secrets(api)
+        secrets = external_secrets.list_external_secrets(api)
         failed = [not secret.ready for store in stores for secret in secrets if secret.is_from(store)]
         return any(failed) and (all(failed) or not ready)
 
@@ -345,9 +347,9 @@ def detect_regenerated_secret(namespace: str, name: str, *, seconds: int) -> Gat
     path = f"/apis/external-secrets.io/v1beta1/namespaces/{namespace}/externalsecrets/{name}"
 
     def observe(target: Target) -> bool:
-        external_secret = get(target, expand_text(target, path)) or {}
-        created_at = part(external_secret, "metadata").get("creationTimestamp")
-        refreshed_at = part(external_secret, "status").get("refreshTime")
+        external_secret = get_object(target, expand_text(target, path)) or {}
+        created_at = get_mapping(external_secret, "metadata").get("creationTimestamp")
+        refreshed_at = get_mapping(external_secret, "status").get("refreshTime")
         if not created_at or not refreshed_at:
             return False
         return (
@@ -362,7 +364,8 @@ def detect_outdated_pod(name: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         return any(
-            rollout.name == name and rollout.old for rollout in rollouts.rollouts(target_access.api(target))
+            rollout.name == name and rollout.old
+            for rollout in rollouts.list_rollouts(target_access.connect_api(target))
         )
 
     return _make_gate(f"{name} has a pod of an earlier version", observe)
@@ -391,13 +394,13 @@ def detect_waiting_container(namespace: str, reason: str) -> Gate[Target]:
     return _make_gate(f"a container is waiting with reason {reason}", observe)
 
 
-def out_of_memory(pod: str) -> Gate[Target]:
+def detect_oom_kill(pod: str) -> Gate[Target]:
     """Detect that a container in the pod was OOMKilled and restarted."""
     return _make_gate(
         "a container was OOMKilled",
         lambda target: any(
             container.pod == pod and container.out_of_memory
-            for container in restarts.containers(target_access.api(target))
+            for container in restarts.list_containers(target_access.connect_api(target))
         ),
     )
 
@@ -406,8 +409,8 @@ def detect_rollout(path: str, words: str) -> Gate[Target]:
     """Detect that the Deployment at an API path has rolled out a pod template that contains the given text."""
 
     def observe(target: Target) -> bool:
-        deployment = get(target, expand_text(target, path)) or {}
-        return words in json.dumps(part(deployment, "spec", "template")) and has_rolled_out(deployment)
+        deployment = get_object(target, expand_text(target, path)) or {}
+        return words in json.dumps(get_mapping(deployment, "spec", "template")) and has_rolled_out(deployment)
 
     return _make_gate(f"the pods run with {words}", observe)
 
@@ -417,13 +420,13 @@ def detect_flux_failure(kind: str, name: str, trouble: str) -> Gate[Target]:
 
     `trouble` is the expected type of failure, one of the constants in `probes.gitops.flux_troubles`.
     """
-    list_resources = flux.kustomizations if kind == "Kustomization" else flux.sources
+    list_resources = flux.list_kustomizations if kind == "Kustomization" else flux.list_sources
 
     def observe(target: Target) -> bool:
         expected = (expand_text(target, "{gitops.namespace}"), expand_text(target, name), trouble)
         return any(
             (resource.namespace, resource.name, resource.trouble) == expected
-            for resource in list_resources(target_access.api(target))
+            for resource in list_resources(target_access.connect_api(target))
         )
 
     return _make_gate(f"a {kind} is not Ready, because {trouble}", observe)
@@ -435,7 +438,7 @@ def detect_helm_upgrade(name: str, status: str) -> Gate[Target]:
     def observe(target: Target) -> bool:
         histories = (
             release.upgrades
-            for release in flux.helm_releases(target_access.api(target))
+            for release in flux.list_helm_releases(target_access.connect_api(target))
             if release.name == name
         )
         return any(len(upgrades) > 1 and upgrades[0].status == status for upgrades in histories)
@@ -447,7 +450,7 @@ def detect_ownership_conflict(key: str) -> Gate[Target]:
     """Detect that several Kustomizations have applied the object `key`, as returned by `flux.object_key`."""
 
     def observe(target: Target) -> bool:
-        conflicts = ownership.find_shared_objects(flux.kustomizations(target_access.api(target)))
+        conflicts = ownership.find_shared_objects(flux.list_kustomizations(target_access.connect_api(target)))
         return any(conflict.key == expand_text(target, key) for conflict in conflicts)
 
     return _make_gate("two Kustomizations have applied the same object", observe)
@@ -457,6 +460,9 @@ def detect_undelivered_alert(name: str) -> Gate[Target]:
     """Detect that a Flux Alert was not delivered to its provider."""
 
     def observe(target: Target) -> bool:
-        return any(alert.failed and alert.name == name for alert in flux.alerts(target_access.api(target)))
+        return any(
+            alert.failed and alert.name == name
+            for alert in flux.list_alerts(target_access.connect_api(target))
+        )
 
     return _make_gate("a Flux Alert was not delivered to its Provider", observe)

@@ -16,20 +16,20 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network, supervisor, topology
 from clusterspec.provisioning.lab.artifacts.build import RECORD, Artifacts
-from clusterspec.provisioning.lab.lab import HOME, Lab
+from clusterspec.provisioning.lab.lab import LABS_DIR, Lab
 from clusterspec.provisioning.lab.provider import LabPower, LabProcesses
-from clusterspec.provisioning.target import Power, Processes, Target
+from clusterspec.provisioning.target import PowerControl, ProcessControl, Target
 
-NO_MACHINES = "the target is not a local lab"
+NOT_A_LAB_MESSAGE = "the target is not a local lab"
 _CRASH_RECORD_LOCK = threading.Lock()
 """Serializes resets of crash records: faults are reverted concurrently, and s6 fails on concurrent writes."""
 
 
 def find_lab(target: Target) -> Lab | None:
     """Return the local lab that matches the target's identity and inventory, or None."""
-    if not os.access(HOME, os.R_OK):
+    if not os.access(LABS_DIR, os.R_OK):
         return None
-    for folder in sorted(HOME.iterdir()):
+    for folder in sorted(LABS_DIR.iterdir()):
         identity = folder / "identity"
         if os.access(identity, os.R_OK) and identity.read_text() == target.identity:
             try:
@@ -40,7 +40,7 @@ def find_lab(target: Target) -> Lab | None:
     return None
 
 
-def lab(target: Target) -> Lab:
+def require_lab(target: Target) -> Lab:
     """Return the target's lab.
 
     Raises:
@@ -49,11 +49,11 @@ def lab(target: Target) -> Lab:
     """
     local_lab = find_lab(target)
     if local_lab is None:
-        raise OSError(f"{target.name}: {NO_MACHINES}")
+        raise OSError(f"{target.name}: {NOT_A_LAB_MESSAGE}")
     return local_lab
 
 
-def power(target: Target) -> Power | None:
+def find_power_controller(target: Target) -> PowerControl | None:
     """Return the power controller for the target's machines, or None."""
     if target.power is not None:
         return target.power
@@ -61,7 +61,7 @@ def power(target: Target) -> Power | None:
     return None if local_lab is None else LabPower(local_lab)
 
 
-def processes(target: Target) -> Processes | None:
+def find_process_controller(target: Target) -> ProcessControl | None:
     """Return the process controller for the target's machines, or None."""
     if target.processes is not None:
         return target.processes
@@ -69,20 +69,20 @@ def processes(target: Target) -> Processes | None:
     return None if local_lab is None else LabProcesses(local_lab)
 
 
-def api(target: Target, address: str | None = None, *, timeout: float = 10.0) -> Api:
+def connect_api(target: Target, address: str | None = None, *, timeout: float = 10.0) -> Api:
     """Return an admin API client that connects from the workstation, by default to the API VIP."""
     return Api(target.kubeconfig, target.vantages["workstation"], address=address, timeout=timeout)
 
 
 def run_in_netns(target: Target, host: str, *argv: str) -> str:
     """Run a short command in the network namespace of a lab's host. Raises OSError with its output."""
-    local_lab = lab(target)
-    return network.run_in_namespace(network.namespace(local_lab.name, host), list(argv))
+    local_lab = require_lab(target)
+    return network.run_in_namespace(network.netns_name(local_lab.name, host), list(argv))
 
 
 def is_on(target: Target, host: str) -> bool:
     """Return whether a lab machine is powered on."""
-    return LabPower(lab(target)).is_on(host)
+    return LabPower(require_lab(target)).is_on(host)
 
 
 def await_restart(target: Target, host: str, program: str) -> None:
@@ -98,7 +98,7 @@ def await_restart(target: Target, host: str, program: str) -> None:
 
 def is_service_running(target: Target, host: str, program: str) -> bool:
     """Return whether a service is running on a lab machine."""
-    states = {state.name: state for state in supervisor.states(lab(target).root(host))}
+    states = {state.name: state for state in supervisor.list_program_states(require_lab(target).root(host))}
     return program in states and states[program].up and states[program].wanted
 
 
@@ -112,6 +112,6 @@ def clear_crash_records(target: Target, *only: str) -> None:
         return
     with _CRASH_RECORD_LOCK:
         for host in only or tuple(machine.name for machine in local_lab.machines):
-            for state in supervisor.states(local_lab.root(host), died=True):
+            for state in supervisor.list_program_states(local_lab.root(host), died=True):
                 folder = local_lab.root(host) / "run/service" / state.name
                 subprocess.run(["s6-svdt-clear", str(folder)], check=True, capture_output=True)

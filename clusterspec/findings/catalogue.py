@@ -65,7 +65,7 @@ def _iter_declarations(packages: Iterable[str] = PACKAGES) -> Iterator[_Declarat
     return (declaration for package in packages for declaration in _scan_package(package))
 
 
-def reasons() -> list[str]:
+def list_reasons() -> list[str]:
     """Return the reason of every rule, without importing any rule's module."""
     return [declaration.reason for declaration in _iter_declarations()]
 
@@ -86,7 +86,7 @@ def load_snapshot_rules() -> Mapping[str, Rule]:
     return {declaration.reason: declaration.rule() for declaration in _iter_declarations(SNAPSHOT_PACKAGES)}
 
 
-def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
+def group_rules_by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
     """Group the rules by package. The title is the package docstring up to the first colon or full stop."""
     topics: dict[str, tuple[Rule, ...]] = {}
     for declaration in _iter_declarations(packages):
@@ -97,7 +97,7 @@ def by_topic(packages: Iterable[str] = PACKAGES) -> dict[str, tuple[Rule, ...]]:
 
 
 @cache
-def rule_of(reason: str) -> Rule | None:
+def find_rule(reason: str) -> Rule | None:
     """Return the rule that is named `reason`, or None if no rule reports that reason.
 
     A snapshot rule also matches if `reason` is in its `own_reasons`, the reasons that it passes on from
@@ -110,15 +110,15 @@ def rule_of(reason: str) -> Rule | None:
     return next((rule for rule in candidates if reason in rule.own_reasons), None)
 
 
-def rule_of_slug(slug: str) -> Rule | None:
+def find_rule_by_slug(slug: str) -> Rule | None:
     """Return the rule of a known issue; None for a repository check or an unknown slug."""
-    return rule_of(slugs.RULE_NAMES[slug]) if slug in slugs.RULE_NAMES else None
+    return find_rule(slugs.RULE_NAMES[slug]) if slug in slugs.RULE_NAMES else None
 
 
 def list_names(reason: str, rule: Rule | None = None, slug: str = "") -> set[str]:
     """Return every name by which ``--disable`` and ``[[accepted]]`` can refer to a finding."""
     rule_name = rule.reason if rule else slugs.format_reason(reason)
-    former = rule.former_reasons if rule else former_reasons(rule_name)
+    former = rule.former_reasons if rule else list_former_reasons(rule_name)
     return {reason, slug, rule_name, slugs.ALIASES.get(rule_name, ""), *former} - {""}
 
 
@@ -129,7 +129,7 @@ def list_repository_checks() -> list[str]:
     )
 
 
-def former_reasons(reason: str) -> tuple[str, ...]:
+def list_former_reasons(reason: str) -> tuple[str, ...]:
     """Return the names that earlier releases used for a reason."""
     renamed = (declaration for declaration in _iter_declarations() if "former_reasons" in declaration.source)
     return next((candidate.rule().former_reasons for candidate in renamed if candidate.reason == reason), ())

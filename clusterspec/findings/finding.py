@@ -12,8 +12,8 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from typing import Any, Self
 
 from clusterspec.findings.path import Link, Symptom
-from clusterspec.findings.ref import Ref, register_yaml_string, stored_as_text
-from clusterspec.findings.rule import DESCRIBE, Check, Level, Rule
+from clusterspec.findings.ref import Ref, build_string_schema, register_yaml_string
+from clusterspec.findings.rule import KUBECTL_DESCRIBE, Check, Level, Rule
 
 
 @dataclass(frozen=True, slots=True, eq=False, init=False, repr=False)
@@ -39,7 +39,7 @@ class Evidence(str):  # noqa: SLOT000 - dataclass makes them
 
     @classmethod
     def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> Any:
-        return stored_as_text(cls, lambda text: cls("", text))
+        return build_string_schema(cls, lambda text: cls("", text))
 
 
 register_yaml_string(Evidence)
@@ -134,8 +134,8 @@ class Finding:
         Pass ``reason`` if the product reports its own, and ``remediation`` for advice specific to this object.
         """
         advice = rule.remediation if remediation is None else remediation
-        if DESCRIBE in advice:
-            advice = advice.replace(DESCRIBE, f"`{subject.kubectl('describe')}`")
+        if KUBECTL_DESCRIBE in advice:
+            advice = advice.replace(KUBECTL_DESCRIBE, f"`{subject.kubectl('describe')}`")
         return cls(
             subject,
             reason or rule.reason,

@@ -7,12 +7,12 @@ from collections.abc import Iterable
 from clusterspec.findings.finding import Finding
 
 
-def distinct(findings: Iterable[Finding]) -> list[Finding]:
+def deduplicate_findings(findings: Iterable[Finding]) -> list[Finding]:
     """Remove findings whose text duplicates an earlier one."""
     return list({_make_text_key(finding): finding for finding in findings}.values())
 
 
-def in_order(findings: Iterable[Finding]) -> list[Finding]:
+def sort_findings(findings: Iterable[Finding]) -> list[Finding]:
     """Sort findings by object, reason and message."""
     return sorted(findings, key=_make_text_key)
 

@@ -18,7 +18,7 @@ BROKEN = "broken"
 AFFECTED = "affected"
 """The link fails because a later link is broken."""
 UNKNOWN = "unknown"
-WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet")
+WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 """The Kubernetes kinds for which `Link.ready` holds the number of ready pods."""
 
 

@@ -14,7 +14,7 @@ from yaml.representer import SafeRepresenter
 _NAMESPACED = re.compile(r"([^\s/]+)/(.+)")  # shop/wiki
 
 
-def stored_as_text(kind: type, read: Callable[[str], object]) -> Any:
+def build_string_schema(kind: type, read: Callable[[str], object]) -> Any:
     """Return the pydantic schema for a `str` subclass that is serialized as a plain string."""
     from pydantic_core import core_schema  # noqa: PLC0415 - slow to load, and only saved runs need it
 
@@ -73,7 +73,7 @@ class Ref(str):  # noqa: SLOT000 - dataclass makes them
 
     @classmethod
     def __get_pydantic_core_schema__(cls, _source: object, _handler: object) -> Any:
-        return stored_as_text(cls, cls.read)
+        return build_string_schema(cls, cls.read)
 
     @classmethod
     def read(cls, text: str) -> Ref:

@@ -27,9 +27,9 @@ Level = Literal["problem", "warning"]
 A problem is confirmed by cluster objects or by an observation, and fails the run. A warning is based only on a log or
 a heuristic, and fails the run only with ``--strict``.
 """
-DESCRIBE = "`kubectl describe`"
+KUBECTL_DESCRIBE = "`kubectl describe`"
 """A placeholder in a remediation. Each finding expands it to the full command for its object."""
-LOGS = "logs"
+CONTAINER_LOGS = "logs"
 """An entry of `Rule.needs` that stands for container logs."""
 
 
@@ -47,7 +47,7 @@ class Rule:
         check: Selects the scenario that reports the findings. An individual finding can override it.
         level: The severity of the findings, unless corroborating evidence raises it.
         grace: The number of seconds for which the state may last before it is reported.
-        needs: The resource kinds that the rule must be able to read, and `LOGS` if it reads logs.
+        needs: The resource kinds that the rule must be able to read, and `CONTAINER_LOGS` if it reads logs.
         permanent: Whether the problem needs manual intervention. Scenarios do not wait for such a problem to
             clear.
         symptom: Whether the rule says only that something is not ready, so that any other finding on the same

@@ -5,22 +5,27 @@ from __future__ import annotations
 from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.analysis import settled
-from clusterspec.health.causes.graph import backends
+from clusterspec.health.causes.graph import list_ready_backends
 from clusterspec.health.causes.model import Cause, Change
-from clusterspec.health.causes.walk import explain, findings, roots, trace
+from clusterspec.health.causes.walk import (
+    explain,
+    find_root_causes,
+    list_confirmed_findings,
+    trace_root_cause,
+)
 from clusterspec.health.scenarios.results import evaluate_scenario
-from clusterspec.health.settings.acceptance import Sorted, accept
+from clusterspec.health.settings.acceptance import Sorted, apply_acceptances
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.snapshots.files import (
     MALFORMED_OBJECT_ERRORS,
     Unreadable,
     from_json,
     load,
-    of_objects,
     save,
+    snapshot_from_objects,
     to_json,
 )
-from clusterspec.health.snapshots.live import take
+from clusterspec.health.snapshots.live import capture_snapshot
 
 __all__ = [
     "MALFORMED_OBJECT_ERRORS",
@@ -32,18 +37,18 @@ __all__ = [
     "Snapshot",
     "Sorted",
     "Unreadable",
-    "accept",
-    "backends",
+    "apply_acceptances",
+    "capture_snapshot",
     "evaluate_scenario",
     "explain",
-    "findings",
+    "find_root_causes",
     "from_json",
+    "list_confirmed_findings",
+    "list_ready_backends",
     "load",
-    "of_objects",
-    "roots",
     "save",
     "settled",
-    "take",
+    "snapshot_from_objects",
     "to_json",
-    "trace",
+    "trace_root_cause",
 ]

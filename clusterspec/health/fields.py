@@ -1,7 +1,7 @@
 """Accessors for the Kubernetes object fields that several analyzers read.
 
-`table` and `part` return the mapping at a path of keys; `tables` and `parts` return a list of mappings. All four
-return an empty value for a missing field.
+`mapping_or_empty` and `get_mapping` return the mapping at a path of keys; `filter_mappings` and `get_list` return a
+list of mappings. All four return an empty value for a missing field.
 """
 
 from __future__ import annotations
@@ -13,15 +13,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
 from clusterspec.kube import selectors
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.objects import kind_of
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.objects import qualify_kind
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.text import shorten_error
 
-WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
-SCRATCH = re.compile(r"clusterspec-[0-9a-f]{8}-")
+WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
+SCRATCH_NAME_PATTERN = re.compile(r"clusterspec-[0-9a-f]{8}-")
 """Matches the name prefix of the temporary objects that test scenarios create."""
 _MANAGED_BY = "app.kubernetes.io/managed-by"
 _MAX_MESSAGE_LENGTH = 600
@@ -51,51 +51,51 @@ def _format_reason_and_message(record: JsonObject) -> str:
 
 def get_creation_time(item: JsonObject) -> str:
     """Return when an object was created."""
-    return part(item, "metadata").get("creationTimestamp") or ""
+    return get_mapping(item, "metadata").get("creationTimestamp") or ""
 
 
-def labels(item: JsonObject) -> Mapping[str, str]:
+def get_labels(item: JsonObject) -> Mapping[str, str]:
     """Return the labels of an object or a template."""
-    return table(item, "metadata", "labels")
+    return mapping_or_empty(item, "metadata", "labels")
 
 
-def selects(selector: JsonObject, object_labels: Mapping[str, str]) -> bool:
+def matches_label_selector(selector: JsonObject, object_labels: Mapping[str, str]) -> bool:
     """Whether a LabelSelector, or a term of a node's affinity, matches these labels."""
-    return selectors.selects(selector, object_labels)
+    return selectors.selector_matches(selector, object_labels)
 
 
-def template(item: JsonObject) -> JsonObject:
+def get_pod_template(item: JsonObject) -> JsonObject:
     """Return a pod itself, or the template of a workload's pods; empty for other objects."""
     if item.get("kind") == "Pod":
         return item
-    pod_template = table(table(item, "spec", "jobTemplate") or item, "spec", "template")
-    return pod_template if tables(table(pod_template, "spec").get("containers")) else {}
+    pod_template = mapping_or_empty(mapping_or_empty(item, "spec", "jobTemplate") or item, "spec", "template")
+    return pod_template if filter_mappings(mapping_or_empty(pod_template, "spec").get("containers")) else {}
 
 
-def containers(pod: JsonObject) -> list[JsonObject]:
+def get_containers(pod: JsonObject) -> list[JsonObject]:
     """Return the containers of a pod or a template, then its init containers."""
-    spec = table(pod, "spec")
-    return [*tables(spec.get("containers")), *tables(spec.get("initContainers"))]
+    spec = mapping_or_empty(pod, "spec")
+    return [*filter_mappings(spec.get("containers")), *filter_mappings(spec.get("initContainers"))]
 
 
 def is_alive(pod: JsonObject) -> bool:
     """Whether a pod has neither terminated nor been deleted."""
-    ended = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
+    ended = get_mapping(pod, "status").get("phase") in {"Succeeded", "Failed"}
     return not ended and "deletionTimestamp" not in pod["metadata"]
 
 
 def is_ready(pod: JsonObject) -> bool:
     """Whether a pod gets the traffic of its Services."""
-    return condition(pod, "Ready").get("status") == "True" and is_alive(pod)
+    return get_condition(pod, "Ready").get("status") == "True" and is_alive(pod)
 
 
-def owner(snapshot: Snapshot, ref: Ref) -> Ref | None:
+def get_owner(snapshot: Snapshot, ref: Ref) -> Ref | None:
     """Return the controller of an object, or else its first owner; the snapshot may not have it."""
-    owners = parts(snapshot.get(ref), "metadata", "ownerReferences")
+    owners = get_list(snapshot.get(ref), "metadata", "ownerReferences")
     if not owners:
         return None
     controller = max(owners, key=lambda reference: bool(reference.get("controller")))
-    kind, name = kind_of(controller["kind"], controller.get("apiVersion")), controller["name"]
+    kind, name = qualify_kind(controller["kind"], controller.get("apiVersion")), controller["name"]
     # An owner may be cluster-scoped, and a hand-written reference may misspell its API group.
     candidates = (
         Ref(kind, ref.namespace, name),
@@ -105,7 +105,7 @@ def owner(snapshot: Snapshot, ref: Ref) -> Ref | None:
     return next((candidate for candidate in candidates if candidate in snapshot.objects), candidates[0])
 
 
-class Pods:
+class PodIndex:
     """Index of pods by workload and label. Obtain it with `snapshot.derived(Pods)`.
 
     Attributes:
@@ -118,7 +118,7 @@ class Pods:
     def __init__(self, snapshot: Snapshot) -> None:
         self._snapshot = snapshot
         self._workload_cache: dict[Ref, Ref] = {}
-        self._owners = {ref: owner(snapshot, ref) for ref in snapshot.objects}
+        self._owners = {ref: get_owner(snapshot, ref) for ref in snapshot.objects}
         self.workload: dict[Ref, Ref] = {}
         self.of = defaultdict[Ref, list[Ref]](list)
         self.owned = defaultdict[Ref, list[Ref]](list)
@@ -130,8 +130,8 @@ class Pods:
             self.workload[ref] = self.top(ref)
             self.of[self.workload[ref]].append(ref)
         for ref, item in snapshot.objects.items():
-            if ref.kind in {"Pod", "CronJob", "Job"} or (ref.kind in WORKLOADS and self.top(ref) == ref):
-                for pair in labels(template(item)).items():
+            if ref.kind in {"Pod", "CronJob", "Job"} or (ref.kind in WORKLOAD_KINDS and self.top(ref) == ref):
+                for pair in get_labels(get_pod_template(item)).items():
                     self._labelled[ref.namespace, *pair].append(ref)
 
     def top(self, ref: Ref) -> Ref:
@@ -147,16 +147,18 @@ class Pods:
         if owner_ref in snapshot.objects:
             return self.top(owner_ref) if owner_ref.kind != ref.kind else ref
         # A ReplicaSet's name is its Deployment's name plus a hash.
-        own_labels = labels(snapshot.get(ref))
+        own_labels = get_labels(snapshot.get(ref))
         name, _, suffix = owner_ref.name.rpartition("-")
         deployment = Ref("Deployment", ref.namespace, name)
         name_matches = (
             owner_ref.kind == "ReplicaSet" and own_labels.get("pod-template-hash", suffix) == suffix
         )
-        selector = part(snapshot.get(deployment), "spec", "selector")
+        selector = get_mapping(snapshot.get(deployment), "spec", "selector")
         return (
             deployment
-            if name_matches and deployment in snapshot.objects and selects(selector, own_labels)
+            if name_matches
+            and deployment in snapshot.objects
+            and matches_label_selector(selector, own_labels)
             else ref
         )
 
@@ -165,7 +167,9 @@ class Pods:
         with_each_label = (self._labelled.get((namespace, *pair), ()) for pair in wanted.items())
         candidates = min(with_each_label, key=len, default=())
         return [
-            ref for ref in candidates if wanted.items() <= labels(template(self._snapshot.get(ref))).items()
+            ref
+            for ref in candidates
+            if wanted.items() <= get_labels(get_pod_template(self._snapshot.get(ref))).items()
         ]
 
     def alive(self, workload: Ref) -> Iterator[tuple[Ref, JsonObject]]:
@@ -186,10 +190,10 @@ def is_scratch(snapshot: Snapshot, ref: Ref) -> bool:
         if current is None:
             break
         item = snapshot.get(current)
-        pvc_namespace = table(item, "spec", "claimRef").get("namespace", "")
-        namespace_labels = labels(snapshot.get(Ref("Namespace", "", current.namespace)))
-        is_managed = "clusterspec" in {labels(item).get(_MANAGED_BY), namespace_labels.get(_MANAGED_BY)}
-        if is_managed or SCRATCH.search(f"{current.namespace} {current.name} {pvc_namespace}"):
+        pvc_namespace = mapping_or_empty(item, "spec", "claimRef").get("namespace", "")
+        namespace_labels = get_labels(snapshot.get(Ref("Namespace", "", current.namespace)))
+        is_managed = "clusterspec" in {get_labels(item).get(_MANAGED_BY), namespace_labels.get(_MANAGED_BY)}
+        if is_managed or SCRATCH_NAME_PATTERN.search(f"{current.namespace} {current.name} {pvc_namespace}"):
             return True
-        current = owner(snapshot, current)
+        current = get_owner(snapshot, current)
     return False

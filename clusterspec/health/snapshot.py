@@ -12,8 +12,8 @@ from datetime import UTC, datetime
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.snapshots.omissions import LeftOut
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.objects import Objects, kind_of
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.objects import Objects, qualify_kind
 
 
 def parse_timestamp(stamp: object) -> datetime | None:
@@ -27,8 +27,8 @@ def parse_timestamp(stamp: object) -> datetime | None:
 
 def last_seen(event: JsonObject) -> str:
     """Return when an Event last occurred; "" if it does not say."""
-    repeated = part(event, "series").get("lastObservedTime")
-    once = event.get("eventTime") or part(event, "metadata").get("creationTimestamp")
+    repeated = get_mapping(event, "series").get("lastObservedTime")
+    once = event.get("eventTime") or get_mapping(event, "metadata").get("creationTimestamp")
     return str(repeated or event.get("lastTimestamp") or once or "")
 
 
@@ -112,8 +112,8 @@ class Snapshot(Objects):
         if ref.kind != "Event":
             super()._add(ref, item)
             return
-        involved = part(item, "involvedObject")
-        kind = kind_of(str(involved.get("kind")), involved.get("apiVersion"))
+        involved = get_mapping(item, "involvedObject")
+        kind = qualify_kind(str(involved.get("kind")), involved.get("apiVersion"))
         namespace = "" if kind == "Node" else involved.get("namespace") or ""
         self.warnings.append(item)
         self._events_by_object[Ref(kind, namespace, str(involved.get("name")))].append(item)
@@ -127,11 +127,11 @@ class Snapshot(Objects):
     def events(self, ref: Ref, *reasons: str) -> Sequence[JsonObject]:
         """Return an object's warning Events, latest first, optionally filtered by reason."""
         # An earlier object of this name has another UID. The kubelet gives a node's name as its UID.
-        uid = part(self.get(ref), "metadata").get("uid")
+        uid = get_mapping(self.get(ref), "metadata").get("uid")
         matching_events = (
             event
             for event in self._events_by_object.get(ref, ())
-            if (not uid or part(event, "involvedObject").get("uid") in {None, "", uid, ref.name})
+            if (not uid or get_mapping(event, "involvedObject").get("uid") in {None, "", uid, ref.name})
             and (not reasons or event.get("reason") in reasons)
         )
         return sorted(matching_events, key=last_seen)[::-1]

@@ -41,7 +41,7 @@ from clusterspec.inventory.services import (
     Vault,
     Vps,
 )
-from clusterspec.inventory.write import as_existing, with_roots, write
+from clusterspec.inventory.write import as_existing_cluster, with_acme_roots, write
 
 __all__ = [
     "CONTROLPLANE",
@@ -87,8 +87,8 @@ __all__ = [
     "Vips",
     "Vps",
     "Waiting",
-    "as_existing",
+    "as_existing_cluster",
     "load",
-    "with_roots",
+    "with_acme_roots",
     "write",
 ]

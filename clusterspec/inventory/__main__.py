@@ -25,13 +25,13 @@ def main(arguments: list[str] | None = None) -> int:
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
     discover = commands.add_parser("discover", help="draft an inventory from a running cluster")
     discover.set_defaults(command=_discover)
-    parsing.add(discover, "--kubeconfig")
-    parsing.add(discover, "--context")
+    parsing.add_shared_option(discover, "--kubeconfig")
+    parsing.add_shared_option(discover, "--context")
     init.add_sources(discover)
     discover.add_argument(
         "--output",
         dest="file",
-        type=parsing.path,
+        type=parsing.parse_path,
         metavar="FILE",
         help="write the draft inventory to this new file (default: print it)",
     )
@@ -40,10 +40,10 @@ def main(arguments: list[str] | None = None) -> int:
     rights = commands.add_parser(
         "rights", help="print a ServiceAccount with the minimal RBAC roles for a profile"
     )
-    rights.add_argument("--profile", choices=report.ROLES, default=report.ROLES[0])
+    rights.add_argument("--profile", choices=report.RBAC_PROFILES, default=report.RBAC_PROFILES[0])
     rights.set_defaults(command=report.generate_rbac, run=None, from_run=False, save=False)
     for subparser in (check, rights):
-        subparser.add_argument("inventory", type=parsing.path, metavar="FILE")
+        subparser.add_argument("inventory", type=parsing.parse_path, metavar="FILE")
     args = parser.parse_args(arguments)
     status = run_handler(args.command, args)
     return 2 if status in {Status.REFUSED, Status.USAGE} else status

@@ -28,7 +28,7 @@ from clusterspec.inventory.cluster import (
     has_conventions,
 )
 from clusterspec.inventory.mistake import Check, Mistake
-from clusterspec.inventory.nightly import LONGEST_WINDOW, UNNAMED, Nightly
+from clusterspec.inventory.nightly import MAX_MAINTENANCE_WINDOW, UNNAMED, Nightly
 from clusterspec.inventory.services import Credential, Dns, Service
 from clusterspec.probes.waiting import Timeouts
 
@@ -38,7 +38,7 @@ LAB_MACHINES = ("gateway", "internet", "parent", "vps", "workstation")
 CONNECTION_KEYS = ("namespace", "nameservers", "whole", "host", "user", "identity_file")
 """The connection keys of a vantage point. Each kind accepts only some of them."""
 
-TIMEOUT_NAMES = tuple(timeouts.DEFAULTS)
+TIMEOUT_NAMES = tuple(timeouts.DEFAULT_TIMEOUTS)
 """The names in [timeouts] that the specification uses."""
 
 _VARIABLE = re.compile(r"[A-Z_][A-Z0-9_]*")
@@ -310,8 +310,8 @@ def _check_nightly(
                 f"file, environment or command, for the credential that nightly.{key} names",
             )
     for number, window in enumerate(nightly.maintenance):
-        if window.end <= window.start or window.end - window.start > LONGEST_WINDOW:
-            allowed = f"a time after start, and at most {LONGEST_WINDOW.days} days later"
+        if window.end <= window.start or window.end - window.start > MAX_MAINTENANCE_WINDOW:
+            allowed = f"a time after start, and at most {MAX_MAINTENANCE_WINDOW.days} days later"
             yield Mistake(f"nightly.maintenance[{number}].end", window.end.isoformat(), allowed)
     if nightly.plant_faults and cluster.provider != "lab" and cluster.identity is None:
         yield Mistake(

@@ -16,7 +16,7 @@ from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.services import Credential, Identity, RelyingParty, Service
 from clusterspec.inventory.signin import TEST_ACCOUNT, SignIn, provider_of
 
-LONGEST_CODE = 600.0
+MAX_AUTH_CODE_SECONDS = 600.0
 """The maximum lifetime of an authorization code in seconds (RFC 6749, 4.1.2)."""
 
 
@@ -30,11 +30,11 @@ def _check_provider(identity: Identity | None, services: Mapping[str, Service]) 
         yield Mistake(
             "identity.issuer", f'"{identity.issuer}"', f"an address of services.identity, {service.host}"
         )
-    if identity.code_lifetime > LONGEST_CODE:
+    if identity.code_lifetime > MAX_AUTH_CODE_SECONDS:
         yield Mistake(
             "identity.code_lifetime",
             f"{identity.code_lifetime:g} s",
-            f"at most {LONGEST_CODE:g} s (RFC 6749, section 4.1.2)",
+            f"at most {MAX_AUTH_CODE_SECONDS:g} s (RFC 6749, section 4.1.2)",
         )
 
 

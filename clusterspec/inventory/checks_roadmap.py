@@ -10,7 +10,7 @@ from clusterspec.inventory.mistake import Check, Mistake
 
 
 def _check_roadmap_file(cluster: Cluster) -> Iterator[Mistake]:
-    if cluster.roadmap is None or cluster.roadmap == roadmap.SHIPPED:
+    if cluster.roadmap is None or cluster.roadmap == roadmap.BUILTIN_ROADMAP:
         return
     try:
         roadmap.read(cluster.roadmap)

@@ -77,7 +77,7 @@ class Cluster(Table):
     days_left: kinds.Count = 21
     """the minimum remaining validity, in days, of the certificates of the API, the kubelets, etcd and webhooks, and of
     tokens and keys; also the period in which no storage may fill up"""
-    idle_workloads: tuple[kinds.Namespaced, ...] = ()
+    idle_workloads: tuple[kinds.NamespacedName, ...] = ()
     """the Deployments and StatefulSets that are scaled to 0 on purpose"""
     context: kinds.Text | None = None
     """the kubeconfig context; default: the current context when the run starts. Without `kubeconfig`, the context is

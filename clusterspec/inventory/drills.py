@@ -25,9 +25,9 @@ class Drills(Table):
     """an image with BusyBox, used to read the files that Velero restores"""
     per_night: kinds.Count = 1
     """the number of restore tests per nightly run, in rotation; failed tests are repeated in addition"""
-    gitea: kinds.Namespaced | None = None
+    gitea: kinds.NamespacedName | None = None
     """Gitea's PVC, if it is backed up; the platform restore test then includes it"""
-    powerdns: kinds.Namespaced | None = None
+    powerdns: kinds.NamespacedName | None = None
     """the PVC of the PowerDNS database, if it is backed up; the platform restore test then includes it"""
-    identity_provider: kinds.Namespaced | None = None
+    identity_provider: kinds.NamespacedName | None = None
     """the PVC of Keycloak's embedded database, if it is backed up; the platform restore test then includes it"""

@@ -10,7 +10,7 @@ from clusterspec.inventory.problem import UserError
 
 _SECRET = re.compile(r"pass(word|wd|phrase)|token|secret|private_?key|api_?key", re.IGNORECASE)
 _PRIVATE_SECTION = "credentials"
-HAS_NO = "the inventory has no "
+MISSING_KEY_PREFIX = "the inventory has no "
 """The prefix of every message about an omitted section or key."""
 _MAX_VALUE_LENGTH = 60
 _MAX_PRINTED_NUMBER = 10**18
@@ -58,7 +58,7 @@ class LeftOut(LookupError):
     """Raised on access to a part that the inventory omits, such as "[dns]" or "second worker"."""
 
     def __init__(self, what: str) -> None:
-        super().__init__(f"{HAS_NO}{what}")
+        super().__init__(f"{MISSING_KEY_PREFIX}{what}")
 
 
 def looks_secret(key: str) -> bool:

@@ -5,7 +5,14 @@ from __future__ import annotations
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.cluster import Cluster
 
-KEYS = ("optional_nodes", "idle_workloads", "operators", "disabled_rules", "promised_backups", "ca_file")
+HEALTH_SETTING_KEYS = (
+    "optional_nodes",
+    "idle_workloads",
+    "operators",
+    "disabled_rules",
+    "promised_backups",
+    "ca_file",
+)
 """The keys that `clusterspec check` reads from an inventory."""
 
 

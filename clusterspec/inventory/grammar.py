@@ -17,7 +17,7 @@ from pydantic.fields import FieldInfo
 from clusterspec.inventory.cluster import Table
 from clusterspec.inventory.model import Inventory
 
-Place = tuple[int | str, ...]
+KeyPath = tuple[int | str, ...]
 """The path to a value in a document: keys and list indices."""
 
 REQUIRED = dataclasses.MISSING
@@ -31,13 +31,13 @@ class Key(NamedTuple):
 
 
 @functools.cache
-def adapter(hint: Any) -> TypeAdapter[Any]:
+def get_type_adapter(hint: Any) -> TypeAdapter[Any]:
     """Return the pydantic adapter that validates and serializes a type."""
     return TypeAdapter(hint)
 
 
 @functools.cache
-def keys(table: type[Any]) -> dict[str, Key]:
+def get_table_keys(table: type[Any]) -> dict[str, Key]:
     """Return the keys of a table, in the order of their declaration."""
     hints = get_type_hints(table, include_extras=True)
     return {
@@ -71,33 +71,33 @@ def is_named(hint: Any) -> bool:
     return get_origin(unwrap_type(hint)) is collections.abc.Mapping
 
 
-def hint_at(place: Place) -> Any:
+def get_type_at(place: KeyPath) -> Any:
     """The type of the value at a path of a document."""
     hint: Any = Inventory
     for step in place:
         bare_type = unwrap_type(hint)
         hint = (
-            keys(bare_type)[str(step)].hint
+            get_table_keys(bare_type)[str(step)].hint
             if is_table(bare_type)
             else get_args(bare_type)[-is_named(bare_type)]
         )
     return hint
 
 
-def names_at(place: Place) -> list[str]:
+def list_keys_at(place: KeyPath) -> list[str]:
     """Return the allowed keys of the table at a path."""
-    bare_type = unwrap_type(hint_at(place))
-    return list(get_args(get_args(bare_type)[0])) if is_named(bare_type) else list(keys(bare_type))
+    bare_type = unwrap_type(get_type_at(place))
+    return list(get_args(get_args(bare_type)[0])) if is_named(bare_type) else list(get_table_keys(bare_type))
 
 
-def find_enclosing_item(place: Place) -> Place:
+def find_enclosing_item(place: KeyPath) -> KeyPath:
     """Return the path of the nearest enclosing list item, named table or section."""
     item_path_lengths = [number for number in range(1, len(place) + 1) if _is_collection(place[: number - 1])]
     return place[: max(item_path_lengths, default=1)]
 
 
-def _is_collection(place: Place) -> bool:
-    hint = hint_at(place)
+def _is_collection(place: KeyPath) -> bool:
+    hint = get_type_at(place)
     return is_list(hint) or is_named(hint)
 
 
@@ -117,5 +117,5 @@ def describe(hint: Any) -> str:
         return " or ".join(f'"{word}"' for word in get_args(bare_type))
     if is_list(bare_type):
         return f"a list, each item {describe(get_args(bare_type)[0])}"
-    names = get_args(get_args(bare_type)[0]) if is_named(bare_type) else keys(bare_type)
+    names = get_args(get_args(bare_type)[0]) if is_named(bare_type) else get_table_keys(bare_type)
     return f"a table with {', '.join(names)}" if names else "a table"

@@ -232,7 +232,9 @@ Domain = Annotated[
 _USER_HELP = 'the name of a user, for example "first.last"'
 User = Annotated[str, Field(strict=True, pattern=r"^[A-Za-z0-9_][A-Za-z0-9._-]*$", description=_USER_HELP)]
 _NAMESPACED_HELP = 'a namespace and a name in it, for example "kube-system/etcd-snapshot"'
-Namespaced = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}/{_LABEL}$", description=_NAMESPACED_HELP)]
+NamespacedName = Annotated[
+    str, Field(strict=True, pattern=f"^{_LABEL}/{_LABEL}$", description=_NAMESPACED_HELP)
+]
 _URL_PATH_HELP = 'a path that begins with "/", without a query'
 UrlPath = Annotated[str, Field(strict=True, pattern=r"^/[^\s?#]*$", description=_URL_PATH_HELP)]
 _VERSION = r"^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$"

@@ -13,18 +13,18 @@ from clusterspec import userfiles
 from clusterspec.inventory import checks, expectations, spellings
 from clusterspec.inventory.cluster import Accepted
 from clusterspec.inventory.errors import InventoryError, InventoryErrors
-from clusterspec.inventory.grammar import keys
+from clusterspec.inventory.grammar import get_table_keys
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.nightly import UNNAMED
 from clusterspec.inventory.read import MAX_ERRORS, UNKNOWN_KEY, find_key_errors, read
-from clusterspec.state.formats import KEY, Format
-from clusterspec.text import clean, join_with_and
+from clusterspec.state.formats import VERSION_KEY, Format
+from clusterspec.text import join_with_and, sanitize_text
 
 FORMAT = Format("inventory")
 _ALLOWED = "an inventory: a TOML file in UTF-8"
-_CHECK_KEYS = {"accepted": "accepted", **{key: f"cluster.{key}" for key in expectations.KEYS}}
+_CHECK_KEYS = {"accepted": "accepted", **{key: f"cluster.{key}" for key in expectations.HEALTH_SETTING_KEYS}}
 """The keys that `clusterspec check` reads, with their full paths."""
 _EXPECTED_IS_IGNORED = (
     "[expected] is ignored, because the pins file lists the expected results: delete the table, and run "
@@ -35,7 +35,7 @@ _EXPECTED_IS_IGNORED = (
 @functools.cache
 def _print_note(note: str) -> None:
     """Print a note once, however often the file is read."""
-    sys.stderr.write(f"note: {clean(note)}\n")
+    sys.stderr.write(f"note: {sanitize_text(note)}\n")
 
 
 def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] = _print_note) -> Inventory:
@@ -60,7 +60,7 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
 def validate_document(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
     """Validate a parsed document as if it were stored at `path`. Raises InventoryErrors."""
     _refuse_newer(document, path)
-    fields, duplicates = spellings.as_fields(FORMAT.add_version(_add_default_name(document)))
+    fields, duplicates = spellings.normalize_section_names(FORMAT.add_version(_add_default_name(document)))
     sections, mistakes = read(fields, Origin(path.absolute().parent, destroyed))
     mistakes += [*duplicates, *checks.run(sections, mistakes)]
     if mistakes:
@@ -80,27 +80,33 @@ def _add_default_name(document: dict[str, object]) -> dict[str, object]:
 def describes_cluster(path: Path) -> bool:
     """Return whether a file has more than settings for checks and nightly runs. Raises InventoryErrors."""
     document = _read_toml(path)
-    sections = keys(Inventory).keys() - {KEY, "cluster", "accepted", "nightly", "credentials"}
+    sections = get_table_keys(Inventory).keys() - {
+        VERSION_KEY,
+        "cluster",
+        "accepted",
+        "nightly",
+        "credentials",
+    }
     return bool(sections & document.keys() or _get_table(document, "cluster").keys() - _CHECK_KEYS.keys())
 
 
 def _refuse_newer(document: dict[str, object], path: Path) -> None:
-    version = document.get(KEY)
+    version = document.get(VERSION_KEY)
     if type(version) is int and FORMAT.version < version < sys.maxsize:
         # Report only the version: errors about the newer format's keys would hide the cause.
         allowed = f"{FORMAT.version}; a newer inventory needs a newer clusterspec"
-        raise InventoryErrors([InventoryError(str(path), KEY, str(version), allowed)])
+        raise InventoryErrors([InventoryError(str(path), VERSION_KEY, str(version), allowed)])
 
 
 def _build_errors(mistakes: list[Mistake], document: dict[str, object], path: Path) -> InventoryErrors:
-    order = list(keys(Inventory))
+    order = list(get_table_keys(Inventory))
     mistakes = sorted(
         mistakes, key=lambda mistake: order.index(mistake.section) if mistake.section in order else -1
     )
     if len(mistakes) > MAX_ERRORS:
         mistakes[MAX_ERRORS:] = [Mistake("", f"more than these {MAX_ERRORS} errors", "an inventory")]
     return InventoryErrors(
-        InventoryError(str(path), *spellings.as_written(mistake, document)) for mistake in mistakes
+        InventoryError(str(path), *spellings.restore_section_name(mistake, document)) for mistake in mistakes
     )
 
 
@@ -120,12 +126,12 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
     _refuse_newer(document, path)
     cluster_table = _get_table(document, "cluster")
     mistakes = find_key_errors(
-        spellings.as_fields(document)[0], Origin(path.absolute().parent, destroyed=True)
+        spellings.normalize_section_names(document)[0], Origin(path.absolute().parent, destroyed=True)
     )
     # The timeout tables accept any key, so a misplaced ca_file would otherwise go unnoticed there.
     mistakes += [
         Mistake(f"{table}.ca_file", f'{UNKNOWN_KEY} (did you mean "cluster.ca_file"?)', "a timeout")
-        for table in (spellings.TIMEOUTS, spellings.FIELD)
+        for table in (spellings.TIMEOUTS, spellings.LEGACY_TIMEOUTS)
         if "ca_file" in _get_table(document, table)
     ]
     # A partial inventory may be shared with another program, such as Ansible's inventory.toml.
@@ -141,7 +147,9 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
     if foreign:
         note(f"{path}: ignoring unknown keys: {join_with_and([mistake.key for mistake in foreign])}")
     _warn_about_extra(document, path, note)
-    check_settings = {key: cluster_table[key] for key in expectations.KEYS if key in cluster_table}
+    check_settings = {
+        key: cluster_table[key] for key in expectations.HEALTH_SETTING_KEYS if key in cluster_table
+    }
     return validate_document({"cluster": check_settings, "accepted": document.get("accepted", [])}, path)
 
 
@@ -165,7 +173,7 @@ def _get_table(document: dict[str, object], name: str) -> dict[str, object]:
 def _read_toml(path: Path) -> dict[str, object]:
     allowed = _ALLOWED
     try:
-        return userfiles.toml(path)
+        return userfiles.read_toml(path)
     except userfiles.Unreadable as error:
         description = str(error)
     except IsADirectoryError:

@@ -1,8 +1,8 @@
 """Builds "did you mean" suggestions for an unknown key in an inventory file.
 
 A suggestion is a similar key in the same TOML table, or a key of another table. A `place` is the path to the unknown
-key, such as `("cluster", "domain_name")`. The section that users write as `TIMEOUTS` has the name `FIELD` in the data
-model.
+key, such as `("cluster", "domain_name")`. The section that users write as `TIMEOUTS` has the name `LEGACY_TIMEOUTS`
+in the data model.
 """
 
 from __future__ import annotations
@@ -12,9 +12,17 @@ from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
 from typing import Any, cast, get_args
 
-from clusterspec.inventory.grammar import Place, is_list, is_named, is_table, keys, names_at, unwrap_type
+from clusterspec.inventory.grammar import (
+    KeyPath,
+    get_table_keys,
+    is_list,
+    is_named,
+    is_table,
+    list_keys_at,
+    unwrap_type,
+)
 from clusterspec.inventory.model import Inventory
-from clusterspec.inventory.spellings import FIELD, TIMEOUTS
+from clusterspec.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
 
 _MAX_KEY_LENGTH = 100
 _VERY_SIMILAR = 0.8
@@ -23,13 +31,13 @@ _MAX_SUGGESTIONS = 3
 _OTHER_FILE_HINTS = {"operator": "it belongs in a separate file, listed in cluster.operators"}
 
 
-def suggest_similar_key(place: Place, cutoff: float = 0.6) -> list[str]:
+def suggest_similar_key(place: KeyPath, cutoff: float = 0.6) -> list[str]:
     """Return the most similar key of the same table, if there is one."""
-    allowed = names_at(place[:-1])
+    allowed = list_keys_at(place[:-1])
     return _find_closest(str(place[-1]), allowed if place[1:] else [*allowed, TIMEOUTS], cutoff)
 
 
-def suggest_other_table(place: Place, value: object) -> str:
+def suggest_other_table(place: KeyPath, value: object) -> str:
     """Suggest another table for a key; return "" if none fits or a typo is more likely."""
     name = str(place[-1])
     if name in _OTHER_FILE_HINTS and isinstance(value, list) and _keys_of(cast("object", value)):
@@ -66,7 +74,9 @@ def _find_tables_by_keys(value: object) -> list[str]:
     """Return the paths of the schema tables that have exactly the same keys as `value`."""
     value_keys = _keys_of(value)
     return [
-        path for path, table in _walk_tables(Inventory) if value_keys and value_keys == keys(table).keys()
+        path
+        for path, table in _walk_tables(Inventory)
+        if value_keys and value_keys == get_table_keys(table).keys()
     ]
 
 
@@ -75,8 +85,8 @@ def _index_key_paths() -> dict[str, list[str]]:
     """Map each key name to the dotted paths at which the inventory allows it."""
     paths: dict[str, list[str]] = {}
     for path, table in _walk_tables(Inventory):
-        for name in keys(table):
-            toml_name = TIMEOUTS if (path, name) == ("", FIELD) else name
+        for name in get_table_keys(table):
+            toml_name = TIMEOUTS if (path, name) == ("", LEGACY_TIMEOUTS) else name
             paths.setdefault(toml_name, []).append(f"{path}.{toml_name}".lstrip("."))
     return paths
 
@@ -85,9 +95,9 @@ def _walk_tables(hint: Any, path: str = "") -> Iterator[tuple[str, type[Any]]]:
     kind = unwrap_type(hint)
     if is_table(kind):
         yield path, kind
-        for name, key in keys(kind).items():
+        for name, key in get_table_keys(kind).items():
             yield from _walk_tables(key.hint, f"{path}.{name}".lstrip("."))
     elif is_list(kind):
         yield from _walk_tables(get_args(kind)[0], path)
     elif is_named(kind):
-        yield from _walk_tables(get_args(kind)[1], f"{TIMEOUTS if path == FIELD else path}.NAME")
+        yield from _walk_tables(get_args(kind)[1], f"{TIMEOUTS if path == LEGACY_TIMEOUTS else path}.NAME")

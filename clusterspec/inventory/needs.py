@@ -51,13 +51,20 @@ from typing import Any, cast, get_args
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.support import get_unsupported_reason as application_lacks
-from clusterspec.inventory.errors import HAS_NO, LeftOut
-from clusterspec.inventory.grammar import is_list, is_named, is_table, keys, names_at, unwrap_type
+from clusterspec.inventory.errors import MISSING_KEY_PREFIX, LeftOut
+from clusterspec.inventory.grammar import (
+    get_table_keys,
+    is_list,
+    is_named,
+    is_table,
+    list_keys_at,
+    unwrap_type,
+)
 from clusterspec.inventory.model import Inventory
-from clusterspec.inventory.reach import PLACES
+from clusterspec.inventory.reach import ENDPOINT_DESCRIPTIONS
 from clusterspec.inventory.services import ASSUMED_BACKUPS
 
-TAG = "needs:"
+TAG_PREFIX = "needs:"
 CONVENTIONS = "conventions"
 """``@needs:conventions``: the scenario applies only to the reference platform."""
 PROGRAM = "program"
@@ -87,7 +94,7 @@ _IMPLIED_NEEDS: Mapping[str, tuple[str, ...]] = {
 _BROWSER = "browser"
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
-Test = Callable[[Inventory], object]
+InventoryPredicate = Callable[[Inventory], object]
 """A function that raises ``LeftOut`` or ``_Lacks`` if the inventory does not meet a need."""
 
 
@@ -109,8 +116,8 @@ def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tu
 
     """
     values = row or {}
-    expanded_tags = [f"{TAG}{PROGRAM}=chromium" if tag == _BROWSER else tag for tag in tags]
-    templates = (tag.removeprefix(TAG) for tag in expanded_tags if tag.startswith(TAG))
+    expanded_tags = [f"{TAG_PREFIX}{PROGRAM}=chromium" if tag == _BROWSER else tag for tag in tags]
+    templates = (tag.removeprefix(TAG_PREFIX) for tag in expanded_tags if tag.startswith(TAG_PREFIX))
     needs = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), need) for need in templates}
     for need in sorted(needs):
         _build_test(need)
@@ -154,11 +161,13 @@ def explain_missing_capability(capabilities: Collection[str], required: Iterable
 def count_reasons(reasons: Iterable[str]) -> list[tuple[str, int]]:
     """Count the reasons for unsupported scenarios, merging all omitted keys into one reason."""
     counts = Counter(reasons)
-    left_out = [reason for reason, _ in counts.most_common() if reason.startswith(HAS_NO)]
+    left_out = [reason for reason, _ in counts.most_common() if reason.startswith(MISSING_KEY_PREFIX)]
     if len(left_out) > 1:
-        names = [reason.removeprefix(HAS_NO).removesuffix(".") for reason in left_out]
+        names = [reason.removeprefix(MISSING_KEY_PREFIX).removesuffix(".") for reason in left_out]
         more = f" and {len(names) - _MAX_LISTED_KEYS} more" if names[_MAX_LISTED_KEYS:] else ""
-        counts[f"{HAS_NO}{', '.join(names[:_MAX_LISTED_KEYS])}{more}."] = sum(map(counts.pop, left_out))
+        counts[f"{MISSING_KEY_PREFIX}{', '.join(names[:_MAX_LISTED_KEYS])}{more}."] = sum(
+            map(counts.pop, left_out)
+        )
     return counts.most_common()
 
 
@@ -167,21 +176,23 @@ def _get_sort_key(need: str) -> tuple[int, int, str]:
     name, equals, _ = need.partition("=")
     if need == CONVENTIONS:
         return -1, 0, need
-    if equals and WITH_VALUE[name].values is APPLICATIONS:
-        return 0, list(WITH_VALUE).index(name), need
-    return 2 if equals or name in NAMED else 1, need.count("."), need
+    if equals and PREREQUISITES_WITH_VALUE[name].values is APPLICATIONS:
+        return 0, list(PREREQUISITES_WITH_VALUE).index(name), need
+    return 2 if equals or name in NAMED_PREREQUISITES else 1, need.count("."), need
 
 
 @cache
-def _build_test(need: str) -> Test:
+def _build_test(need: str) -> InventoryPredicate:
     name, equals, value = need.partition("=")
-    if name in WITH_VALUE:
-        kind = WITH_VALUE[name]
+    if name in PREREQUISITES_WITH_VALUE:
+        kind = PREREQUISITES_WITH_VALUE[name]
         if not kind.accepts(value):
-            raise UnknownNeed(f"the tag @{TAG}{need} is not known; {name}= is followed by {kind.allowed}")
+            raise UnknownNeed(
+                f"the tag @{TAG_PREFIX}{need} is not known; {name}= is followed by {kind.allowed}"
+            )
         return partial(kind.test, value)
-    if not equals and name in NAMED:
-        return NAMED[name]
+    if not equals and name in NAMED_PREREQUISITES:
+        return NAMED_PREREQUISITES[name]
     key_path = tuple(need.split("."))
     _validate_key_path(need, key_path)
     return partial(_require_key, key_path)
@@ -193,23 +204,29 @@ def _validate_key_path(need: str, key_path: tuple[str, ...]) -> None:
     for depth, name in enumerate(key_path):
         if type_hint is Any:  # below [extra]
             return
-        allowed_names = names_at(key_path[:depth]) if is_table(type_hint) or is_named(type_hint) else []
+        allowed_names = list_keys_at(key_path[:depth]) if is_table(type_hint) or is_named(type_hint) else []
         is_free_name = is_named(type_hint) and not allowed_names and re.fullmatch(r"[\w-]+", name)
         if not is_free_name and name not in allowed_names:
-            allowed_names += [] if depth else [*NAMED, *(f"{prefix}=…" for prefix in WITH_VALUE)]
+            allowed_names += (
+                []
+                if depth
+                else [*NAMED_PREREQUISITES, *(f"{prefix}=…" for prefix in PREREQUISITES_WITH_VALUE)]
+            )
             matches = difflib.get_close_matches(name, allowed_names, n=1)
-            suggestion = f"did you mean @{TAG}{'.'.join((*key_path[:depth], *matches))}?" if matches else ""
+            suggestion = (
+                f"did you mean @{TAG_PREFIX}{'.'.join((*key_path[:depth], *matches))}?" if matches else ""
+            )
             parent = ".".join(key_path[:depth])
             choices = (
-                f"{parent or f'@{TAG}'} is followed by one of {', '.join(allowed_names)}"
+                f"{parent or f'@{TAG_PREFIX}'} is followed by one of {', '.join(allowed_names)}"
                 if allowed_names
                 else ""
             )
             raise UnknownNeed(
-                f"the tag @{TAG}{need} is not known; {suggestion or choices or f'{parent} has no such key'}"
+                f"the tag @{TAG_PREFIX}{need} is not known; {suggestion or choices or f'{parent} has no such key'}"
             )
         type_hint = (
-            keys(unwrap_type(type_hint))[name].hint
+            get_table_keys(unwrap_type(type_hint))[name].hint
             if is_table(type_hint)
             else get_args(unwrap_type(type_hint))[1]
         )
@@ -225,7 +242,7 @@ def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
         elif is_named(type_hint):
             value, type_hint = value.get(name), get_args(unwrap_type(type_hint))[1]
         else:
-            value, type_hint = getattr(value, name), keys(unwrap_type(type_hint))[name].hint
+            value, type_hint = getattr(value, name), get_table_keys(unwrap_type(type_hint))[name].hint
         if value is False:
             raise _Lacks(_DISABLED_REASONS.get(path, f"{path} is false in the inventory"))
         if _is_empty(value, type_hint) and not (is_named(type_hint) and key_path[depth:]):
@@ -234,7 +251,7 @@ def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
 
 def _is_empty(value: Any, type_hint: Any) -> bool:
     if value is not None and is_table(type_hint):
-        return all(getattr(value, name) is None for name in keys(unwrap_type(type_hint)))
+        return all(getattr(value, name) is None for name in get_table_keys(unwrap_type(type_hint)))
     return value in (None, (), {})
 
 
@@ -284,7 +301,9 @@ def _require_test_account(inventory: Inventory) -> None:
         inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"]
     )
     if unmet_reason and explain_first_unmet(inventory, ["sign_in.account"]):
-        raise LeftOut(f"sign_in.account (nor {unmet_reason.removeprefix(HAS_NO)} to create a user)")
+        raise LeftOut(
+            f"sign_in.account (nor {unmet_reason.removeprefix(MISSING_KEY_PREFIX)} to create a user)"
+        )
 
 
 def _require_redundancy(inventory: Inventory) -> None:
@@ -308,7 +327,7 @@ def _require_worker_per_replica(inventory: Inventory) -> None:
     _require_all(inventory, "ingress", f"workers={inventory.ingress.replicas if inventory.ingress else 1}")
 
 
-NAMED: Mapping[str, Test] = {
+NAMED_PREREQUISITES: Mapping[str, InventoryPredicate] = {
     "backups": _require_backups,
     CONVENTIONS: _require_conventions,
     "etcd": _require_etcd,
@@ -381,7 +400,9 @@ def _has_private_roots(inventory: Inventory) -> bool:
 def _require_reachable(name: str, inventory: Inventory) -> None:
     for endpoint in inventory.out_of_reach.places:
         if endpoint == name:
-            raise _Lacks(f"the workstation does not reach {PLACES[endpoint]} (out_of_reach.places)")
+            raise _Lacks(
+                f"the workstation does not reach {ENDPOINT_DESCRIPTIONS[endpoint]} (out_of_reach.places)"
+            )
 
 
 def _require_udp(vantage_name: str, inventory: Inventory) -> None:
@@ -395,7 +416,7 @@ def _require_absent(section: str, inventory: Inventory) -> None:
         raise _Lacks(f"the inventory has [{section}], and this scenario applies only without that section")
 
 
-WITH_VALUE: Mapping[str, WithValue] = {
+PREREQUISITES_WITH_VALUE: Mapping[str, WithValue] = {
     "admin-group": WithValue(partial(_require_application, admin_group=True), APPLICATIONS),
     "application": WithValue(_require_application, APPLICATIONS),
     "client-secret": WithValue(partial(_require_application, client=True), APPLICATIONS),
@@ -407,7 +428,7 @@ WITH_VALUE: Mapping[str, WithValue] = {
     "udp": WithValue(_require_udp, tuple(_VANTAGE_LABELS)),
     "without": WithValue(_require_absent, ("traces",)),
     "pod-nodes": WithValue(lambda minimum, inventory: inventory.pod_nodes[int(minimum) - 1]),
-    "reach": WithValue(_require_reachable, PLACES),
+    "reach": WithValue(_require_reachable, ENDPOINT_DESCRIPTIONS),
     PROGRAM: WithValue(
         _require_program,
         ("chromium", "git", "ip", "kubectl", "talosctl", "tcpdump", "testssl", "zonemaster-cli"),

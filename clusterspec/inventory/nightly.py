@@ -12,12 +12,14 @@ from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
 _SLUG_DESCRIPTION = 'an owner and a repository, for example "ops/cluster"'
-Slug = Annotated[str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG_DESCRIPTION)]
+RepositorySlug = Annotated[
+    str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG_DESCRIPTION)
+]
 CHANNELS = ("heartbeat", "notifications", "issues", "metrics")
 """The keys that configure a reporting channel for nightly runs."""
 UNNAMED = "unnamed"
 """The placeholder cluster name if `cluster.name` is omitted, until the name is read from a kubeconfig."""
-LONGEST_WINDOW = timedelta(days=14)
+MAX_MAINTENANCE_WINDOW = timedelta(days=14)
 
 
 def _parse_timestamp(raw: object) -> datetime:
@@ -29,7 +31,7 @@ def _parse_timestamp(raw: object) -> datetime:
 
 
 _TIMESTAMP_DESCRIPTION = "a time with its offset from UTC, for example 2027-01-09T18:00:00+01:00"
-Moment = Annotated[datetime, BeforeValidator(_parse_timestamp), Field(description=_TIMESTAMP_DESCRIPTION)]
+Timestamp = Annotated[datetime, BeforeValidator(_parse_timestamp), Field(description=_TIMESTAMP_DESCRIPTION)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +65,7 @@ class Issues(Table):
 
     url: kinds.Url
     """the address of Gitea, without `/api`"""
-    repository: Slug
+    repository: RepositorySlug
     """the repository"""
     credential: kinds.Text
     """the name under `[credentials]` of a token that may write issues there"""
@@ -89,9 +91,9 @@ class Bucket(Table):
 class Window(Table):
     """A maintenance window. Nightly runs that overlap it are recorded but send no notification."""
 
-    start: Moment
+    start: Timestamp
     """the start of the window"""
-    end: Moment
+    end: Timestamp
     """the end of the window: after `start`, and at most 14 days later"""
     reason: kinds.Text
     """the reason for the maintenance"""

@@ -11,7 +11,7 @@ from typing import Literal
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
-WEEK = 604800.0
+WEEK_SECONDS = 604800.0
 NODE_JOBS, WATCHDOG, NODE_DASHBOARDS = ("node-exporter", "kubelet"), "Watchdog", ("Node Exporter / Nodes",)
 """The default scrape jobs, always-firing alert and dashboards of kube-prometheus.
 
@@ -23,13 +23,13 @@ Their absence is a failure only if `cluster.conventions` enables the platform-sp
 class Metrics(Table):
     """Prometheus."""
 
-    service: kinds.Namespaced
+    service: kinds.NamespacedName
     """the Prometheus Service. The suite uses port forwarding, so no external address is needed"""
     port: kinds.Port = 9090
     """the port of that Service"""
     path: kinds.UrlPath = "/"
     """Prometheus' `--web.route-prefix`"""
-    retention: kinds.LongDuration = WEEK
+    retention: kinds.LongDuration = WEEK_SECONDS
     """the required retention of samples"""
     node_jobs: tuple[kinds.Text, ...] = NODE_JOBS
     """the scrape jobs that must have a target on every node; by default, whichever of the two default jobs exist, and
@@ -40,7 +40,7 @@ class Metrics(Table):
 class Alerts(Table):
     """Alertmanager, and what the suite may send through it."""
 
-    service: kinds.Namespaced
+    service: kinds.NamespacedName
     """the Alertmanager Service"""
     port: kinds.Port = 9093
     """the port of that Service"""
@@ -57,7 +57,7 @@ class Alerts(Table):
     inbox: kinds.WebUrl | None = None
     """a URL at which the workstation can read the webhook bodies sent to `test_receiver`, as JSON or JSON Lines.
     Without it, delivery is checked with Alertmanager's notification counter"""
-    longest_silence: kinds.LongDuration = WEEK
+    longest_silence: kinds.LongDuration = WEEK_SECONDS
     """the maximum duration of a silence; longer ones are reported as forgotten"""
 
 
@@ -67,15 +67,15 @@ class Logs(Table):
 
     kind: Literal["loki", "victorialogs"]
     """the product; the lab's is `"victorialogs"`"""
-    service: kinds.Namespaced
+    service: kinds.NamespacedName
     """the Service that answers queries"""
     port: kinds.Port = 3100
     """the port of that Service"""
-    collector: kinds.Namespaced | None = None
+    collector: kinds.NamespacedName | None = None
     """the log collector's DaemonSet; if set, the report can name its pod as a cause"""
     tenant: kinds.Text | None = None
     """Loki: the header `X-Scope-OrgID`; VictoriaLogs: `"ACCOUNT:PROJECT"`"""
-    retention: kinds.LongDuration = WEEK
+    retention: kinds.LongDuration = WEEK_SECONDS
     """the required retention of logs"""
     namespace_label: kinds.Text = "namespace"
     """the log label for the namespace"""
@@ -91,9 +91,9 @@ class Traces(Table):
 
     kind: Literal["jaeger", "tempo"]
     """the product"""
-    service: kinds.Namespaced
+    service: kinds.NamespacedName
     """the Service that answers queries"""
-    collector: kinds.Namespaced
+    collector: kinds.NamespacedName
     """the Service that accepts OTLP over HTTP"""
     port: kinds.Port = 16686
     """the port for queries"""
@@ -107,7 +107,7 @@ class Traces(Table):
 class Dashboards(Table):
     """Grafana. The suite signs in with the credential `grafana-admin`."""
 
-    service: kinds.Namespaced
+    service: kinds.NamespacedName
     """the Grafana Service"""
     port: kinds.Port = 80
     """the port of that Service"""

@@ -29,7 +29,7 @@ def ordinal(index: int) -> str:
     return f"{number}{ending}"
 
 
-def index(word: str) -> int:
+def parse_ordinal(word: str) -> int:
     """Return the index of an ordinal. Raises ValueError for any other word."""
     if word in _WORDS:
         return _WORDS.index(word)

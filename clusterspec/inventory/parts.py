@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from clusterspec.inventory.cluster import Node
 from clusterspec.inventory.errors import LeftOut
-from clusterspec.inventory.ordinals import index, ordinal
+from clusterspec.inventory.ordinals import ordinal, parse_ordinal
 
 V = TypeVar("V")
 
@@ -58,7 +58,7 @@ class Nodes(tuple[Node, ...]):
 
     def called(self, nth: str) -> Node:
         """Return the "first", "second", … or "last" node. Raises LeftOut, or ValueError for other words."""
-        return self[-1 if nth == "last" else index(nth)]
+        return self[-1 if nth == "last" else parse_ordinal(nth)]
 
     def exactly(self, number: int) -> None:
         """Raise LeftOut unless there are exactly `number` nodes."""

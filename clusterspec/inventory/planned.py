@@ -143,7 +143,7 @@ class Planned(Strict):
             return value
 
 
-def as_written(inventory: Inventory) -> Inventory:
+def to_plain_inventory(inventory: Inventory) -> Inventory:
     """Convert any view back to a plain inventory, in which omitted values are None."""
     values = _read_fields(inventory)
     tables = {

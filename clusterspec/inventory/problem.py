@@ -31,7 +31,7 @@ class Refusal(UserError):
 
 
 @contextlib.contextmanager
-def refusing_unreadable() -> Generator[None]:
+def reject_unreadable_files() -> Generator[None]:
     """Raise ``UserError`` if the block reads a stored file that is corrupt or from a newer release."""
     try:
         yield

@@ -1,6 +1,6 @@
 """The `[out_of_reach]` inventory table: endpoints and programs that are unavailable on the workstation.
 
-The workstation is the machine that runs clusterspec. A `Place` is the name of a network endpoint that scenarios
+The workstation is the machine that runs clusterspec. A `EndpointName` is the name of a network endpoint that scenarios
 connect to.
 """
 
@@ -12,7 +12,7 @@ from typing import Literal
 
 from clusterspec.inventory.cluster import Table
 
-Place = Literal[
+EndpointName = Literal[
     "api-servers",
     "api-vip",
     "etcd",
@@ -26,7 +26,7 @@ Place = Literal[
 ]
 Program = Literal["certutil", "chromium", "git", "kubectl", "talosctl"]
 
-PLACES: Mapping[Place, str] = {
+ENDPOINT_DESCRIPTIONS: Mapping[EndpointName, str] = {
     "api-servers": "the API server at port 6443 of every control-plane node",
     "api-vip": "the API server at port 6443 of its VIP",
     "etcd": "etcd at port 2379 of every control-plane node",
@@ -45,7 +45,7 @@ PLACES: Mapping[Place, str] = {
 class OutOfReach(Table):
     """Unavailable endpoints and programs, as detected by `init`. Scenarios that need one are *unsupported*."""
 
-    places: tuple[Place, ...] = ()
+    places: tuple[EndpointName, ...] = ()
     """the [endpoints](../docs/layers.md#out-of-reach) that the workstation does not reach"""
     programs: tuple[Program, ...] = ()
     """the programs that the workstation lacks, or cannot use for this cluster"""

@@ -2,7 +2,7 @@
 
 pydantic finds all errors at once. The invalid parts are then removed and the rest is read again, so that the
 cross-section checks (`checks.py`) still run on every valid part.
-A `Place` is the path to a value in the document, such as `("nodes", 0, "name")`. A `Mistake` is one validation error:
+A `KeyPath` is the path to a value in the document, such as `("nodes", 0, "name")`. A `Mistake` is one validation error:
 the key, the actual value and the allowed values. The `Origin` is passed to the validators as their context.
 """
 
@@ -19,16 +19,16 @@ from clusterspec.inventory import misplaced
 from clusterspec.inventory.errors import format_value, looks_secret
 from clusterspec.inventory.grammar import (
     REQUIRED,
-    Place,
-    adapter,
+    KeyPath,
     describe,
     find_enclosing_item,
-    hint_at,
+    get_table_keys,
+    get_type_adapter,
+    get_type_at,
     is_list,
     is_named,
     is_table,
-    keys,
-    names_at,
+    list_keys_at,
     unwrap_type,
 )
 from clusterspec.inventory.kinds import Origin
@@ -49,11 +49,11 @@ _CONTAINER_TYPE_ERRORS = frozenset({"dataclass_type", "dict_type", "tuple_type"}
 def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], list[Mistake]]:
     """Return every section that is at least partly valid, and all errors."""
     try:
-        inventory = adapter(Inventory).validate_python(document, context=origin)
+        inventory = get_type_adapter(Inventory).validate_python(document, context=origin)
     except ValidationError as error:
         details = error.errors(include_url=False)
     else:
-        return {name: getattr(inventory, name) for name in keys(Inventory)}, [
+        return {name: getattr(inventory, name) for name in get_table_keys(Inventory)}, [
             *_find_duplicate_names(document)
         ]
     if len(details) > MAX_ERRORS:
@@ -69,7 +69,7 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
 def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake]:
     """Return only the errors of keys that are misspelt or misplaced; values may be wrong or missing."""
     try:
-        adapter(Inventory).validate_python(document, context=origin)
+        get_type_adapter(Inventory).validate_python(document, context=origin)
     except ValidationError as error:
         details = [
             detail
@@ -84,10 +84,10 @@ def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake
 def _read_sections(document: Mapping[str, Any], origin: Origin) -> dict[str, Any]:
     """Read each section by itself, since others may be missing."""
     sections: dict[str, Any] = {}
-    for name, (hint, default) in keys(Inventory).items():
+    for name, (hint, default) in get_table_keys(Inventory).items():
         if name in document:
             with contextlib.suppress(ValidationError):  # already reported
-                sections[name] = adapter(hint).validate_python(document[name], context=origin)
+                sections[name] = get_type_adapter(hint).validate_python(document[name], context=origin)
         elif default is not REQUIRED:
             sections[name] = default
     return sections
@@ -95,10 +95,10 @@ def _read_sections(document: Mapping[str, Any], origin: Origin) -> dict[str, Any
 
 def _explain_errors(
     document: Mapping[str, Any], details: list[ErrorDetails]
-) -> tuple[set[Place], list[Mistake]]:
+) -> tuple[set[KeyPath], list[Mistake]]:
     """Return the paths of invalid values, and the errors."""
-    invalid_paths: set[Place] = set()
-    reported_paths: set[Place] = set()
+    invalid_paths: set[KeyPath] = set()
+    reported_paths: set[KeyPath] = set()
     mistakes: list[Mistake] = []
     for detail in sorted(
         details,
@@ -111,7 +111,7 @@ def _explain_errors(
             invalid_paths.add(find_enclosing_item(key_path))
             mistakes.append(_explain_invalid_value(document, detail))
             continue
-        name, allowed = str(key_path[-1]), names_at(key_path[:-1])
+        name, allowed = str(key_path[-1]), list_keys_at(key_path[:-1])
         hint = misplaced.suggest_other_table(key_path, _get_value(document, key_path))
         suggestions = [] if hint else misplaced.suggest_similar_key(key_path)
         is_secret = looks_secret(name) and isinstance(_get_value(document, key_path), str)
@@ -138,7 +138,11 @@ def _explain_errors(
 
 
 def _explain_invalid_value(document: Mapping[str, Any], detail: ErrorDetails) -> Mistake:
-    key, raw_value, type_hint = _format_key(document, detail["loc"]), detail["input"], hint_at(detail["loc"])
+    key, raw_value, type_hint = (
+        _format_key(document, detail["loc"]),
+        detail["input"],
+        get_type_at(detail["loc"]),
+    )
     context: Mapping[str, str] = detail.get("ctx", {}) if detail["type"] == "wrong" else {}
     if detail["type"] == "missing":
         return Mistake(key, "nothing", describe(type_hint))
@@ -187,14 +191,14 @@ def _get_table_name(table: object) -> str:
     return name if isinstance(name, str) else ""
 
 
-def _get_value(document: Mapping[str, Any], key_path: Place) -> Any:
+def _get_value(document: Mapping[str, Any], key_path: KeyPath) -> Any:
     value: Any = document
     for segment in key_path:
         value = value[segment]
     return value
 
 
-def _format_key(document: Mapping[str, Any], key_path: Place) -> str:
+def _format_key(document: Mapping[str, Any], key_path: KeyPath) -> str:
     """Format a key path. List items are identified by name if it is unique, otherwise by index."""
     key = ""
     for depth, segment in enumerate(key_path):
@@ -206,7 +210,7 @@ def _format_key(document: Mapping[str, Any], key_path: Place) -> str:
     return key
 
 
-def _remove_paths(value: Any, invalid_paths: set[Place], key_path: Place = ()) -> Any:
+def _remove_paths(value: Any, invalid_paths: set[KeyPath], key_path: KeyPath = ()) -> Any:
     if isinstance(value, dict):
         tables = cast("dict[str, Any]", value).items()
         return {

@@ -31,7 +31,7 @@ def _validate_relative_path(text: str) -> str:
 
 
 _RELATIVE_PATH_DESCRIPTION = 'a path below `rebuild.root`, without ".."'
-Inside = Annotated[
+PathBelowRoot = Annotated[
     kinds.Text, AfterValidator(_validate_relative_path), Field(description=_RELATIVE_PATH_DESCRIPTION)
 ]
 
@@ -42,7 +42,7 @@ class RebuildLayer(Table):
 
     name: kinds.Label
     """the layer's name in the timeline; unique"""
-    folder: Inside
+    folder: PathBelowRoot
     """the root module's directory"""
     lifecycle: Literal["persistent", "ephemeral"]
     """`"persistent"`: the layer is kept and only read; `"ephemeral"`: it is destroyed and rebuilt"""
@@ -122,7 +122,7 @@ class Rebuild(Table):
     """`true`: the scenario about a second bootstrap may run the procedure on the running cluster"""
     destroy: tuple[kinds.Text, ...] | None = None
     """instead of `layers`: the command that destroys the cluster, which runs in `root` and gets no input"""
-    states: tuple[Inside, ...] | None = None
+    states: tuple[PathBelowRoot, ...] | None = None
     """with `destroy`: the folders of the Terraform roots that the two commands use; default: all that have a backend"""
     outside: tuple[kinds.Text, ...] | None = None
     """with `destroy`: Terraform states, Git servers and backup stores that you know are outside the cluster, named as

@@ -1,4 +1,4 @@
-"""Generates the inventory reference: the key tables in `inventories/README.md`, and `schema.json`.
+"""Generates the inventory reference: the key tables in `inventories/README.md`, and `build_json_schema.json`.
 
 Both are derived from the inventory's dataclasses, each of which represents one TOML table. Run `make reference`.
 """
@@ -23,16 +23,16 @@ from clusterspec import paths
 from clusterspec.inventory.grammar import (
     REQUIRED,
     Key,
-    adapter,
     describe,
+    get_table_keys,
+    get_type_adapter,
     is_list,
     is_named,
     is_table,
-    keys,
     unwrap_type,
 )
 from clusterspec.inventory.model import Inventory
-from clusterspec.inventory.spellings import FIELD, TIMEOUTS
+from clusterspec.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
 
 FOLDER = paths.INVENTORIES
 _GENERATED_BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
@@ -46,34 +46,34 @@ def generate_files() -> dict[Path, str]:
 
     """
     readme = FOLDER / "README.md"
-    tables_by_name = {table.__name__: table for table in tables()}
+    tables_by_name = {table.__name__: table for table in iter_table_classes()}
     text = _GENERATED_BLOCK.sub(
         lambda block: f"{block[1]}{format_rows(tables_by_name[block[2]])}\n{block[3]}",
         readme.read_text(encoding="utf-8"),
     )
     return {
         readme: text,
-        FOLDER / "schema.json": f"{json.dumps(schema(), indent=1, ensure_ascii=False)}\n",
+        FOLDER / "schema.json": f"{json.dumps(build_json_schema(), indent=1, ensure_ascii=False)}\n",
     }
 
 
-def tables(hint: Any = Inventory) -> Iterator[type[Any]]:
+def iter_table_classes(hint: Any = Inventory) -> Iterator[type[Any]]:
     """Yield the dataclass of every TOML table within the type annotation `hint`, outermost first."""
     kind = unwrap_type(hint)
     if is_table(kind):
         yield kind
-        for key in keys(kind).values():
-            yield from tables(key.hint)
+        for key in get_table_keys(kind).values():
+            yield from iter_table_classes(key.hint)
     elif is_list(kind) or is_named(kind):
-        yield from tables(get_args(kind)[-is_named(kind)])
+        yield from iter_table_classes(get_args(kind)[-is_named(kind)])
 
 
 def format_rows(table: type[Any]) -> str:
     """The keys of a table as Markdown rows."""
     descriptions = read_field_docs(table)
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
-    for name, key in keys(table).items():
-        toml_name = TIMEOUTS if (table, name) == (Inventory, FIELD) else name
+    for name, key in get_table_keys(table).items():
+        toml_name = TIMEOUTS if (table, name) == (Inventory, LEGACY_TIMEOUTS) else name
         default_cell = (
             "●" if key.default is REQUIRED else f"`{default}`" if (default := _format_default(key)) else ""
         )
@@ -95,14 +95,14 @@ def read_field_docs(table: type[Any]) -> Mapping[str, str]:
     for field, next_statement in itertools.pairwise(lines):
         if isinstance(field, ast.AnnAssign) and isinstance(next_statement, ast.Expr):
             docstrings[ast.unparse(field.target)] = " ".join(ast.literal_eval(next_statement.value).split())
-    return {name: docstrings[name] for name in keys(table)}
+    return {name: docstrings[name] for name in get_table_keys(table)}
 
 
 def _format_default(key: Key) -> str:
     """Format a key's default value as TOML. Return "" if the default is empty or a table."""
     if key.default in ((), {}, None) or is_table(key.hint):
         return ""
-    return json.dumps(adapter(key.hint).dump_python(key.default, mode="json"))
+    return json.dumps(get_type_adapter(key.hint).dump_python(key.default, mode="json"))
 
 
 class _Schema(GenerateJsonSchema):
@@ -115,12 +115,12 @@ class _Schema(GenerateJsonSchema):
         return self.generate_inner(schema["schema"])
 
 
-def schema() -> dict[str, Any]:
+def build_json_schema() -> dict[str, Any]:
     """The JSON schema of an inventory, for editors. It does not contain the checks between sections."""
-    json_schema = adapter(Inventory).json_schema(schema_generator=_Schema)
-    for table in tables():
+    json_schema = get_type_adapter(Inventory).json_schema(schema_generator=_Schema)
+    for table in iter_table_classes():
         table_schema = json_schema if table is Inventory else json_schema["$defs"][table.__name__]
-        for name, key in keys(table).items():
+        for name, key in get_table_keys(table).items():
             default = (
                 f" Default: {_format_default(key)}."
                 if key.default is not REQUIRED and _format_default(key)
@@ -130,7 +130,7 @@ def schema() -> dict[str, Any]:
             description = f"{read_field_docs(table)[name]}.{allowed}{default}"
             table_schema["properties"][name].pop("title", None)
             table_schema["properties"][name]["description"] = description
-    json_schema["properties"][TIMEOUTS] = json_schema["properties"][FIELD]
+    json_schema["properties"][TIMEOUTS] = json_schema["properties"][LEGACY_TIMEOUTS]
     # The loader supplies the defaults of `schema` and `cluster.name`.
     del json_schema["required"], json_schema["$defs"]["Cluster"]["required"]
     return {"$schema": _Schema.schema_dialect, **json_schema}

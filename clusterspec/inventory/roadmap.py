@@ -16,10 +16,10 @@ from clusterspec import paths, userfiles
 from clusterspec.inventory.errors import format_value
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Roles
-from clusterspec.state.formats import KEY, Format, Unreadable
+from clusterspec.state.formats import VERSION_KEY, Format, Unreadable
 
 FORMAT = Format("roadmap")
-SHIPPED = "platform"
+BUILTIN_ROADMAP = "platform"
 """The name of the roadmap that comes with the specification."""
 MAX_LINES = 1000
 _SHIPPED_FILE = paths.FEATURES / "roadmap.toml"
@@ -59,16 +59,16 @@ class Invalid(ValueError):
         self.mistakes = mistakes
 
 
-def file_of(named: str | Path) -> Path:
-    """Return the roadmap file for a value of ``cluster.roadmap``, which is either `SHIPPED` or a path."""
-    return _SHIPPED_FILE if named == SHIPPED else Path(named)
+def resolve_roadmap_file(named: str | Path) -> Path:
+    """Return the roadmap file for a value of ``cluster.roadmap``, which is either `BUILTIN_ROADMAP` or a path."""
+    return _SHIPPED_FILE if named == BUILTIN_ROADMAP else Path(named)
 
 
 def read(named: str | Path) -> Roadmap:
     """Read a roadmap without expanding its scenario selectors. Raises Invalid with all errors."""
-    file = file_of(named)
+    file = resolve_roadmap_file(named)
     try:
-        document = FORMAT.current(userfiles.toml(file))
+        document = FORMAT.current(userfiles.read_toml(file))
     except userfiles.Unreadable as error:
         raise Invalid(file, [Mistake("", str(error), _EXPECTED_FILE)]) from None
     except Unreadable as error:
@@ -113,7 +113,7 @@ def _build_line(section: str, line: dict[str, Any], products: dict[str, Product]
 
 
 def _validate_document(document: dict[str, Any]) -> Iterator[Mistake]:
-    yield from _validate_keys("", document, (KEY, "title", "beyond", "products", "sections"))
+    yield from _validate_keys("", document, (VERSION_KEY, "title", "beyond", "products", "sections"))
     yield from _validate_strings("beyond", document.get("beyond", []), _EXPECTED_SELECTORS)
     yield from _validate_products(document.get("products", {}))
     yield from _validate_text("title", document.get("title", "Roadmap"))

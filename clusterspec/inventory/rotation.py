@@ -12,10 +12,10 @@ from clusterspec.inventory.cluster import Table
 class Rotation(Table):
     """A database's password that a disruptive scenario changes in Vault, and then changes back."""
 
-    secret: kinds.Namespaced
+    secret: kinds.NamespacedName
     """the ExternalSecret that syncs the password from Vault. The database pod must read it as `MARIADB_PASSWORD`,
     `MYSQL_PASSWORD` or `POSTGRES_PASSWORD`"""
-    application: kinds.Namespaced
+    application: kinds.NamespacedName
     """the Service of an application that uses this database; its first port serves HTTP"""
     path: kinds.UrlPath = "/"
     """a URL path that returns HTTP 200 only if the application can log in to the database"""

@@ -198,9 +198,9 @@ class Vault(Table):
 class Backups(Table):
     """The CronJobs that take snapshots."""
 
-    etcd: kinds.Namespaced = "kube-system/etcd-snapshot"
+    etcd: kinds.NamespacedName = "kube-system/etcd-snapshot"
     """etcd's CronJob"""
-    vault: kinds.Namespaced = "vault/vault-snapshot"
+    vault: kinds.NamespacedName = "vault/vault-snapshot"
     """Vault's CronJob, in Vault's namespace"""
 
     def job(self, store: str) -> tuple[str, str]:

@@ -1,7 +1,7 @@
 """Supports the legacy inventory sections `[patience]` and `[expected]`.
 
-`[patience]` is the old name of `[timeouts]`. Files may use either name, but the `Inventory` field (`FIELD`) is still
-called `patience`. `[expected]` is accepted and ignored.
+`[patience]` is the old name of `[timeouts]`. Files may use either name, but the `Inventory` field (`LEGACY_TIMEOUTS`)
+is still called `patience`. `[expected]` is accepted and ignored.
 """
 
 from __future__ import annotations
@@ -12,33 +12,40 @@ from typing import Any, cast
 
 from clusterspec.inventory.mistake import Mistake
 
-TIMEOUTS, FIELD = "timeouts", "patience"
+TIMEOUTS, LEGACY_TIMEOUTS = "timeouts", "patience"
 EXPECTED = "expected"
 """An obsolete section with scenario counts. Expected results are now kept in a separate pins file."""
 
 
-def as_fields(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake]]:
+def normalize_section_names(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake]]:
     """Rename sections to `Inventory` field names, and report timeouts that are set in both tables."""
     fields = {name: value for name, value in document.items() if name not in {TIMEOUTS, EXPECTED}}
     if TIMEOUTS not in document:
         return fields, []
-    timeouts_table, legacy_table = document[TIMEOUTS], document.get(FIELD, {})
+    timeouts_table, legacy_table = document[TIMEOUTS], document.get(LEGACY_TIMEOUTS, {})
     if not (isinstance(timeouts_table, dict) and isinstance(legacy_table, dict)):
-        return {**fields, FIELD: legacy_table if isinstance(timeouts_table, dict) else timeouts_table}, []
+        return {
+            **fields,
+            LEGACY_TIMEOUTS: legacy_table if isinstance(timeouts_table, dict) else timeouts_table,
+        }, []
     timeouts_table, legacy_table = (
         cast("dict[str, Any]", timeouts_table),
         cast("dict[str, Any]", legacy_table),
     )
     duplicates = [
-        Mistake(f"{FIELD}.{name}", f"a value in both [{TIMEOUTS}] and [{FIELD}]", f"one, in [{TIMEOUTS}]")
+        Mistake(
+            f"{LEGACY_TIMEOUTS}.{name}",
+            f"a value in both [{TIMEOUTS}] and [{LEGACY_TIMEOUTS}]",
+            f"one, in [{TIMEOUTS}]",
+        )
         for name in timeouts_table
         if name in legacy_table
     ]
-    return {**fields, FIELD: legacy_table | timeouts_table}, duplicates
+    return {**fields, LEGACY_TIMEOUTS: legacy_table | timeouts_table}, duplicates
 
 
-def as_written(mistake: Mistake, document: Mapping[str, Any]) -> Mistake:
+def restore_section_name(mistake: Mistake, document: Mapping[str, Any]) -> Mistake:
     """Rewrite an error to say `timeouts`, unless the file uses only the legacy section name."""
-    if FIELD in document and TIMEOUTS not in document:
+    if LEGACY_TIMEOUTS in document and TIMEOUTS not in document:
         return mistake
-    return Mistake(*(re.sub(rf"(?<![\w.]){FIELD}\b", TIMEOUTS, text) for text in mistake))
+    return Mistake(*(re.sub(rf"(?<![\w.]){LEGACY_TIMEOUTS}\b", TIMEOUTS, text) for text in mistake))

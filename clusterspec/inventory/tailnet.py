@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
 
-API_KEY, AUTHORITY = "headscale-api", "headscale-ca"
+HEADSCALE_API_CREDENTIAL, HEADSCALE_CA_CREDENTIAL = "headscale-api", "headscale-ca"
 """The names under `[credentials]` of Headscale's API key and of its CA certificates."""
 
 

@@ -12,7 +12,7 @@ from functools import cache
 from clusterspec.inventory.cluster import Waiting
 from clusterspec.inventory.services import Dns
 
-DEFAULTS: Mapping[str, Waiting] = {
+DEFAULT_TIMEOUTS: Mapping[str, Waiting] = {
     "address_assigned": Waiting(60.0),
     "alert": Waiting(1500.0, every=10.0),
     "announcement_moves": Waiting(60.0, hold=3.0),
@@ -60,7 +60,7 @@ DEFAULTS: Mapping[str, Waiting] = {
 
 def defaults(dns: Dns | None) -> Mapping[str, Waiting]:
     """Return the default timeouts. Every call returns the same objects, so callers can compare identity."""
-    return {**DEFAULTS, "certificate_issued": _compute_issuance_timeout(dns.refresh if dns else 0.0)}
+    return {**DEFAULT_TIMEOUTS, "certificate_issued": _compute_issuance_timeout(dns.refresh if dns else 0.0)}
 
 
 @cache
@@ -69,5 +69,5 @@ def _compute_issuance_timeout(refresh: float) -> Waiting:
 
     A DNS-01 challenge record can take that long to reach the public secondary DNS server.
     """
-    default = DEFAULTS["certificate_issued"]
+    default = DEFAULT_TIMEOUTS["certificate_issued"]
     return Waiting(default.within + refresh, default.every)

@@ -15,12 +15,12 @@ from typing import Any, cast
 import tomli_w
 
 from clusterspec.inventory.cluster import Capabilities, PowerCommands, VantageName
-from clusterspec.inventory.grammar import adapter
+from clusterspec.inventory.grammar import get_type_adapter
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.services import Acme, Credential
 
 LAB_KUBECONFIG = "kubeconfig"
-"""The name under `[credentials]` that `as_existing` gives to the lab's kubeconfig."""
+"""The name under `[credentials]` that `as_existing_cluster` gives to the lab's kubeconfig."""
 _COMMAND_KEY_PATTERN = re.compile(
     r"rebuild\.(destroy|procedure|environment|check|residue\..+|sentinels\..+)", re.DOTALL
 )
@@ -28,12 +28,12 @@ _COMMAND_KEY_PATTERN = re.compile(
 
 def write(inventory: Inventory) -> str:
     """Serialize the inventory as TOML that loads to an equal value. Paths are absolute."""
-    return tomli_w.dumps(adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True))
+    return tomli_w.dumps(get_type_adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True))
 
 
 def flatten_inventory(inventory: Inventory) -> dict[str, str]:
     """Flatten the inventory to strings by dotted key, such as ``nodes.worker0.address``, for comparison."""
-    values = adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
+    values = get_type_adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
     values_by_key = dict(_flatten(values))
     # Redact the commands, because these values appear in reports.
     if (rebuild := inventory.rebuild) and rebuild.destroy:
@@ -55,7 +55,7 @@ def _flatten(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
             yield path, value if isinstance(value, str) else json.dumps(value)
 
 
-def as_existing(
+def as_existing_cluster(
     lab: Inventory,
     *,
     kubeconfig: Path,
@@ -91,7 +91,7 @@ def as_existing(
     )
 
 
-def with_roots(acme: Acme | None, roots: Mapping[str, Path]) -> Acme | None:
+def with_acme_roots(acme: Acme | None, roots: Mapping[str, Path]) -> Acme | None:
     """Return a copy of `[acme]` with root certificate files set. `roots` is keyed by ACME environment."""
     if acme is None:
         return None

@@ -13,15 +13,15 @@ from dataclasses import dataclass, field
 from itertools import zip_longest
 from typing import Any, cast
 
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition, conditions
-from clusterspec.kube.gitops import HEADS, AppliedObject, Stage, commit_of
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition, list_conditions
+from clusterspec.kube.gitops import BRANCH_REF_PREFIX, AppliedObject, SyncStage, commit_of
 
 GROUP = "argoproj.io"
-KINDS = ("Application", f"Application.{GROUP}")
+APPLICATION_KINDS = ("Application", f"Application.{GROUP}")
 """The kinds by which an Application is referenced. The group is added if another CRD has the same kind."""
-SET = "ApplicationSet"
-MARKS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
+APPLICATION_SET_KIND = "ApplicationSet"
+TRACKING_KEYS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
 """The label and the annotation by which an object names its Application."""
 DEFAULT_BRANCH = "HEAD"
 _SETTINGS_NUMBER_KEY = "clusterspecSettings"
@@ -33,12 +33,12 @@ def is_application(item: JsonObject) -> bool:
     return item.get("kind") == "Application" and str(item.get("apiVersion")).startswith(f"{GROUP}/")
 
 
-def resources(item: JsonObject) -> list[AppliedObject]:
+def list_managed_objects(item: JsonObject) -> list[AppliedObject]:
     """Return the objects that an Application manages."""
     return [*map(_parse_resource, Application(item).resources)]
 
 
-def number_settings(item: JsonObject) -> None:
+def store_settings_ids(item: JsonObject) -> None:
     """Store the result of `Application.settings` in each status entry that records source settings.
 
     The numbers show which entries had equal settings, even after possibly secret values are removed from the object.
@@ -79,7 +79,7 @@ class Application:
     @property
     def compared(self) -> list[Source]:
         """The sources at the last compared revisions. A failed comparison has no revisions."""
-        return _parse_sources(table(self.item, "spec"), self._sync)
+        return _parse_sources(mapping_or_empty(self.item, "spec"), self._sync)
 
     @property
     def applied(self) -> list[Source]:
@@ -99,32 +99,32 @@ class Application:
     @property
     def syncs(self) -> list[JsonObject]:
         """The history entries, newest first. Dry runs and partial syncs add no entry."""
-        return tables(table(self.item, "status").get("history"))[::-1]
+        return filter_mappings(mapping_or_empty(self.item, "status").get("history"))[::-1]
 
     @property
     def compared_to(self) -> JsonObject:
         """The Application's sources as they were declared at the last comparison."""
-        return table(self._sync, "comparedTo")
+        return mapping_or_empty(self._sync, "comparedTo")
 
     @property
     def compared_at(self) -> str:
         """The time of the last refresh; "" if there was none."""
-        return str(table(self.item, "status").get("reconciledAt") or "")
+        return str(mapping_or_empty(self.item, "status").get("reconciledAt") or "")
 
     @property
     def result(self) -> JsonObject:
         """The sync result of the last operation."""
-        return table(self.operation, "syncResult")
+        return mapping_or_empty(self.operation, "syncResult")
 
     @property
     def operation(self) -> JsonObject:
         """The state of the last sync operation, which Argo CD keeps until the next operation."""
-        return table(self.item, "status", "operationState")
+        return mapping_or_empty(self.item, "status", "operationState")
 
     @property
     def resources(self) -> list[JsonObject]:
         """The objects that the Application manages, each with its sync status."""
-        return tables(table(self.item, "status").get("resources"))
+        return filter_mappings(mapping_or_empty(self.item, "status").get("resources"))
 
     @property
     def differing(self) -> list[AppliedObject]:
@@ -143,14 +143,14 @@ class Application:
         return (
             {}
             if any(map(commit_of, _list_revisions(self._sync)))
-            else condition(self.item, "ComparisonError")
+            else get_condition(self.item, "ComparisonError")
         )
 
     @property
     def is_automated(self) -> bool:
         """Whether automated sync is enabled."""
-        automated = table(self.item, "spec", "syncPolicy").get("automated")
-        return automated is not None and table(automated).get("enabled") is not False
+        automated = mapping_or_empty(self.item, "spec", "syncPolicy").get("automated")
+        return automated is not None and mapping_or_empty(automated).get("enabled") is not False
 
     @property
     def heals(self) -> bool:
@@ -187,7 +187,7 @@ class Application:
             attempted_revisions != _list_revisions(self._sync) or not self._has_same_settings(self.result)
         ):
             return True
-        failed = [entry for entry in tables(self.result.get("resources")) if _has_failed(entry)]
+        failed = [entry for entry in filter_mappings(self.result.get("resources")) if _has_failed(entry)]
         return bool(failed) and not any(entry.get("hookType") for entry in failed)
 
     def settings(self, entry: JsonObject) -> int:
@@ -197,19 +197,21 @@ class Application:
         """
         if isinstance(number := entry.get(_SETTINGS_NUMBER_KEY), int):
             return number
-        sections = (table(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
+        sections = (mapping_or_empty(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
         return [_without_defaults(_list_declared_sources(section)) for section in sections].index(
             _without_defaults(_list_declared_sources(entry))
         )
 
-    def stage(self, *, lags: bool) -> tuple[Stage, str]:
+    def stage(self, *, lags: bool) -> tuple[SyncStage, str]:
         """Return the sync stage and its reason. `lags` means that the revision has not been compared yet."""
         errors = [
             app_condition["type"]
-            for app_condition in conditions(self.item)
+            for app_condition in list_conditions(self.item)
             if str(app_condition.get("type")).endswith("Error")
         ]
-        skip_annotation = table(self.item, "metadata", "annotations").get(f"argocd.{GROUP}/skip-reconcile")
+        skip_annotation = mapping_or_empty(self.item, "metadata", "annotations").get(
+            f"argocd.{GROUP}/skip-reconcile"
+        )
         if str(skip_annotation).lower() in _TRUE_STRINGS:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
@@ -223,7 +225,7 @@ class Application:
             return "behind", "it has not been compared with the revision yet"
         return ("failed", f"it fails with {errors[0]}") if errors else self._stage_of_sync()
 
-    def _stage_of_sync(self) -> tuple[Stage, str]:
+    def _stage_of_sync(self) -> tuple[SyncStage, str]:
         was_attempted = self._matches_comparison(self.result)
         if was_attempted and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
@@ -242,7 +244,9 @@ class Application:
         return "under way", "it has not been synced yet"
 
     def _select_sources(self, status: JsonObject) -> list[Source]:
-        return self.compared if self._is_synced else _parse_sources(table(self.item, "spec"), status)
+        return (
+            self.compared if self._is_synced else _parse_sources(mapping_or_empty(self.item, "spec"), status)
+        )
 
     def _matches_comparison(self, entry: JsonObject) -> bool:
         return _list_revisions(entry) == _list_revisions(self._sync) and self._has_same_settings(entry)
@@ -253,18 +257,22 @@ class Application:
         return not both_have_sources or self.settings(entry) == self.settings(self.compared_to)
 
     def _has_sync_option(self, option: str) -> bool:
-        return self.is_automated and table(self.item, "spec", "syncPolicy", "automated").get(option) is True
+        return (
+            self.is_automated
+            and mapping_or_empty(self.item, "spec", "syncPolicy", "automated").get(option) is True
+        )
 
     @property
     def _has_new_settings(self) -> bool:
         both_have_sources = all(
-            any(_list_declared_sources(section)) for section in (table(self.item, "spec"), self.compared_to)
+            any(_list_declared_sources(section))
+            for section in (mapping_or_empty(self.item, "spec"), self.compared_to)
         )
         return both_have_sources and self.settings(self.compared_to) != 0
 
     @property
     def _sync(self) -> JsonObject:
-        return table(self.item, "status", "sync")
+        return mapping_or_empty(self.item, "status", "sync")
 
     @property
     def _is_synced(self) -> bool:
@@ -288,7 +296,7 @@ class Application:
 
     @property
     def _sync_request(self) -> JsonObject:
-        return table(self.operation, "operation", "sync")
+        return mapping_or_empty(self.operation, "operation", "sync")
 
     @property
     def _was_partial(self) -> bool:
@@ -316,9 +324,9 @@ class GitGenerator:
 
 def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
     """Yield the Git generators of an ApplicationSet spec, including those in a matrix or merge."""
-    for generator in tables(node.get("generators")):
-        if git := table(generator, "git"):
-            patterns = tables(git.get("directories")) or tables(git.get("files"))
+    for generator in filter_mappings(node.get("generators")):
+        if git := mapping_or_empty(generator, "git"):
+            patterns = filter_mappings(git.get("directories")) or filter_mappings(git.get("files"))
             yield GitGenerator(
                 url=str(git.get("repoURL") or ""),
                 target=_normalize_target_revision(git.get("revision")),
@@ -327,7 +335,7 @@ def git_generators(node: JsonObject) -> Iterator[GitGenerator]:
                 excluded=tuple(str(entry.get("path")) for entry in patterns if entry.get("exclude")),
             )
         for nesting in ("matrix", "merge"):
-            yield from git_generators(table(generator, nesting))
+            yield from git_generators(mapping_or_empty(generator, nesting))
 
 
 def _parse_resource(entry: JsonObject) -> AppliedObject:
@@ -340,7 +348,7 @@ def _has_failed(result: JsonObject) -> bool:
 
 def _list_declared_sources(spec: JsonObject) -> list[JsonObject]:
     """Return the declared sources. `sources` overrides `source` and has the same order as `revisions`."""
-    return tables(spec.get("sources")) or [table(spec, "source")]
+    return filter_mappings(spec.get("sources")) or [mapping_or_empty(spec, "source")]
 
 
 def _without_defaults(node: object, *, in_chart_values: bool = False) -> object:
@@ -359,7 +367,7 @@ def _without_defaults(node: object, *, in_chart_values: bool = False) -> object:
 
 
 def _normalize_target_revision(revision: object) -> str:
-    return str(revision or DEFAULT_BRANCH).removeprefix(HEADS)
+    return str(revision or DEFAULT_BRANCH).removeprefix(BRANCH_REF_PREFIX)
 
 
 def _parse_sources(spec: JsonObject, status: JsonObject) -> list[Source]:

@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from typing import Any
 
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 
-def conditions(item: JsonObject) -> list[JsonObject]:
+def list_conditions(item: JsonObject) -> list[JsonObject]:
     """Return the conditions of an object."""
-    return tables(table(item, "status").get("conditions"))
+    return filter_mappings(mapping_or_empty(item, "status").get("conditions"))
 
 
-def condition(item: JsonObject, name: str) -> JsonObject:
+def get_condition(item: JsonObject, name: str) -> JsonObject:
     """Return a condition; empty if the object lacks it."""
-    return next((entry for entry in conditions(item) if entry.get("type") == name), dict[str, Any]())
+    return next((entry for entry in list_conditions(item) if entry.get("type") == name), dict[str, Any]())
 
 
 def is_observed(item: JsonObject) -> bool:
     """Whether an object's status reflects its latest generation."""
-    observed = table(item, "status").get("observedGeneration") or 0
-    return observed >= (table(item, "metadata").get("generation") or 0)
+    observed = mapping_or_empty(item, "status").get("observedGeneration") or 0
+    return observed >= (mapping_or_empty(item, "metadata").get("generation") or 0)

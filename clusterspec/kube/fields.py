@@ -6,23 +6,23 @@ import re
 from base64 import b64decode
 from collections.abc import Mapping
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 
-SCRATCH = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
+SCRATCH_NAME_PATTERN = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
 """Matches the generated part of the names of temporary objects that test scenarios create."""
 
 
 def occupies_node(pod: JsonObject) -> bool:
     """Whether a pod is scheduled to a node, has not terminated, and is not being deleted."""
-    has_terminated = part(pod, "status").get("phase") in {"Succeeded", "Failed"}
-    deleted = part(pod, "metadata").get("deletionTimestamp")
-    return bool(part(pod, "spec").get("nodeName")) and not has_terminated and not deleted
+    has_terminated = get_mapping(pod, "status").get("phase") in {"Succeeded", "Failed"}
+    deleted = get_mapping(pod, "metadata").get("deletionTimestamp")
+    return bool(get_mapping(pod, "spec").get("nodeName")) and not has_terminated and not deleted
 
 
 def is_ours(item: JsonObject) -> bool:
     """Whether an object's label or name shows that a scenario created it."""
     has_managed_by_label = labels_of(item).get("app.kubernetes.io/managed-by") == "clusterspec"
-    return has_managed_by_label or bool(SCRATCH.search(f"{namespace_of(item)}/{name_of(item)}"))
+    return has_managed_by_label or bool(SCRATCH_NAME_PATTERN.search(f"{namespace_of(item)}/{name_of(item)}"))
 
 
 def name_of(item: JsonObject) -> str:
@@ -37,18 +37,18 @@ def namespace_of(item: JsonObject) -> str:
 
 def labels_of(item: JsonObject) -> Mapping[str, str]:
     """Return the labels of an object or of a template."""
-    return part(item, "metadata", "labels")
+    return get_mapping(item, "metadata", "labels")
 
 
-def place(item: JsonObject) -> tuple[str, str]:
+def namespace_and_name(item: JsonObject) -> tuple[str, str]:
     """Return an object's namespace and name. The namespace is "" for a cluster-scoped object."""
-    metadata = part(item, "metadata")
+    metadata = get_mapping(item, "metadata")
     return str(metadata.get("namespace") or ""), str(metadata.get("name") or "")
 
 
-def values_of(item: JsonObject) -> dict[str, bytes]:
+def decode_data(item: JsonObject) -> dict[str, bytes]:
     """Return the decoded values of a Secret or ConfigMap by key. Never log or save a Secret's values."""
     if item["kind"] == "Secret":
-        return {key: b64decode(value or "") for key, value in part(item, "data").items()}
-    binary = {key: b64decode(value or "") for key, value in part(item, "binaryData").items()}
-    return {**{key: str(value).encode() for key, value in part(item, "data").items()}, **binary}
+        return {key: b64decode(value or "") for key, value in get_mapping(item, "data").items()}
+    binary = {key: b64decode(value or "") for key, value in get_mapping(item, "binaryData").items()}
+    return {**{key: str(value).encode() for key, value in get_mapping(item, "data").items()}, **binary}

@@ -11,20 +11,20 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Literal
 
-from clusterspec.durations import duration
+from clusterspec.durations import extract_timedelta
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition, conditions, is_observed
-from clusterspec.kube.gitops import HEADS, AppliedObject, Stage
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition, is_observed, list_conditions
+from clusterspec.kube.gitops import BRANCH_REF_PREFIX, AppliedObject, SyncStage
 
-GROUP = "toolkit.fluxcd.io"
-OWNER = f"kustomize.{GROUP}/name"
+FLUX_GROUP = "toolkit.fluxcd.io"
+OWNER_NAME_LABEL = f"kustomize.{FLUX_GROUP}/name"
 """The label that holds the name of the Kustomization that applied an object."""
-OWNER_NAMESPACE_LABEL = f"kustomize.{GROUP}/namespace"
-RELEASE = f"helm.{GROUP}/name"
+OWNER_NAMESPACE_LABEL = f"kustomize.{FLUX_GROUP}/namespace"
+RELEASE_NAME_LABEL = f"helm.{FLUX_GROUP}/name"
 """The label that holds the name of the HelmRelease that applied an object."""
-APPLIERS = ("HelmRelease", "Kustomization")
-_RELEASE_NAMESPACE_LABEL = f"helm.{GROUP}/namespace"
+APPLIER_KINDS = ("HelmRelease", "Kustomization")
+_RELEASE_NAMESPACE_LABEL = f"helm.{FLUX_GROUP}/namespace"
 _ORIGIN_REVISION_KEY = "org.opencontainers.image.revision"
 _MIN_ID_UNDERSCORES = 3
 _MIN_INTERVAL_FACTOR = 0.95
@@ -37,11 +37,14 @@ _EXEMPTIONS = {
 }
 
 
-def exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> str:
+def find_exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> str:
     """Return the label or annotation that exempts an object from the action, such as "ssa: Ignore"."""
-    labels_and_annotations = (table(item, "metadata", "labels"), table(item, "metadata", "annotations"))
+    labels_and_annotations = (
+        mapping_or_empty(item, "metadata", "labels"),
+        mapping_or_empty(item, "metadata", "annotations"),
+    )
     candidates = (
-        (key, value, str(mapping.get(f"kustomize.{GROUP}/{key}")))
+        (key, value, str(mapping.get(f"kustomize.{FLUX_GROUP}/{key}")))
         for mapping in labels_and_annotations
         for key, value in _EXEMPTIONS[action]
     )
@@ -51,27 +54,30 @@ def exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> 
 def kustomization_of(labels: Mapping[str, str]) -> Ref | None:
     """Return the Kustomization that has applied an object with these labels."""
     return (
-        Ref("Kustomization", labels.get(OWNER_NAMESPACE_LABEL, ""), labels[OWNER])
-        if OWNER in labels
+        Ref("Kustomization", labels.get(OWNER_NAMESPACE_LABEL, ""), labels[OWNER_NAME_LABEL])
+        if OWNER_NAME_LABEL in labels
         else None
     )
 
 
-def applier(item: JsonObject) -> Ref | None:
+def get_flux_owner(item: JsonObject) -> Ref | None:
     """Return the HelmRelease or Kustomization that applied an object."""
-    labels = table(item, "metadata", "labels")
-    if RELEASE in labels:
-        return Ref("HelmRelease", labels.get(_RELEASE_NAMESPACE_LABEL, ""), labels[RELEASE])
+    labels = mapping_or_empty(item, "metadata", "labels")
+    if RELEASE_NAME_LABEL in labels:
+        return Ref("HelmRelease", labels.get(_RELEASE_NAMESPACE_LABEL, ""), labels[RELEASE_NAME_LABEL])
     return kustomization_of(labels)
 
 
-def inventory(item: JsonObject) -> list[AppliedObject]:
+def list_applied_objects(item: JsonObject) -> list[AppliedObject]:
     """Return the objects that a Kustomization or a HelmRelease has applied."""
-    ids = (str(entry.get("id")) for entry in tables(table(item, "status", "inventory").get("entries")))
-    return [inventory_entry(entry_id) for entry_id in ids if entry_id.count("_") >= _MIN_ID_UNDERSCORES]
+    ids = (
+        str(entry.get("id"))
+        for entry in filter_mappings(mapping_or_empty(item, "status", "inventory").get("entries"))
+    )
+    return [parse_inventory_entry(entry_id) for entry_id in ids if entry_id.count("_") >= _MIN_ID_UNDERSCORES]
 
 
-def inventory_entry(entry_id: str) -> AppliedObject:
+def parse_inventory_entry(entry_id: str) -> AppliedObject:
     """Parse an id from `status.inventory`, such as shop_web_apps_Deployment.
 
     The format is NAMESPACE_NAME_GROUP_KIND. Flux writes a colon in the name as "__".
@@ -83,19 +89,19 @@ def inventory_entry(entry_id: str) -> AppliedObject:
 
 def is_source(item: JsonObject) -> bool:
     """Whether an object belongs to source-controller's API group."""
-    return str(item.get("apiVersion")).startswith(f"source.{GROUP}/")
+    return str(item.get("apiVersion")).startswith(f"source.{FLUX_GROUP}/")
 
 
 def is_watched(item: JsonObject) -> bool:
     """Whether changing a ConfigMap or Secret triggers reconciliation of the resources that use it."""
-    return table(item, "metadata", "labels").get("reconcile.fluxcd.io/watch") == "Enabled"
+    return mapping_or_empty(item, "metadata", "labels").get("reconcile.fluxcd.io/watch") == "Enabled"
 
 
-def branch(spec: JsonObject) -> str:
+def get_tracked_branch(spec: JsonObject) -> str:
     """Return the branch that a GitRepository follows; "" for a tag, a range of versions or another reference."""
-    ref = table(spec, "ref")
+    ref = mapping_or_empty(spec, "ref")
     if name := str(ref.get("name") or ""):
-        return name.removeprefix(HEADS) if name.startswith(HEADS) else ""
+        return name.removeprefix(BRANCH_REF_PREFIX) if name.startswith(BRANCH_REF_PREFIX) else ""
     if ref.get("semver") or ref.get("tag"):
         return ""
     return str(ref.get("branch") or ("" if ref.get("commit") else "master"))
@@ -110,23 +116,25 @@ class Resource:
     @property
     def is_suspended(self) -> bool:
         """Whether reconciliation is suspended."""
-        return bool(table(self.item, "spec").get("suspend"))
+        return bool(mapping_or_empty(self.item, "spec").get("suspend"))
 
     @property
     def interval(self) -> timedelta:
         """The reconciliation interval."""
-        return duration(table(self.item, "spec").get("interval"))
+        return extract_timedelta(mapping_or_empty(self.item, "spec").get("interval"))
 
     @property
     def ready(self) -> JsonObject:
         """The Ready condition, which may describe an earlier generation; empty if there is none."""
-        return condition(self.item, "Ready")
+        return get_condition(self.item, "Ready")
 
     @property
     def is_ready(self) -> bool:
         """Whether the resource is Ready at its latest generation."""
         # A HelmRepository of type oci is only an address: it has no conditions.
-        is_static = table(self.item, "spec").get("type") == "oci" and not conditions(self.item)
+        is_static = mapping_or_empty(self.item, "spec").get("type") == "oci" and not list_conditions(
+            self.item
+        )
         return is_static or (is_observed(self.item) and self.ready.get("status") == "True")
 
     @property
@@ -137,18 +145,21 @@ class Resource:
     @property
     def last_request(self) -> str:
         """The last handled reconcile request, such as one from a Receiver."""
-        return field(self.item, "status", "lastHandledReconcileAt")
+        return get_string(self.item, "status", "lastHandledReconcileAt")
 
     @property
     def has_seen_its_spec(self) -> bool:
         """Whether the Ready condition describes the latest generation."""
-        return self.ready.get("observedGeneration") in {table(self.item, "metadata").get("generation"), None}
+        return self.ready.get("observedGeneration") in {
+            mapping_or_empty(self.item, "metadata").get("generation"),
+            None,
+        }
 
     @property
     def reconciled(self) -> datetime | None:
         """When the last reconciliation ended; None while one is in progress."""
         return (
-            _parse_time(field(self.ready, "lastTransitionTime"))
+            _parse_time(get_string(self.ready, "lastTransitionTime"))
             if self.ready.get("status") in {"True", "False"}
             else None
         )
@@ -156,7 +167,7 @@ class Resource:
     @property
     def is_stalled(self) -> bool:
         """Whether Flux has stopped retrying until the spec changes."""
-        return condition(self.item, "Stalled").get("status") == "True" and self.has_seen_its_spec
+        return get_condition(self.item, "Stalled").get("status") == "True" and self.has_seen_its_spec
 
     @property
     def waits_for_dependency(self) -> bool:
@@ -165,8 +176,8 @@ class Resource:
 
     def resolve_reference(self, reference: JsonObject, kind: str = "") -> Ref:
         """Resolve a reference in the spec. `kind` is the default if the reference has none."""
-        namespace = field(reference, "namespace") or field(self.item, "metadata", "namespace")
-        return Ref(field(reference, "kind") or kind, namespace, field(reference, "name"))
+        namespace = get_string(reference, "namespace") or get_string(self.item, "metadata", "namespace")
+        return Ref(get_string(reference, "kind") or kind, namespace, get_string(reference, "name"))
 
 
 class Source(Resource):
@@ -177,17 +188,21 @@ class Source(Resource):
     @property
     def url(self) -> str:
         """The source URL, which may contain credentials."""
-        return field(self.item, "spec", "url")
+        return get_string(self.item, "spec", "url")
 
     @property
     def branch(self) -> str:
         """The tracked branch; "" unless this is a GitRepository."""
-        return branch(table(self.item, "spec")) if self.item.get("kind") == "GitRepository" else ""
+        return (
+            get_tracked_branch(mapping_or_empty(self.item, "spec"))
+            if self.item.get("kind") == "GitRepository"
+            else ""
+        )
 
     @property
     def reference(self) -> str:
         """The tracked Git or OCI reference as a normalized string."""
-        entries = sorted(table(self.item, "spec", "ref").items())
+        entries = sorted(mapping_or_empty(self.item, "spec", "ref").items())
         return (
             f"branch {self.branch}" if self.branch else ", ".join(f"{key} {value}" for key, value in entries)
         )
@@ -195,27 +210,27 @@ class Source(Resource):
     @property
     def digest(self) -> str:
         """The digest of the current artifact."""
-        return field(self.item, "status", "artifact", "digest")
+        return get_string(self.item, "status", "artifact", "digest")
 
     @property
     def revision(self) -> str:
         """The revision of the current artifact; "" if nothing was fetched yet."""
-        return field(self.item, "status", "artifact", "revision")
+        return get_string(self.item, "status", "artifact", "revision")
 
     @property
     def origin(self) -> str:
         """The revision from which an OCI artifact was built, if recorded; otherwise the artifact's revision."""
-        return field(self.item, "status", "artifact", "metadata", _ORIGIN_REVISION_KEY) or self.revision
+        return get_string(self.item, "status", "artifact", "metadata", _ORIGIN_REVISION_KEY) or self.revision
 
     @property
     def artifact(self) -> str:
         """The in-cluster URL of the current artifact."""
-        return field(self.item, "status", "artifact", "url")
+        return get_string(self.item, "status", "artifact", "url")
 
     @property
     def fetched(self) -> datetime | None:
         """When the artifact was last updated."""
-        return _parse_time(field(self.item, "status", "artifact", "lastUpdateTime"))
+        return _parse_time(get_string(self.item, "status", "artifact", "lastUpdateTime"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -242,37 +257,40 @@ class Kustomization(Resource):
     @property
     def source(self) -> Ref:
         """The source from which the Kustomization reads its manifests."""
-        return self.resolve_reference(table(self.item, "spec", "sourceRef"))
+        return self.resolve_reference(mapping_or_empty(self.item, "spec", "sourceRef"))
 
     @property
     def path(self) -> str:
         """The value of `spec.path`."""
-        return field(self.item, "spec", "path")
+        return get_string(self.item, "spec", "path")
 
     @property
     def dependencies(self) -> list[Ref]:
         """The Kustomizations in `spec.dependsOn`."""
-        entries = tables(table(self.item, "spec").get("dependsOn"))
+        entries = filter_mappings(mapping_or_empty(self.item, "spec").get("dependsOn"))
         return [self.resolve_reference(entry, "Kustomization") for entry in entries]
 
     @property
     def components(self) -> list[str]:
         """The paths of the kustomize components, relative to the source root."""
-        entries: list[object] = table(self.item, "spec").get("components") or []
+        entries: list[object] = mapping_or_empty(self.item, "spec").get("components") or []
         return [posixpath.join(self.path, str(folder)) for folder in entries]
 
     @property
     def substitutes_from(self) -> list[Ref]:
         """The ConfigMaps and Secrets that provide variables for post-build substitution."""
         return [
-            *map(self.resolve_reference, tables(table(self.item, "spec", "postBuild").get("substituteFrom")))
+            *map(
+                self.resolve_reference,
+                filter_mappings(mapping_or_empty(self.item, "spec", "postBuild").get("substituteFrom")),
+            )
         ]
 
     @property
     def duration(self) -> timedelta:
         """The duration of the last reconciliation; zero before Flux 2.7."""
-        latest = tables(table(self.item, "status").get("history"))[:1]
-        return next((duration(entry.get("lastReconciledDuration")) for entry in latest), timedelta())
+        latest = filter_mappings(mapping_or_empty(self.item, "status").get("history"))[:1]
+        return next((extract_timedelta(entry.get("lastReconciledDuration")) for entry in latest), timedelta())
 
     @property
     def due(self) -> datetime | None:
@@ -294,31 +312,31 @@ class Kustomization(Resource):
     @property
     def applied(self) -> str:
         """The last revision that has succeeded."""
-        return field(self.item, "status", "lastAppliedRevision")
+        return get_string(self.item, "status", "lastAppliedRevision")
 
     @property
     def applied_origin(self) -> str:
         """The revision that the applied OCI artifact was built from; "" for other sources."""
-        return field(self.item, "status", "lastAppliedOriginRevision")
+        return get_string(self.item, "status", "lastAppliedOriginRevision")
 
     @property
     def attempted(self) -> str:
         """The last attempted revision. Its objects may be in the cluster even if the attempt failed."""
-        return field(self.item, "status", "lastAttemptedRevision")
+        return get_string(self.item, "status", "lastAttemptedRevision")
 
     @property
     def history(self) -> list[Reconciliation]:
         """The last five revisions that changed the applied objects, newest first; empty before Flux 2.7."""
         return [
             Reconciliation(
-                field(entry, "metadata", "revision"),
-                field(entry, "metadata", "originRevision") or field(entry, "metadata", "revision"),
-                _parse_time(field(entry, "lastReconciled")),
+                get_string(entry, "metadata", "revision"),
+                get_string(entry, "metadata", "originRevision") or get_string(entry, "metadata", "revision"),
+                _parse_time(get_string(entry, "lastReconciled")),
             )
-            for entry in tables(table(self.item, "status").get("history"))
+            for entry in filter_mappings(mapping_or_empty(self.item, "status").get("history"))
         ]
 
-    def stage(self, revision: str) -> tuple[Stage, str]:
+    def stage(self, revision: str) -> tuple[SyncStage, str]:
         """Return the stage of applying the source's `revision` ("" if unknown), and the reason."""
         item, ready = self.item, self.ready
         reason = ready.get("reason") if self.has_failed else None
@@ -327,7 +345,9 @@ class Kustomization(Resource):
             "generation"
         )
         is_attempted = is_current and self.attempted == revision
-        checks_health = condition(item, "Healthy").get("status") == "Unknown" or reason == "HealthCheckFailed"
+        checks_health = (
+            get_condition(item, "Healthy").get("status") == "Unknown" or reason == "HealthCheckFailed"
+        )
         # Without permission to list sources, rely on the Kustomization's own status.
         is_applied = (self.applied == revision and self.attempted in {revision, ""}) or (
             not revision and ready.get("status") == "True"
@@ -342,7 +362,7 @@ class Kustomization(Resource):
             return "checking", "it is waiting for its health checks"
         # If the path or source is missing, Flux fails before it records the attempted revision.
         failed_before_attempt = (
-            reason == "ArtifactFailed" or condition(item, "Stalled").get("status") == "True"
+            reason == "ArtifactFailed" or get_condition(item, "Stalled").get("status") == "True"
         )
         if reason and (is_attempted or (is_current and failed_before_attempt)):
             return "failed", f"it fails with {reason}"
@@ -378,11 +398,11 @@ class HelmRelease(Resource):
     @property
     def chart(self) -> Ref:
         """The source in `chartRef`, or the HelmChart generated from the chart template."""
-        if reference := table(self.item, "spec", "chartRef"):
+        if reference := mapping_or_empty(self.item, "spec", "chartRef"):
             return self.resolve_reference(reference)
         source, metadata = (
-            table(self.item, "spec", "chart", "spec", "sourceRef"),
-            table(self.item, "metadata"),
+            mapping_or_empty(self.item, "spec", "chart", "spec", "sourceRef"),
+            mapping_or_empty(self.item, "metadata"),
         )
         return Ref(
             "HelmChart",
@@ -393,9 +413,10 @@ class HelmRelease(Resource):
     @property
     def values_from(self) -> list[tuple[Ref, str]]:
         """The ConfigMaps and Secrets in `spec.valuesFrom`, each with the key that holds the Helm values."""
-        entries = tables(table(self.item, "spec").get("valuesFrom"))
+        entries = filter_mappings(mapping_or_empty(self.item, "spec").get("valuesFrom"))
         return [
-            (self.resolve_reference(entry), field(entry, "valuesKey") or "values.yaml") for entry in entries
+            (self.resolve_reference(entry), get_string(entry, "valuesKey") or "values.yaml")
+            for entry in entries
         ]
 
     @property
@@ -403,13 +424,13 @@ class HelmRelease(Resource):
         """The HelmReleases in `spec.dependsOn`."""
         return [
             self.resolve_reference(entry, "HelmRelease")
-            for entry in tables(table(self.item, "spec").get("dependsOn"))
+            for entry in filter_mappings(mapping_or_empty(self.item, "spec").get("dependsOn"))
         ]
 
     def has_tried(self, chart: Source) -> bool:
         """Whether the last attempt used the source's current revision, which for a HelmChart is its version."""
-        digest = field(self.item, "status", "lastAttemptedRevisionDigest")
-        version = field(self.item, "status", "lastAttemptedRevision")
+        digest = get_string(self.item, "status", "lastAttemptedRevisionDigest")
+        version = get_string(self.item, "status", "lastAttemptedRevision")
         return (
             chart.revision.endswith(digest)
             if digest
@@ -422,25 +443,27 @@ class HelmRelease(Resource):
         releases = (
             Release(
                 int(entry["version"]),
-                field(entry, "status"),
-                f"{field(entry, 'chartName')}@{field(entry, 'chartVersion')}",
-                field(entry, "configDigest"),
+                get_string(entry, "status"),
+                f"{get_string(entry, 'chartName')}@{get_string(entry, 'chartVersion')}",
+                get_string(entry, "configDigest"),
                 datetime.fromisoformat(entry["lastDeployed"]),
             )
-            for entry in tables(table(self.item, "status").get("history"))
+            for entry in filter_mappings(mapping_or_empty(self.item, "status").get("history"))
         )
         return sorted(releases, key=lambda release: -release.number)
 
 
-def last_change(item: JsonObject) -> str:
+def last_change_time(item: JsonObject) -> str:
     """Return when a Kustomization or HelmRelease last changed its objects, in ISO 8601; "" if unknown."""
-    latest = tables(table(item, "status").get("history"))[:1]
-    return next((field(entry, "firstReconciled") or field(entry, "lastDeployed") for entry in latest), "")
+    latest = filter_mappings(mapping_or_empty(item, "status").get("history"))[:1]
+    return next(
+        (get_string(entry, "firstReconciled") or get_string(entry, "lastDeployed") for entry in latest), ""
+    )
 
 
-def field(holder: JsonObject, *keys: str) -> str:
+def get_string(holder: JsonObject, *keys: str) -> str:
     """Return the value at this key path as a string; "" if it is missing."""
-    return str(table(holder, *keys[:-1]).get(keys[-1]) or "")
+    return str(mapping_or_empty(holder, *keys[:-1]).get(keys[-1]) or "")
 
 
 def _parse_time(timestamp: str) -> datetime | None:

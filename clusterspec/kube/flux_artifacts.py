@@ -12,12 +12,12 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import flux
 from clusterspec.kube.gitops import commit_of
 
 GROUP = "source.extensions.fluxcd.io"
-GENERATOR = "ArtifactGenerator"
+GENERATOR_KIND = "ArtifactGenerator"
 _CAPTURE_PLACEHOLDER = re.compile(r"\{(\w+)\}")
 
 
@@ -37,19 +37,20 @@ class Derived(flux.Source):
     @property
     def maker(self) -> Ref:
         """The source of a HelmChart, or the generator of an ExternalArtifact."""
-        return self.resolve_reference(table(self.item, "spec", "sourceRef"))
+        return self.resolve_reference(mapping_or_empty(self.item, "spec", "sourceRef"))
 
     @property
     def includes(self) -> list[Include]:
         """The other repositories that a GitRepository includes."""
         entries = [
-            (entry, table(entry, "repository")) for entry in tables(table(self.item, "spec").get("include"))
+            (entry, mapping_or_empty(entry, "repository"))
+            for entry in filter_mappings(mapping_or_empty(self.item, "spec").get("include"))
         ]
         return [
             Include(
                 self.resolve_reference(repository, "GitRepository"),
-                flux.field(entry, "fromPath"),
-                flux.field(entry, "toPath") or flux.field(repository, "name"),
+                flux.get_string(entry, "fromPath"),
+                flux.get_string(entry, "toPath") or flux.get_string(repository, "name"),
             )
             for entry, repository in entries
         ]
@@ -57,18 +58,18 @@ class Derived(flux.Source):
     @property
     def revisions_read(self) -> set[str]:
         """The upstream revisions that a GitRepository included or that a HelmChart last observed."""
-        included = tables(table(self.item, "status").get("includedArtifacts"))
+        included = filter_mappings(mapping_or_empty(self.item, "status").get("includedArtifacts"))
         return {
-            flux.field(self.item, "status", "observedSourceArtifactRevision"),
-            *(flux.field(artifact, "revision") for artifact in included),
+            flux.get_string(self.item, "status", "observedSourceArtifactRevision"),
+            *(flux.get_string(artifact, "revision") for artifact in included),
         } - {""}
 
     @property
     def chart_files(self) -> tuple[str, ...]:
         """The path of a HelmChart's chart in its source, followed by the paths of its values files."""
-        values: list[object] = table(self.item, "spec").get("valuesFiles") or []
+        values: list[object] = mapping_or_empty(self.item, "spec").get("valuesFiles") or []
         return tuple(
-            posixpath.normpath(str(path)) for path in (flux.field(self.item, "spec", "chart"), *values)
+            posixpath.normpath(str(path)) for path in (flux.get_string(self.item, "spec", "chart"), *values)
         )
 
     @property
@@ -76,7 +77,7 @@ class Derived(flux.Source):
         """Whether this is a HelmChart that is rebuilt only when the chart version changes."""
         return (
             self.item.get("kind") == "HelmChart"
-            and flux.field(self.item, "spec", "reconcileStrategy") != "Revision"
+            and flux.get_string(self.item, "spec", "reconcileStrategy") != "Revision"
         )
 
 
@@ -98,27 +99,28 @@ class Generator(flux.Resource):
     def is_suspended(self) -> bool:
         """Whether reconciliation is disabled. ArtifactGenerators use an annotation for this."""
         return (
-            str(table(self.item, "metadata", "annotations").get(f"{GROUP}/reconcile")).lower() == "disabled"
+            str(mapping_or_empty(self.item, "metadata", "annotations").get(f"{GROUP}/reconcile")).lower()
+            == "disabled"
         )
 
     @property
     def sources(self) -> dict[str, Ref]:
         """The input sources, by alias."""
-        entries = tables(table(self.item, "spec").get("sources"))
+        entries = filter_mappings(mapping_or_empty(self.item, "spec").get("sources"))
         return {str(entry.get("alias")): self.resolve_reference(entry) for entry in entries}
 
     def operations(self, artifact: flux.Source) -> Iterator[Operation]:
         """Yield an artifact's copy operations, substituting `pathPattern` captures from its labels."""
-        metadata = table(artifact.item, "metadata")
+        metadata = mapping_or_empty(artifact.item, "metadata")
 
         def substitute_captures(template: object) -> str:
             return _CAPTURE_PLACEHOLDER.sub(
-                lambda match: table(metadata, "labels").get(match[1], match[0]), str(template)
+                lambda match: mapping_or_empty(metadata, "labels").get(match[1], match[0]), str(template)
             )
 
-        for output in tables(table(self.item, "spec").get("artifacts")):
+        for output in filter_mappings(mapping_or_empty(self.item, "spec").get("artifacts")):
             for copy in (
-                tables(output.get("copy"))
+                filter_mappings(output.get("copy"))
                 if substitute_captures(output.get("name")) == metadata.get("name")
                 else ()
             ):
@@ -150,4 +152,4 @@ class Generator(flux.Resource):
             for alias, source in sources.items()
         )
         digest = hashlib.sha256("|".join(source_descriptions).encode()).hexdigest()
-        return table(self.item, "status").get("observedSourcesDigest") == f"sha256:{digest}"
+        return mapping_or_empty(self.item, "status").get("observedSourcesDigest") == f"sha256:{digest}"

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import Literal
 
-Stage = Literal["applied", "checking", "syncing", "under way", "waiting", "behind", "failed", "held"]
+SyncStage = Literal["applied", "checking", "syncing", "under way", "waiting", "behind", "failed", "held"]
 """How far a Flux Kustomization or an Argo CD Application has progressed in applying a revision.
 
 * "applied": the revision is applied.
@@ -18,7 +18,7 @@ Stage = Literal["applied", "checking", "syncing", "under way", "waiting", "behin
 * "failed": the revision could not be applied.
 * "held": the object is suspended, is synced manually, or has a dependency that cannot become ready.
 """
-HEADS = "refs/heads/"
+BRANCH_REF_PREFIX = "refs/heads/"
 
 # Flux writes "main@sha1:0a1b…" for a Git commit, and "sha256:0a1b…" for a bucket.
 _REVISION_WITH_ALGORITHM = re.compile(r"(?:(?P<reference>.*)@)?(?P<algorithm>sha\d+|blake3):(?P<digest>\w+)")
@@ -53,7 +53,7 @@ class Revision:
         if not (match := _REVISION_WITH_ALGORITHM.fullmatch(text) or _PLAIN_REVISION.fullmatch(text)):
             return cls()
         # A source with spec.ref.name has the whole reference in its revisions.
-        reference = (match["reference"] or "").removeprefix(HEADS)
+        reference = (match["reference"] or "").removeprefix(BRANCH_REF_PREFIX)
         return cls(reference, match.groupdict().get("algorithm", "sha1"), match["digest"])
 
 
@@ -67,7 +67,7 @@ def commit_of(revision: object) -> str:
     )
 
 
-def repository(url: object) -> str:
+def normalize_repository_url(url: object) -> str:
     """Normalize an HTTPS or SSH repository URL to "HOST/PATH", without credentials."""
     match = _REPOSITORY_URL.match(str(url or "").strip().lower())
     path = match["path"].strip("/").removesuffix(".git") if match else ""

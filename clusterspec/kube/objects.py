@@ -8,11 +8,11 @@ from datetime import datetime
 from typing import Any, Self, TypeVar, cast
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube.fields import is_ours, occupies_node
 
 T = TypeVar("T")
-EVERYWHERE = "*"
+ALL_NAMESPACES = "*"
 """The namespace wildcard in `Objects.complete`."""
 _DEFAULT_GROUPS: Mapping[str, str] = {
     kind: group
@@ -37,7 +37,7 @@ _DEFAULT_GROUPS: Mapping[str, str] = {
 """The API group that owns each unqualified kind. Longhorn also has a Node, and Knative a Service."""
 
 
-def kind_of(kind: str, api_version: str | None) -> str:
+def qualify_kind(kind: str, api_version: str | None) -> str:
     """Return the kind to use in a `Ref`, with the API group appended if it is not the kind's usual group.
 
     For example, Longhorn's Node becomes "Node.longhorn.io". `api_version` is a value such as "apps/v1", or None if it
@@ -49,8 +49,8 @@ def kind_of(kind: str, api_version: str | None) -> str:
 
 def ref_of(item: JsonObject) -> Ref:
     """Return the `Ref` of an object, which must have a `kind` field."""
-    metadata = part(item, "metadata")
-    kind = kind_of(item["kind"], item.get("apiVersion"))
+    metadata = get_mapping(item, "metadata")
+    kind = qualify_kind(item["kind"], item.get("apiVersion"))
     return Ref(kind, metadata.get("namespace") or "", metadata["name"])
 
 
@@ -104,9 +104,9 @@ class Objects:
         """Return the objects of a kind as a list."""
         return list(self.of(kind, namespace).values())
 
-    def knows(self, kind: str, namespace: str = EVERYWHERE) -> bool:
+    def knows(self, kind: str, namespace: str = ALL_NAMESPACES) -> bool:
         """Whether the snapshot has all objects of a kind in a namespace."""
-        return not self.complete.get(kind, frozenset()).isdisjoint((EVERYWHERE, namespace))
+        return not self.complete.get(kind, frozenset()).isdisjoint((ALL_NAMESPACES, namespace))
 
     def lacks(self, ref: Ref) -> bool:
         """Whether an object is known not to exist."""
@@ -119,7 +119,7 @@ class Objects:
         return cast("T", self._derived[derive])
 
 
-def without_ours(objects: Objects) -> Objects:
+def without_test_objects(objects: Objects) -> Objects:
     """Return the index without the temporary objects that test scenarios create.
 
     Call `snapshot.derived(without_ours)` to cache the result.

@@ -8,7 +8,7 @@ from typing import Any, cast
 import kubernetes.utils
 
 
-def quantity(written: object) -> float:
+def parse_quantity(written: object) -> float:
     """Return a quantity such as "500m" or "2Gi" as a number; a missing value is 0."""
     return _parse_quantity(str(written or 0))
 

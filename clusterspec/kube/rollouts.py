@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, table
-from clusterspec.kube.conditions import condition, is_observed
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.conditions import get_condition, is_observed
 
-KINDS = ("Deployment", "StatefulSet", "DaemonSet")
+ROLLOUT_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 _REVISION_ANNOTATION = "deployment.kubernetes.io/revision"
 _TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
 
@@ -24,8 +24,8 @@ class RolloutStatus:
     def desired(self) -> int:
         """The desired number of pods; for a DaemonSet, the number of eligible nodes."""
         if self.kind == "DaemonSet":
-            return table(self.item, "status").get("desiredNumberScheduled", 0)
-        replicas = table(self.item, "spec").get("replicas")
+            return mapping_or_empty(self.item, "status").get("desiredNumberScheduled", 0)
+        replicas = mapping_or_empty(self.item, "spec").get("replicas")
         return replicas if isinstance(replicas, int) else 1
 
     @property
@@ -69,23 +69,23 @@ class RolloutStatus:
     @property
     def has_foreign_status(self) -> bool:
         """Whether the status was not written by a Kubernetes controller, so it does not describe a rollout."""
-        status = table(self.item, "status")
+        status = mapping_or_empty(self.item, "status")
         return "observedGeneration" not in status and any(status.values())
 
     @property
     def is_paused(self) -> bool:
         """Whether the rollout is paused."""
-        return bool(table(self.item, "spec").get("paused"))
+        return bool(mapping_or_empty(self.item, "spec").get("paused"))
 
     @property
     def is_overdue(self) -> bool:
         """Whether a Deployment's rollout has exceeded `progressDeadlineSeconds`."""
-        return condition(self.item, "Progressing").get("reason") == "ProgressDeadlineExceeded"
+        return get_condition(self.item, "Progressing").get("reason") == "ProgressDeadlineExceeded"
 
     @property
     def waits_for_deletion(self) -> bool:
         """Whether a pod gets the latest template only when somebody deletes it."""
-        return table(self.item, "spec", "updateStrategy").get("type") == "OnDelete"
+        return mapping_or_empty(self.item, "spec", "updateStrategy").get("type") == "OnDelete"
 
     @property
     def partition(self) -> int:
@@ -105,7 +105,10 @@ class RolloutStatus:
     @property
     def revision(self) -> str:
         """The revision of the latest pod template; "" if unknown."""
-        annotations, status = table(self.item, "metadata", "annotations"), table(self.item, "status")
+        annotations, status = (
+            mapping_or_empty(self.item, "metadata", "annotations"),
+            mapping_or_empty(self.item, "status"),
+        )
         if self.kind in {"Deployment", "DaemonSet"}:
             # A DaemonSet's metadata.generation also increases with changes outside the pod template.
             return str(
@@ -118,13 +121,13 @@ class RolloutStatus:
     def revision_of(self, pod: JsonObject, replica_set: JsonObject | None = None) -> str:
         """Return a pod's template revision, or "". For a Deployment, it comes from the ReplicaSet."""
         if self.kind == "Deployment":
-            return str(table(replica_set, "metadata", "annotations").get(_REVISION_ANNOTATION, ""))
+            return str(mapping_or_empty(replica_set, "metadata", "annotations").get(_REVISION_ANNOTATION, ""))
         revision_label_by_kind = {
             "DaemonSet": "pod-template-generation",
             "Rollout": "rollouts-pod-template-hash",
         }
         return str(
-            table(pod, "metadata", "labels").get(
+            mapping_or_empty(pod, "metadata", "labels").get(
                 revision_label_by_kind.get(self.kind, "controller-revision-hash"), ""
             )
         )
@@ -136,10 +139,13 @@ class RolloutStatus:
 
     @property
     def _rolling_update(self) -> JsonObject:
-        return table(self.item, "spec", "updateStrategy", "rollingUpdate")
+        return mapping_or_empty(self.item, "spec", "updateStrategy", "rollingUpdate")
 
     def _count(self, field: str, daemon_set_field: str) -> int:
-        return table(self.item, "status").get(daemon_set_field if self.kind == "DaemonSet" else field) or 0
+        return (
+            mapping_or_empty(self.item, "status").get(daemon_set_field if self.kind == "DaemonSet" else field)
+            or 0
+        )
 
     def _resolve_node_count(self, amount: object) -> int:
         """Convert a count or a percentage such as "25%" to nodes, rounding up as DaemonSets do."""

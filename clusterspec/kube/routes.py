@@ -7,14 +7,14 @@ from dataclasses import dataclass
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import traefik_rules
 
-Match = Literal["prefix", "exact", "pattern"]
+PathMatchType = Literal["prefix", "exact", "pattern"]
 CLASS_ANNOTATION = "kubernetes.io/ingress.class"
 _DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class"
 _ISSUER_ANNOTATIONS = ("cert-manager.io/cluster-issuer", "cert-manager.io/issuer")
-_MATCH_BY_PATH_TYPE: Mapping[str, Match] = {"Exact": "exact", "RegularExpression": "pattern"}
+_MATCH_BY_PATH_TYPE: Mapping[str, PathMatchType] = {"Exact": "exact", "RegularExpression": "pattern"}
 _PARENT_KINDS = ("Gateway", "ListenerSet", "XListenerSet")
 
 
@@ -40,7 +40,7 @@ class IngressPath:
     backend: Backend | None = None
 
     @property
-    def match(self) -> Match:
+    def match(self) -> PathMatchType:
         """The match mode of the pathType. Some controllers treat the path as a pattern regardless."""
         return _MATCH_BY_PATH_TYPE.get(self.type, "prefix")
 
@@ -72,7 +72,7 @@ class PathMatch:
     """
 
     path: str = "/"
-    match: Match = "prefix"
+    match: PathMatchType = "prefix"
     conditional: bool = False
     host: str = ""
 
@@ -92,59 +92,64 @@ class RouteRule:
     filters: tuple[JsonObject, ...]
 
 
-def covers(pattern: str, host: str) -> bool:
+def matches_hostname(pattern: str, host: str) -> bool:
     """Whether an Ingress or certificate hostname matches a host. A wildcard matches one label."""
     return pattern == host or (pattern.startswith("*.") and host.partition(".")[2] == pattern[2:])
 
 
-def includes(pattern: str, host: str) -> bool:
+def matches_gateway_hostname(pattern: str, host: str) -> bool:
     """Whether a Gateway API hostname matches a host. A wildcard matches several labels; "" matches all."""
     return pattern in {"", host} or (pattern.startswith("*.") and host.endswith(pattern[1:]))
 
 
-def hosts(item: JsonObject) -> list[str]:
+def list_hostnames(item: JsonObject) -> list[str]:
     """Return the hostnames in the spec of an Ingress or route, without any inherited from a Gateway."""
-    spec = table(item, "spec")
-    matches = (str(route.get("match")) for route in tables(spec.get("routes")))
+    spec = mapping_or_empty(item, "spec")
+    matches = (str(route.get("match")) for route in filter_mappings(spec.get("routes")))
     return [
-        *(str(rule["host"]) for rule in tables(spec.get("rules")) if rule.get("host")),
+        *(str(rule["host"]) for rule in filter_mappings(spec.get("rules")) if rule.get("host")),
         *map(str, spec.get("hostnames") or ()),
-        *(alternative.host for match in matches for alternative in traefik_rules.alternatives(match)),
+        *(alternative.host for match in matches for alternative in traefik_rules.parse_alternatives(match)),
     ]
 
 
 def list_status_addresses(item: JsonObject) -> list[str]:
     """Return the addresses in the status of a Service, an Ingress or a Gateway."""
-    status = table(item, "status")
-    entries = (*tables(table(status, "loadBalancer").get("ingress")), *tables(status.get("addresses")))
+    status = mapping_or_empty(item, "status")
+    entries = (
+        *filter_mappings(mapping_or_empty(status, "loadBalancer").get("ingress")),
+        *filter_mappings(status.get("addresses")),
+    )
     return [str(entry.get("ip") or entry.get("hostname") or entry.get("value") or "") for entry in entries]
 
 
-def declared_class(item: JsonObject) -> str:
+def get_spec_ingress_class(item: JsonObject) -> str:
     """Return `spec.ingressClassName`, which unlike the annotation requires an IngressClass."""
-    return str(table(item, "spec").get("ingressClassName") or "")
+    return str(mapping_or_empty(item, "spec").get("ingressClassName") or "")
 
 
-def class_name(item: JsonObject) -> str:
+def get_ingress_class(item: JsonObject) -> str:
     """Return the class of an Ingress or an IngressRoute; "" if it names none."""
-    return declared_class(item) or str(table(item, "metadata", "annotations").get(CLASS_ANNOTATION) or "")
+    return get_spec_ingress_class(item) or str(
+        mapping_or_empty(item, "metadata", "annotations").get(CLASS_ANNOTATION) or ""
+    )
 
 
 def is_default_class(item: JsonObject) -> bool:
     """Whether a new Ingress without a class gets this IngressClass."""
-    return table(item, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
+    return mapping_or_empty(item, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
 
 
-def issuer(item: JsonObject) -> str:
+def get_issuer_name(item: JsonObject) -> str:
     """Return the issuer of cert-manager that an Ingress names; "" for none."""
-    annotations = table(item, "metadata", "annotations")
+    annotations = mapping_or_empty(item, "metadata", "annotations")
     return next((str(annotations[key]) for key in _ISSUER_ANNOTATIONS if key in annotations), "")
 
 
-def tls(item: JsonObject) -> list[Tls]:
+def list_tls_entries(item: JsonObject) -> list[Tls]:
     """Return the TLS entries of an Ingress or an IngressRoute."""
-    tls_spec = table(item, "spec").get("tls")
-    entries = tables(tls_spec) or tables([tls_spec])
+    tls_spec = mapping_or_empty(item, "spec").get("tls")
+    entries = filter_mappings(tls_spec) or filter_mappings([tls_spec])
     return [
         Tls(tuple(map(str, entry.get("hosts") or ())), str(entry.get("secretName") or ""))
         for entry in entries
@@ -153,10 +158,14 @@ def tls(item: JsonObject) -> list[Tls]:
 
 def tls_secrets(item: JsonObject) -> dict[str, str]:
     """Return the name of the Secret for each host of an Ingress that has TLS; a host may be a wildcard."""
-    entries = tls(item)
+    entries = list_tls_entries(item)
     secret_by_host = {host: entry.secret for entry in entries for host in entry.hosts}
     default_secrets = [entry.secret for entry in entries if not entry.hosts]
-    uncovered_hosts = (host for host in hosts(item) if not any(covers(name, host) for name in secret_by_host))
+    uncovered_hosts = (
+        host
+        for host in list_hostnames(item)
+        if not any(matches_hostname(name, host) for name in secret_by_host)
+    )
     return (
         {**secret_by_host, **dict.fromkeys(uncovered_hosts, default_secrets[0])}
         if default_secrets
@@ -169,47 +178,54 @@ def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[I
 
     If `with_default` is true, a rule without paths yields "/" with the default backend.
     """
-    for rule in tables(table(item, "spec").get("rules")):
-        host, entries = str(rule.get("host") or ""), tables(table(rule, "http").get("paths"))
+    for rule in filter_mappings(mapping_or_empty(item, "spec").get("rules")):
+        host, entries = (
+            str(rule.get("host") or ""),
+            filter_mappings(mapping_or_empty(rule, "http").get("paths")),
+        )
         for entry in entries:
             path, path_type = str(entry.get("path") or "/"), str(entry.get("pathType") or "")
-            yield IngressPath(host, path, path_type, _parse_ingress_backend(item, table(entry, "backend")))
+            yield IngressPath(
+                host, path, path_type, _parse_ingress_backend(item, mapping_or_empty(entry, "backend"))
+            )
         if with_default and not entries:
             yield IngressPath(host, backend=default_backend(item))
 
 
 def default_backend(item: JsonObject) -> Backend | None:
     """Return the Service that gets the requests which no path of an Ingress matches."""
-    return _parse_ingress_backend(item, table(item, "spec", "defaultBackend"))
+    return _parse_ingress_backend(item, mapping_or_empty(item, "spec", "defaultBackend"))
 
 
 def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
     """Yield the rules of a Gateway API route. A route without rules or matches accepts every request."""
-    for rule in tables(table(item, "spec").get("rules")) or [{}]:
-        references = [entry for entry in tables(rule.get("backendRefs")) if entry.get("weight") != 0]
+    for rule in filter_mappings(mapping_or_empty(item, "spec").get("rules")) or [{}]:
+        references = [entry for entry in filter_mappings(rule.get("backendRefs")) if entry.get("weight") != 0]
         matches = (
             PathMatch(
-                str(table(match, "path").get("value") or "/"),
-                _MATCH_BY_PATH_TYPE.get(str(table(match, "path").get("type")), "prefix"),
+                str(mapping_or_empty(match, "path").get("value") or "/"),
+                _MATCH_BY_PATH_TYPE.get(str(mapping_or_empty(match, "path").get("type")), "prefix"),
                 any(match.get(key) for key in ("headers", "queryParams", "method")),
             )
-            for match in tables(rule.get("matches")) or [{}]
+            for match in filter_mappings(rule.get("matches")) or [{}]
         )
         yield RouteRule(
             str(rule.get("name") or ""),
             tuple(matches),
             _parse_service_backends(item, references),
             bool(rule.get("backendRefs")),
-            tuple(entry for holder in (rule, *references) for entry in tables(holder.get("filters"))),
+            tuple(
+                entry for holder in (rule, *references) for entry in filter_mappings(holder.get("filters"))
+            ),
         )
 
 
 def ingress_route_rules(item: JsonObject) -> Iterator[RouteRule]:
     """Yield the rules of an IngressRoute, each with the matches that name a host."""
-    for rule in tables(table(item, "spec").get("routes")):
+    for rule in filter_mappings(mapping_or_empty(item, "spec").get("routes")):
         alternatives, references = (
-            traefik_rules.alternatives(str(rule.get("match") or "")),
-            tables(rule.get("services")),
+            traefik_rules.parse_alternatives(str(rule.get("match") or "")),
+            filter_mappings(rule.get("services")),
         )
         yield RouteRule(
             "",
@@ -219,13 +235,13 @@ def ingress_route_rules(item: JsonObject) -> Iterator[RouteRule]:
             ),
             _parse_service_backends(item, references),
             bool(references),
-            tuple(tables(rule.get("middlewares"))),
+            tuple(filter_mappings(rule.get("middlewares"))),
         )
 
 
-def parents(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
+def iter_parent_refs(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
     """Yield a route's parent Gateways and ListenerSets with their parentRefs, skipping mesh Services."""
-    for reference in tables(table(item, "spec").get("parentRefs")):
+    for reference in filter_mappings(mapping_or_empty(item, "spec").get("parentRefs")):
         if (kind := reference.get("kind") or "Gateway") in _PARENT_KINDS:
             namespace = str(reference.get("namespace") or route.namespace)
             yield Ref(kind, namespace, str(reference.get("name"))), reference
@@ -233,7 +249,7 @@ def parents(route: Ref, item: JsonObject) -> Iterator[tuple[Ref, JsonObject]]:
 
 def declared_listeners(parent: JsonObject) -> list[JsonObject]:
     """Return the listeners of a Gateway or a ListenerSet."""
-    return tables(table(parent, "spec").get("listeners"))
+    return filter_mappings(mapping_or_empty(parent, "spec").get("listeners"))
 
 
 def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
@@ -242,21 +258,23 @@ def is_named_by(reference: JsonObject, declared: JsonObject) -> bool:
     return by_name and reference.get("port") in (None, declared.get("port"))
 
 
-def certificates(parent: Ref, declared: JsonObject) -> list[Ref]:
+def list_certificate_refs(parent: Ref, declared: JsonObject) -> list[Ref]:
     """Return the certificate Secrets of the listener `declared`, which belongs to `parent`."""
     return [
         Ref("Secret", str(reference.get("namespace") or parent.namespace), str(reference.get("name")))
-        for reference in tables(table(declared, "tls").get("certificateRefs"))
+        for reference in filter_mappings(mapping_or_empty(declared, "tls").get("certificateRefs"))
     ]
 
 
 def _get_namespace(item: JsonObject) -> str:
-    return str(table(item, "metadata").get("namespace") or "")
+    return str(mapping_or_empty(item, "metadata").get("namespace") or "")
 
 
 def _parse_ingress_backend(item: JsonObject, backend: JsonObject) -> Backend | None:
-    service = table(backend, "service")
-    port = table(service, "port").get("number") or table(service, "port").get("name") or 0
+    service = mapping_or_empty(backend, "service")
+    port = (
+        mapping_or_empty(service, "port").get("number") or mapping_or_empty(service, "port").get("name") or 0
+    )
     # The AWS Load Balancer Controller uses the port name "use-annotation" for a backend that is not a Service.
     if not service or port == "use-annotation":
         return None

@@ -5,22 +5,24 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 
-from clusterspec.jsonobjects import JsonObject, part, parts, table
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
 
 _INTEGER = re.compile(r"-?[0-9]+")
 _REQUIREMENT = re.compile(r"(?P<key>[\w./-]+)(?:(?P<operator>==?|!=)(?P<value>[\w./:-]*))?")
 
 
-def selects(selector: JsonObject | None, labels: Mapping[str, str]) -> bool:
+def selector_matches(selector: JsonObject | None, labels: Mapping[str, str]) -> bool:
     """Whether a label selector matches; an empty one matches everything, and None nothing."""
     return (
         selector is not None
-        and part(selector, "matchLabels").items() <= labels.items()
-        and all(meets(requirement, labels) for requirement in parts(selector, "matchExpressions"))
+        and get_mapping(selector, "matchLabels").items() <= labels.items()
+        and all(
+            meets_requirement(requirement, labels) for requirement in get_list(selector, "matchExpressions")
+        )
     )
 
 
-def meets(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
+def meets_requirement(requirement: JsonObject, labels: Mapping[str, str]) -> bool:
     """Whether labels meet one requirement of a label selector or of a node selector."""
     value, operator = labels.get(requirement.get("key", "")), requirement.get("operator")
     operands: list[str] = requirement.get("values") or []
@@ -46,8 +48,11 @@ def compile_query(labels: str, fields: str) -> Callable[[JsonObject], bool] | No
         return None
 
     def is_selected(item: JsonObject) -> bool:
-        return all(meets(requirement, table(item, "metadata", "labels")) for requirement in by_label) and all(
-            meets(requirement, _read_field(item, requirement["key"])) for requirement in by_field
+        return all(
+            meets_requirement(requirement, mapping_or_empty(item, "metadata", "labels"))
+            for requirement in by_label
+        ) and all(
+            meets_requirement(requirement, _read_field(item, requirement["key"])) for requirement in by_field
         )
 
     return is_selected
@@ -66,5 +71,5 @@ def _parse_selector(selector: str) -> list[JsonObject] | None:
 
 def _read_field(item: JsonObject, path: str) -> dict[str, str]:
     *parent_keys, last = path.split(".")
-    value = table(item, *parent_keys).get(last, "")
+    value = mapping_or_empty(item, *parent_keys).get(last, "")
     return {path: str(value).lower() if isinstance(value, bool) else str(value)}

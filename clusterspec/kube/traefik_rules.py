@@ -39,7 +39,7 @@ class Alternative:
     conditional: bool = False
 
 
-def alternatives(rule: str) -> Iterator[Alternative]:
+def parse_alternatives(rule: str) -> Iterator[Alternative]:
     """Yield the alternatives of a rule that name a host. An invalid rule yields nothing."""
     try:
         branches = _parse_or(deque(_TOKEN.findall(rule)))

@@ -19,18 +19,18 @@ from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
 from clusterspec.provisioning.private_ca import trust_ca
-from clusterspec.provisioning.provider import Options, Provider, provider_for
+from clusterspec.provisioning.provider import Provider, ProviderOptions, provider_for
 from clusterspec.reports import gitignore
 from clusterspec.verify import gate
 
 ROOT = paths.ROOT
-INTERRUPTED = command.INTERRUPTED
+INTERRUPTED = command.EXIT_INTERRUPTED
 
 
 def main(
     arguments: list[str] | None = None,
     root: Path = ROOT,
-    provide: Callable[[Inventory, Options], Provider] = provider_for,
+    provide: Callable[[Inventory, ProviderOptions], Provider] = provider_for,
 ) -> int:
     """Run the nightly command and return its exit status.
 
@@ -46,7 +46,7 @@ def main(
         original_inventory = load(args.inventory)
         inventory = with_fixed_context(original_inventory)
         refuse_outside_its_lab(inventory)
-        provider = provide(inventory, Options())
+        provider = provide(inventory, ProviderOptions())
     except UserError as problem:
         print(f"error: {problem}", file=sys.stderr)
         return Outcome.UNKNOWN

@@ -57,13 +57,15 @@ def _repeats_previous_run(config: NightlyConfig, run_id: str) -> bool:
     """
     target = config.inventory.cluster.name, config.file.stem
     match history.query_index(config.out, lambda index: index.runs(*target, limit=2)):
-        case [last, before] if last.id == run_id and store.day(before.id) == store.day(run_id):
+        case [last, before] if last.id == run_id and store.get_run_day(before.id) == store.get_run_day(
+            run_id
+        ):
             return (last.verdicts, last.findings) == (before.verdicts, before.findings)
         case _:
             return False
 
 
-def test(config: NightlyConfig, bucket: Bucket) -> None:
+def upload_test_object(config: NightlyConfig, bucket: Bucket) -> None:
     """Upload a test object. Raises ``NotDelivered`` or ``UserError``."""
     _upload_objects(
         config, bucket, {f"{config.inventory.cluster.name}/test.txt": b"A test of clusterspec.\n"}

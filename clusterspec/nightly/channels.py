@@ -24,7 +24,7 @@ from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 from clusterspec.reports.findings import FindingComparison, RunFinding
 
-WORKS = "works"
+CHANNEL_OK = "works"
 _CHANNELS = ("notifications", "issues", "heartbeat")
 _ISSUE_RECIPIENT = "issue"
 """The recipient key of the issue tracker. Other recipients are keyed by their address fingerprint."""
@@ -96,7 +96,7 @@ class _Reporter:
                 addresses_by_changes.setdefault(FindingComparison[RunFinding](), []).append(address)
         failed: dict[Secret, str] = {}
         for findings, recipients in addresses_by_changes.items():
-            failed |= notifications.announce(recipients, news.prepend_changes(nightly_run, findings))
+            failed |= notifications.try_notify(recipients, news.prepend_changes(nightly_run, findings))
         undelivered = {address.fingerprint for address in failed}
         kept_findings = {
             recipient: findings
@@ -113,7 +113,7 @@ class _Reporter:
             to_pin=self.state.to_pin if failed or not nightly_run.run_id else nightly_run.to_pin,
             findings=kept_findings
             | {
-                recipient: news.still_open(changes[recipient])
+                recipient: news.list_open_findings(changes[recipient])
                 for recipient in last_outcomes
                 if recipient not in undelivered
             },
@@ -124,10 +124,13 @@ class _Reporter:
         """Open, comment on or close the issue. Raises ``NotDelivered`` or ``UserError``."""
         changes = self._compare_findings(_ISSUE_RECIPIENT, nightly_run)
         comment = news.prepend_changes(nightly_run, changes) if changes.new or changes.mended else None
-        issues.update(tracker, self.config.read_credential(tracker.credential), nightly_run, comment)
+        issues.open_or_close_issue(
+            tracker, self.config.read_credential(tracker.credential), nightly_run, comment
+        )
         if nightly_run.outcome in {Outcome.RED, Outcome.GREEN}:
             self.state = replace(
-                self.state, findings={**self.state.findings, _ISSUE_RECIPIENT: news.still_open(changes)}
+                self.state,
+                findings={**self.state.findings, _ISSUE_RECIPIENT: news.list_open_findings(changes)},
             )
 
     def _compare_findings(self, recipient: str, nightly_run: NightlyRun) -> FindingComparison[RunFinding]:
@@ -147,7 +150,7 @@ def report_start(config: NightlyConfig, started: float | None = None) -> Iterato
     reporter, settings = _Reporter.load(config), config.inventory.nightly
     now = time.time() if started is None else started
     reporter.state = reporter.state.with_start(now)
-    yield from reporter.save_state(None, now + settings.deadline + session.GRACE)
+    yield from reporter.save_state(None, now + settings.deadline + session.GRACE_SECONDS)
     if monitor := settings.heartbeat:
         yield from try_channel(
             "heartbeat",
@@ -196,7 +199,7 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
     yield from dict.fromkeys([*problems, *reporter.save_state(nightly_run)])
 
 
-def test(config: NightlyConfig) -> Mapping[str, str]:
+def send_test_messages(config: NightlyConfig) -> Mapping[str, str]:
     """Send a test message through every channel, and return each channel's result."""
     results = _test_channels(config)
     if monitor := config.inventory.nightly.heartbeat:
@@ -204,7 +207,8 @@ def test(config: NightlyConfig) -> Mapping[str, str]:
             "not tried: Gatus would record a test message as a real result"
             if monitor.kind == "gatus"
             else _get_channel_result(
-                "heartbeat", lambda: heartbeat.test(monitor, config.read_credential(monitor.credential))
+                "heartbeat",
+                lambda: heartbeat.send_test_ping(monitor, config.read_credential(monitor.credential)),
             )
         )
     return results
@@ -225,7 +229,7 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
     monitor = settings.heartbeat
     if not settings.channels:
         return {**results, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
-    if set(results.values()) != {WORKS}:
+    if set(results.values()) != {CHANNEL_OK}:
         return {**results, "heartbeat": "not sent"} if monitor else results
     reporter, message = (
         _Reporter.load(config),
@@ -235,13 +239,13 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
     if monitor:
         results["heartbeat"] = _get_channel_result(
             "heartbeat",
-            lambda: heartbeat.arm(
+            lambda: heartbeat.send_initial_result(
                 monitor, config.read_credential(monitor.credential), message, well=is_success
             ),
         )
-    if set(results.values()) == {WORKS} and not reporter.state.finished:
+    if set(results.values()) == {CHANNEL_OK} and not reporter.state.finished:
         reporter.state = reporter.state.with_start(time.time())
-        results["saved runs"] = next(reporter.save_state(None), WORKS)
+        results["saved runs"] = next(reporter.save_state(None), CHANNEL_OK)
     return results
 
 
@@ -253,14 +257,14 @@ def _test_channels(config: NightlyConfig) -> dict[str, str]:
             config.read_credential(name), title, "Nothing is wrong."
         )
     if tracker := settings.issues:
-        tests["issues"] = lambda: issues.test(tracker, config.read_credential(tracker.credential))
+        tests["issues"] = lambda: issues.check_access(tracker, config.read_credential(tracker.credential))
     if bucket_config := settings.bucket:
-        tests["bucket"] = lambda: bucket.test(config, bucket_config)
+        tests["bucket"] = lambda: bucket.upload_test_object(config, bucket_config)
     return {channel: _get_channel_result(channel, send) for channel, send in tests.items()}
 
 
 def _get_channel_result(channel: str, send: Callable[[], object]) -> str:
-    return next(try_channel(channel, send), WORKS)
+    return next(try_channel(channel, send), CHANNEL_OK)
 
 
 def _check_writable(folder: Path) -> None:

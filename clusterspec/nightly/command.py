@@ -27,12 +27,12 @@ from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.runner.options import add_tools_to_path
 
-INTERRUPTED = 128 + signal.SIGTERM
+EXIT_INTERRUPTED = 128 + signal.SIGTERM
 """The exit status of an interrupted shard or upgrade check (`--gate`), which may be run again."""
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class CommandResult:
     """A command's exit status and its data for JSON output."""
 
     status: int
@@ -93,14 +93,14 @@ def export_credentials() -> None:
             continue
         try:
             os.environ.setdefault(
-                name, str(file) if name.endswith("CONFIG") else userfiles.text(file).rstrip("\n")
+                name, str(file) if name.endswith("CONFIG") else userfiles.read_text(file).rstrip("\n")
             )
         except (OSError, ValueError):
             # Continue, so that the other channels can report the resulting failures.
             print(f"problem: The credential {name} cannot be read as text.", file=sys.stderr)
 
 
-def run(config: NightlyConfig, *, test: bool = False, first: bool = False) -> Result:
+def run(config: NightlyConfig, *, test: bool = False, first: bool = False) -> CommandResult:
     """Execute a nightly run or one of its shards.
 
     With `test`, only send a test message to each channel. With `first`, only check the cluster and the channels, and
@@ -108,9 +108,13 @@ def run(config: NightlyConfig, *, test: bool = False, first: bool = False) -> Re
     """
     config = own_pins.configure_pins(config)
 
-    def dispatch() -> Result:
+    def dispatch() -> CommandResult:
         if test or first:
-            return _send_first_heartbeat(config) if first else _report_channels(channels.test(config))
+            return (
+                _send_first_heartbeat(config)
+                if first
+                else _report_channels(channels.send_test_messages(config))
+            )
         if config.shard and config.shard.number:
             return _run_shard(config, config.shard)
         with config.hold_lock():
@@ -119,7 +123,7 @@ def run(config: NightlyConfig, *, test: bool = False, first: bool = False) -> Re
     return run_with_error_handling(dispatch)
 
 
-def run_with_error_handling(work: Callable[[], Result]) -> Result:
+def run_with_error_handling(work: Callable[[], CommandResult]) -> CommandResult:
     """Call ``work``, and convert a refusal, error or interruption into a result with an exit status."""
     try:
         return work()
@@ -128,25 +132,29 @@ def run_with_error_handling(work: Callable[[], Result]) -> Result:
     except (UserError, OSError) as problem:
         return _report_error("error", problem, Outcome.UNKNOWN)
     except KeyboardInterrupt:
-        return _report_error("interrupted", "there is no outcome", INTERRUPTED)
+        return _report_error("interrupted", "there is no outcome", EXIT_INTERRUPTED)
 
 
-def _report_error(label: str, reason: object, status: int) -> Result:
+def _report_error(label: str, reason: object, status: int) -> CommandResult:
     print(f"{label}: {reason}", file=sys.stderr)
-    return Result(status, {"error": str(reason)})
+    return CommandResult(status, {"error": str(reason)})
 
 
-def _run_shard(config: NightlyConfig, own_shard: Shard) -> Result:
+def _run_shard(config: NightlyConfig, own_shard: Shard) -> CommandResult:
     evaluation = shards.run(config, own_shard)
-    print(f"{own_shard} is {evaluation.outcome.word}", *map(text.clean, evaluation.reasons), sep="\n- ")
-    return Result(evaluation.outcome, {"outcome": evaluation.outcome.word, "reasons": evaluation.reasons})
+    print(
+        f"{own_shard} is {evaluation.outcome.word}", *map(text.sanitize_text, evaluation.reasons), sep="\n- "
+    )
+    return CommandResult(
+        evaluation.outcome, {"outcome": evaluation.outcome.word, "reasons": evaluation.reasons}
+    )
 
 
-def _run_nightly(config: NightlyConfig) -> Result:
+def _run_nightly(config: NightlyConfig) -> CommandResult:
     started = time.time()
     problems = _print_problems(channels.report_start(config, started))
     nightly_run = night.run(config, started)
-    print(text.clean(nightly_run.text), flush=True)
+    print(text.sanitize_text(nightly_run.text), flush=True)
     problems += _print_problems(channels.report_outcome(config, nightly_run))
     run_data = {
         run_field.name: getattr(nightly_run, run_field.name)
@@ -159,7 +167,7 @@ def _run_nightly(config: NightlyConfig) -> Result:
         "outcome": nightly_run.outcome.word,
         "problems": problems,
     }
-    return Result(nightly_run.outcome, data)
+    return CommandResult(nightly_run.outcome, data)
 
 
 def _print_problems(report: Iterable[str]) -> list[str]:
@@ -169,22 +177,22 @@ def _print_problems(report: Iterable[str]) -> list[str]:
     return problems
 
 
-def _send_first_heartbeat(config: NightlyConfig) -> Result:
+def _send_first_heartbeat(config: NightlyConfig) -> CommandResult:
     if connection_errors := config.admit():
         return _report_error("error", connection_errors[0], Outcome.UNKNOWN)
     config.out.mkdir(parents=True, exist_ok=True)
     return _report_channels(channels.send_first_heartbeat(config))
 
 
-def _report_channels(results: Mapping[str, str]) -> Result:
+def _report_channels(results: Mapping[str, str]) -> CommandResult:
     for channel, result in results.items():
         print(f"{channel}: {result}")
     if not results:
         print("the inventory has no notification channel: see [nightly] in inventories/README.md")
     all_work = results and all(
-        status == channels.WORKS or status.startswith("not tried") for status in results.values()
+        status == channels.CHANNEL_OK or status.startswith("not tried") for status in results.values()
     )
-    return Result(Outcome.GREEN if all_work else Outcome.RED, {"channels": results})
+    return CommandResult(Outcome.GREEN if all_work else Outcome.RED, {"channels": results})
 
 
 def _interrupt(_number: int, _frame: FrameType | None) -> None:

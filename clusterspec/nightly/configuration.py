@@ -18,7 +18,11 @@ from clusterspec.nightly.profiles import PROFILES
 from clusterspec.preflight import checks
 from clusterspec.preflight.specification import ScenarioCollector
 from clusterspec.provisioning.consent import OPTION, require_consent
-from clusterspec.provisioning.credentials import access, apply_kubeconfig_overrides, secret
+from clusterspec.provisioning.credentials import (
+    apply_kubeconfig_overrides,
+    load_kube_context,
+    load_secret_value,
+)
 from clusterspec.provisioning.existing import WrongCluster
 from clusterspec.provisioning.provider import Provider
 from clusterspec.provisioning.secret import Secret
@@ -107,7 +111,7 @@ class NightlyConfig:
 
     def read_credential(self, name: str) -> Secret:
         """Read the named secret from ``[credentials]``. Raises ``UserError``."""
-        return secret(self.inventory, name, _reject_cluster_secret)
+        return load_secret_value(self.inventory, name, _reject_cluster_secret)
 
     def arguments(self, out: Path) -> list[str]:
         """Return the options shared by all pytest sessions of this nightly run."""
@@ -130,7 +134,7 @@ class NightlyConfig:
     def hold_lock(self) -> contextlib.AbstractContextManager[None]:
         """Hold the lock of this inventory. Raises ``Refused`` if another run holds it."""
         file = self.out / "nights" / f"{self.file.stem}.lock"
-        return locks.exclusive(
+        return locks.lock_exclusively(
             file, busy=Refused(f"Another run of {self.file} is in progress: it holds the lock {file}.")
         )
 
@@ -182,10 +186,10 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
     if context or cluster.context or cluster.provider == "lab":
         return apply_kubeconfig_overrides(inventory, context=context)
     if cluster.kubeconfig is None:
-        context = access(inventory).context
+        context = load_kube_context(inventory).context
     elif not cluster.identity:
         with contextlib.suppress(UserError):  # the run reports it
-            context = access(inventory).context
+            context = load_kube_context(inventory).context
     return apply_kubeconfig_overrides(inventory, context=context)
 
 

@@ -16,14 +16,14 @@ import urllib3
 from urllib3.util import Retry
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.probes.pki.authorities import extend_bundle, trusted
-from clusterspec.probes.waiting import SYSTEM
+from clusterspec.probes.pki.authorities import extend_bundle, trusted_ca_file
+from clusterspec.probes.waiting import SYSTEM_CLOCK
 
 T = TypeVar("T")
 
 ATTEMPT_TIMEOUT = 10.0
 """The socket timeout of one attempt, in seconds."""
-DEADLINE = 60.0
+DEADLINE_SECONDS = 60.0
 """The maximum time for a request with all its attempts, in seconds."""
 RETRYABLE_STATUSES = frozenset({408, 429, 500, 502, 503, 504})
 """The statuses after which another attempt may succeed."""
@@ -86,14 +86,14 @@ def run_with_deadline(action: Callable[[], T]) -> T:
             result.set_exception(error)
 
     threading.Thread(target=run, daemon=True).start()
-    if not wait([result], DEADLINE).done:
-        raise NotDelivered(f"no complete response within {DEADLINE:g} s")
+    if not wait([result], DEADLINE_SECONDS).done:
+        raise NotDelivered(f"no complete response within {DEADLINE_SECONDS:g} s")
     return result.result()
 
 
 def run_with_retries(attempt: Callable[[], T]) -> T:
     """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE``. Raises ``NotDelivered``."""
-    policy, deadline = Retry.from_int(RETRY_POLICY), SYSTEM.now() + DEADLINE
+    policy, deadline = Retry.from_int(RETRY_POLICY), SYSTEM_CLOCK.now() + DEADLINE_SECONDS
 
     def run_attempts() -> T:
         for number in range(policy.total or 0):
@@ -101,9 +101,9 @@ def run_with_retries(attempt: Callable[[], T]) -> T:
                 return attempt()
             except Busy as busy:
                 pause = max(busy.pause, policy.backoff_factor * 2**number)
-                if SYSTEM.now() + pause >= deadline:
+                if SYSTEM_CLOCK.now() + pause >= deadline:
                     raise
-                SYSTEM.sleep(pause)
+                SYSTEM_CLOCK.sleep(pause)
         return attempt()
 
     return run_with_deadline(run_attempts)
@@ -112,7 +112,7 @@ def run_with_retries(attempt: Callable[[], T]) -> T:
 def get_ca_bundle() -> str:
     """Return the CA bundle from REQUESTS_CA_BUNDLE or CURL_CA_BUNDLE, or else the default bundle."""
     configured_bundle = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
-    return str(extend_bundle(Path(configured_bundle)) if configured_bundle else trusted())
+    return str(extend_bundle(Path(configured_bundle)) if configured_bundle else trusted_ca_file())
 
 
 def convert_network_error(error: Exception) -> NotDelivered:
@@ -124,7 +124,7 @@ def convert_network_error(error: Exception) -> NotDelivered:
     return Busy(f"no response ({type(error).__name__})")
 
 
-def request(
+def request_with_retries(
     method: str,
     url: str,
     *,

@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from datetime import date
 
 from clusterspec import text
-from clusterspec.diagnosis.causes import name_of
+from clusterspec.diagnosis.causes import get_scenario_name
 from clusterspec.faults.fault import Fault
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.target import Target
 from clusterspec.reports.model import Run, Scenario, Verdict
-from clusterspec.reports.run_evaluation import Result, RunEvaluation
+from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 
 MAX_DETECTORS = 8
 """The maximum number of scenarios that must detect the fault. Each one waits for its full timeout."""
@@ -26,7 +26,7 @@ _DETECTION_VERDICTS = frozenset({Verdict.FAIL, Verdict.UNKNOWN})
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
+class InjectionPlan:
     """A fault to inject, and the scenarios to run while it is active.
 
     Attributes:
@@ -46,7 +46,9 @@ class Plan:
         return tuple(scenario.node for scenario in (*self.turned, *self.witnesses))
 
 
-def plan_injection(faults: Iterable[Fault], day: date, green: RunEvaluation, target: Target) -> Plan | None:
+def plan_injection(
+    faults: Iterable[Fault], day: date, green: RunEvaluation, target: Target
+) -> InjectionPlan | None:
     """Choose the next fault in the daily rotation that can be injected and that a passing scenario covers.
 
     `green` is the evaluation of the run that just passed, and `target` is the cluster. Only conformance scenarios
@@ -60,15 +62,17 @@ def plan_injection(faults: Iterable[Fault], day: date, green: RunEvaluation, tar
     )
     for fault in (*sorted_faults[start_index:], *sorted_faults[:start_index]):
         detectors = [
-            result.scenario for result in passing if fault.is_expected_to_fail(name_of(result.scenario))
+            result.scenario
+            for result in passing
+            if fault.is_expected_to_fail(get_scenario_name(result.scenario))
         ]
         controls = [
             result.scenario
             for result in passing
-            if not fault.alone and fault.must_pass(name_of(result.scenario))
+            if not fault.alone and fault.must_pass(get_scenario_name(result.scenario))
         ]
         if detectors and _can_inject(fault, target):
-            return Plan(fault, tuple(detectors[:MAX_DETECTORS]), tuple(controls[:CONTROL_COUNT]))
+            return InjectionPlan(fault, tuple(detectors[:MAX_DETECTORS]), tuple(controls[:CONTROL_COUNT]))
     return None
 
 
@@ -83,11 +87,11 @@ def _can_inject(fault: Fault, target: Target) -> bool:
     return True
 
 
-def _is_passing_conformance(result: Result) -> bool:
+def _is_passing_conformance(result: ScenarioResult) -> bool:
     return result.verdict is Verdict.PASS and "conformance" in result.scenario.tags
 
 
-def check_detection(plan: Plan, run: Run) -> Sequence[str]:
+def check_detection(plan: InjectionPlan, run: Run) -> Sequence[str]:
     """Return error messages for scenarios that missed the fault and for controls that did not pass."""
     verdicts = {scenario.id: scenario.verdict for scenario in run.scenarios}
     undetected = [

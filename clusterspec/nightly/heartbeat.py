@@ -16,7 +16,14 @@ from urllib.parse import quote_plus
 
 from clusterspec.inventory import Heartbeat
 from clusterspec.nightly import messages
-from clusterspec.nightly.delivery import Busy, NotDelivered, Rejected, request, request_once, run_with_retries
+from clusterspec.nightly.delivery import (
+    Busy,
+    NotDelivered,
+    Rejected,
+    request_once,
+    request_with_retries,
+    run_with_retries,
+)
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.provisioning.secret import Secret
 
@@ -72,7 +79,7 @@ def is_successful(nightly_run: NightlyRun, problems: tuple[str, ...]) -> bool:
     return nightly_run.outcome is Outcome.GREEN and not problems
 
 
-def arm(heartbeat: Heartbeat, key: Secret, message: str, *, well: bool = True) -> None:
+def send_initial_result(heartbeat: Heartbeat, key: Secret, message: str, *, well: bool = True) -> None:
     """Send an initial result, because Healthchecks monitors a new check only after its first ping.
 
     Raises ``NotDelivered``.
@@ -83,7 +90,7 @@ def arm(heartbeat: Heartbeat, key: Secret, message: str, *, well: bool = True) -
         _post_to_gatus(heartbeat, key, message, 0.0, is_success=well)
 
 
-def test(heartbeat: Heartbeat, key: Secret) -> bool:
+def send_test_ping(heartbeat: Heartbeat, key: Secret) -> bool:
     """Send a test message that does not change the monitor's state, and return whether one was sent.
 
     Nothing is sent to Gatus, which counts every message as a result. Raises ``NotDelivered``.
@@ -117,7 +124,7 @@ def recommend_settings(heartbeat: Heartbeat, deadline: float, every: int | None 
 
 
 def _format_message(
-    nightly_run: NightlyRun, problems: tuple[str, ...], limit: int, size: messages.Size
+    nightly_run: NightlyRun, problems: tuple[str, ...], limit: int, size: messages.SizeFunction
 ) -> str:
     """Format a message that is safe to forward to chats. Always include the other channels' problems."""
     problem_lines = "".join(f"\n- {problem}" for problem in problems)
@@ -170,7 +177,7 @@ def _post_to_gatus(
         **({} if is_success else {"error": error}),
     }
     headers = {"Authorization": f"Bearer {key.reveal().strip()}"}
-    response = request("POST", heartbeat.url, headers=headers, query=query)
+    response = request_with_retries("POST", heartbeat.url, headers=headers, query=query)
     if (response.status_code, response.content) != (200, b""):
         raise NotDelivered("the response is not from Gatus: check nightly.heartbeat.url")
 

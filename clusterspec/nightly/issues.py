@@ -24,7 +24,9 @@ _MAX_PAGES = 200
 """The maximum number of pages to read, with 50 open issues per page."""
 
 
-def update(issues: Issues, token: Secret, nightly_run: NightlyRun, news: NightlyRun | None = None) -> None:
+def open_or_close_issue(
+    issues: Issues, token: Secret, nightly_run: NightlyRun, news: NightlyRun | None = None
+) -> None:
     """Open an issue after a failed run if none is open, and close it after a passing run.
 
     A run that neither passed nor failed changes nothing. A passing run also closes the issues of the smaller profiles
@@ -46,7 +48,7 @@ def update(issues: Issues, token: Secret, nightly_run: NightlyRun, news: Nightly
                 run_with_retries(lambda: _call_api(issues, token, "POST", f"/{numbers[0]}/comments", comment))
             )
         else:
-            keep_open(issues, token, title, body)
+            ensure_open_issue(issues, token, title, body)
     if nightly_run.outcome is Outcome.GREEN:
         close(
             issues,
@@ -59,7 +61,7 @@ def update(issues: Issues, token: Secret, nightly_run: NightlyRun, news: Nightly
         )
 
 
-def keep_open(issues: Issues, token: Secret, title: str, body: str) -> None:
+def ensure_open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:
     """Open an issue unless one with this title is open. Raises ``NotDelivered``."""
     # Each attempt searches first, because the previous request may have succeeded with its response lost.
     run_with_retries(lambda: _open_issue(issues, token, title, body))
@@ -76,7 +78,7 @@ def find_open_issues(issues: Issues, token: Secret, title: str) -> list[int]:
     return run_with_retries(lambda: [*_iter_issue_numbers(issues, token, [title])])
 
 
-def test(issues: Issues, token: Secret) -> None:
+def check_access(issues: Issues, token: Secret) -> None:
     """Check that the token may list issues and open one, and change nothing. Raises ``NotDelivered``."""
     find_open_issues(issues, token, "")
     try:

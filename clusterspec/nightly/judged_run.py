@@ -17,9 +17,9 @@ from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.nightly.session import ProcessResult
 from clusterspec.reports import pins, store, summary
-from clusterspec.reports.digest import Digest, digest, group_unsupported
+from clusterspec.reports.digest import Digest, build_digest, group_unsupported
 from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.roots import list_run_reasons, roots
+from clusterspec.reports.roots import group_by_root_cause, list_run_reasons
 from clusterspec.reports.run_evaluation import RunEvaluation as RunVerdicts
 from clusterspec.reports.run_evaluation import evaluate_run
 
@@ -63,14 +63,14 @@ class RunEvaluation:
         excused = [result for result in self.judged.results if pins.is_excused(self.run, result)]
         return (
             *pins.describe_outdated(self.run, self.judged.results),
-            *summary.remarks(digest(self.run, self.judged)),
+            *summary.format_remarks(build_digest(self.run, self.judged)),
             *(f"not checked: {gap}" for gap in group_unsupported(excused)),
         )
 
     @property
     def short(self) -> Digest | None:
         """The summary of the run, or None if no record was saved."""
-        return digest(self.run, self.judged) if self.run and self.judged else None
+        return build_digest(self.run, self.judged) if self.run and self.judged else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,11 +83,13 @@ class NewRunTracker:
     @classmethod
     def now(cls, out: Path) -> NewRunTracker:
         """Record the runs that exist now."""
-        return cls(out, frozenset(folder.name for folder in store.folders(out)))
+        return cls(out, frozenset(folder.name for folder in store.list_run_folders(out)))
 
     def load_new_run(self) -> Run:
         """Load the newest run saved since the tracker was created. Raises ``store.UnreadableRun``."""
-        new_folders = [folder for folder in store.folders(self.out) if folder.name not in self.before]
+        new_folders = [
+            folder for folder in store.list_run_folders(self.out) if folder.name not in self.before
+        ]
         if not new_folders:
             raise store.UnreadableRun("The run left no record.")
         return store.load(new_folders[0])
@@ -126,13 +128,13 @@ def evaluate_session(
     try:
         run = tracker.load_new_run()
     except store.UnreadableRun as problem:
-        return without_record([*reliability_errors, text.sentence(str(problem))])
+        return evaluate_unsaved_run([*reliability_errors, text.ensure_full_stop(str(problem))])
     return evaluate_saved_run(
         run, reliability_errors, selection, failed=ended.code == 1, needs_pins=needs_pins
     )
 
 
-def without_record(blind: Sequence[str]) -> RunEvaluation:
+def evaluate_unsaved_run(blind: Sequence[str]) -> RunEvaluation:
     """Return an unknown outcome, with these reasons, for a run that saved no record."""
     return RunEvaluation(Outcome.UNKNOWN, tuple(blind), blind=tuple(blind))
 
@@ -146,8 +148,8 @@ def evaluate_saved_run(
     ``needs_pins`` is false for a run that creates the first pins file itself.
     """
     verdicts = evaluate_run(run)
-    causes = roots(run, verdicts)
-    run_digest = digest(run, verdicts)
+    causes = group_by_root_cause(run, verdicts)
+    run_digest = build_digest(run, verdicts)
     ranked_causes = [entry.root for entry in (*run_digest.problems, *run_digest.unobserved) if entry.root]
     coverage_errors = pins.compare(run, verdicts.results)[0] if run.pins else []
     if run.selection not in {"", selection}:
@@ -163,7 +165,7 @@ def evaluate_saved_run(
     unknown_reasons = [*blind, *(() if verdicts.counts[Verdict.FAIL] else missing_pins_errors)]
     reasons = (
         *unknown_reasons,
-        *map(summary.sentence, ranked_causes),
+        *map(summary.format_cause_line, ranked_causes),
         *coverage_errors,
         *list_run_reasons(verdicts, causes),
         *missing_pins_errors,

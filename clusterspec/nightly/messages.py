@@ -11,7 +11,7 @@ from collections.abc import Callable
 
 from clusterspec import text
 
-Size = Callable[[str], int]
+SizeFunction = Callable[[str], int]
 """A function that returns the size of a text in the unit of the receiving service's limit."""
 
 _LINK_TRIGGERS = re.compile(r"[@#](?=[\w&])|<(?=[!@#])|:(?=//)|\](?=[(\[:])|\bwww(?=\.)", re.IGNORECASE)
@@ -27,7 +27,7 @@ def count_bytes(message: str) -> int:
 
 def escape_mentions(message: str) -> str:
     """Insert a zero-width space into each mention, hashtag and URL, so that chat services do not link it."""
-    return _LINK_TRIGGERS.sub(lambda match: match[0] + _ZERO_WIDTH_SPACE, text.clean(message))
+    return _LINK_TRIGGERS.sub(lambda match: match[0] + _ZERO_WIDTH_SPACE, text.sanitize_text(message))
 
 
 def wrap_in_code_fence(message: str) -> str:
@@ -36,9 +36,9 @@ def wrap_in_code_fence(message: str) -> str:
     return f"{fence}text\n{message}\n{fence}"
 
 
-def truncate_message(message: str, limit: int, size: Size = count_bytes) -> str:
+def truncate_message(message: str, limit: int, size: SizeFunction = count_bytes) -> str:
     """Keep the leading lines that fit within a limit, and add a line that counts the omitted ones."""
-    message = text.clean(message)
+    message = text.sanitize_text(message)
     if size(message) <= limit:
         return message
     lines = message.split("\n")
@@ -68,7 +68,7 @@ def truncate_message(message: str, limit: int, size: Size = count_bytes) -> str:
     return join_with_footer(fitting_lines) if fitting_lines else truncate_line(line, limit, size)
 
 
-def truncate_line(line: str, limit: int, size: Size = count_bytes) -> str:
+def truncate_line(line: str, limit: int, size: SizeFunction = count_bytes) -> str:
     """Truncate a line to fit within a limit."""
     if size(line) <= limit:
         return line

@@ -50,7 +50,7 @@ def compare_with_known(known: Sequence[RunFinding], nightly_run: NightlyRun) -> 
     )
 
 
-def still_open(news: FindingComparison[RunFinding]) -> tuple[RunFinding, ...]:
+def list_open_findings(news: FindingComparison[RunFinding]) -> tuple[RunFinding, ...]:
     """Return the findings that the recipient still considers open after this notification."""
     return (*news.new, *news.still_there, *news.unknown)
 

@@ -22,7 +22,7 @@ from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.publication import publish_reports
 from clusterspec.reports import archive, store
 
-PLANTED = "planted"
+FAULT_RUNS_DIR = "planted"
 """The subfolder for fault-injection runs, which keeps them out of the history."""
 
 
@@ -160,14 +160,14 @@ def _run_fault_injection(
         return "", (
             "No fault could be injected: no available fault is detectable by the scenarios in this run.",
         )
-    tracker = NewRunTracker.now(config.out / PLANTED)
+    tracker = NewRunTracker.now(config.out / FAULT_RUNS_DIR)
     # Use no workers: a worker that attaches after the injection might not reach the cluster.
     arguments = [*config.arguments(tracker.out), f"--fault={plan.fault.slug}", *plan.tests]
     process_result = session.run(arguments, config.folder, timeout_seconds)
     try:
         errors = fault_injection.check_detection(plan, tracker.load_new_run())
     except store.UnreadableRun as problem:
-        errors = (text.sentence(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
+        errors = (text.ensure_full_stop(f"The fault {plan.fault.slug} could not be injected: {problem}"),)
     return plan.fault.slug, (*([process_result.why_unknown] if process_result.why_unknown else []), *errors)
 
 

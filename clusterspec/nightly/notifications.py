@@ -33,7 +33,7 @@ _TITLE_SEPARATOR_BYTES = 20
 
 def notify(addresses: Secret, nightly_run: NightlyRun) -> None:
     """Send the outcome of a nightly run to every address. Raises ``NotDelivered``."""
-    raise_for_failures(announce(parse_addresses(addresses), nightly_run))
+    raise_for_failures(try_notify(parse_addresses(addresses), nightly_run))
 
 
 def send(
@@ -52,7 +52,7 @@ def parse_addresses(addresses: Secret) -> list[Secret]:
     return [Secret(f"address {number} in {addresses.name}", url) for number, url in enumerate(urls, 1)]
 
 
-def announce(addresses: Iterable[Secret], nightly_run: NightlyRun) -> Mapping[Secret, str]:
+def try_notify(addresses: Iterable[Secret], nightly_run: NightlyRun) -> Mapping[Secret, str]:
     """Send a nightly run's outcome, and return an error message for each address that failed."""
     return _send_all(
         addresses,

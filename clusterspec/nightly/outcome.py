@@ -83,7 +83,7 @@ class NightlyRun:
             *([self.to_pin] if self.to_pin and self.reasons else []),
             *(f"- {reason}" for reason in self.reasons),
             *self.remarks,
-            f"run: {self.run_id or 'none'}; tier: {self.tier}; {text.duration(self.finished - self.started)}",
+            f"run: {self.run_id or 'none'}; tier: {self.tier}; {text.format_duration(self.finished - self.started)}",
             f"scenarios: {counts or 'none'}",
             *([f"injected fault: {self.fault}"] if self.fault else []),
             *([f"not announced: {self.maintenance}"] if self.maintenance else []),

@@ -12,7 +12,7 @@ PROFILES: Mapping[str, tuple[str, ...]] = {
     "next-node": ("-m", "next-node"),
 }
 """The options that select the scenarios of each profile."""
-FREQUENT = ("readonly", "smoke", "next-node")
+FREQUENT_PROFILES = ("readonly", "smoke", "next-node")
 """The profiles that may run many times a day. The others order certificates, which CAs rate-limit."""
 _INCLUDED_PROFILES = {"conformance": ("smoke", "readonly"), "all": ("smoke", "readonly", "conformance")}
 """The smaller profiles that each profile includes."""

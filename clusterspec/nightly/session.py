@@ -13,7 +13,7 @@ from pathlib import Path
 
 from clusterspec import paths, suites, text
 
-GRACE = 900.0
+GRACE_SECONDS = 900.0
 """Seconds that a run has after its deadline, to restore what it broke and to write its report."""
 _VERDICT_EXIT_CODES = frozenset({0, 1})
 _REASON_BY_EXIT_CODE = {
@@ -45,7 +45,7 @@ class ProcessResult:
     def why_unknown(self) -> str:
         """Why the run counts as neither passed nor failed; "" if pytest finished normally."""
         if self.late:
-            return f"The run exceeded its deadline of {text.duration(self.within)}."
+            return f"The run exceeded its deadline of {text.format_duration(self.within)}."
         if self.code in _VERDICT_EXIT_CODES:
             return ""
         signal_reason = f"pytest was killed by {signal.Signals(-self.code).name}" if self.code < 0 else ""
@@ -74,7 +74,7 @@ def run(arguments: Sequence[str], root: Path, within: float) -> ProcessResult:
         except subprocess.TimeoutExpired:
             process.terminate()
             with contextlib.suppress(subprocess.TimeoutExpired):
-                process.wait(GRACE)
+                process.wait(GRACE_SECONDS)
             return ProcessResult(process.poll() or -signal.SIGKILL, late=True, within=within)
 
 
@@ -86,7 +86,7 @@ def _kill_group_on_exit(process: subprocess.Popen[bytes]) -> Generator[subproces
     except BaseException:
         process.terminate()
         with contextlib.suppress(subprocess.TimeoutExpired):
-            process.wait(GRACE)
+            process.wait(GRACE_SECONDS)
         raise
     finally:
         if process.poll() is None:

@@ -25,8 +25,8 @@ from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.judged_run import (
     RunEvaluation,
     evaluate_saved_run,
+    evaluate_unsaved_run,
     run_specification,
-    without_record,
 )
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
@@ -82,12 +82,14 @@ def run(config: NightlyConfig, shard: Shard) -> RunEvaluation:
             (*split_options, *restore_options),
         )
     except Refused as refused:
-        _write_result(folder, without_record([text.sentence(str(refused))]))
+        _write_result(folder, evaluate_unsaved_run([text.ensure_full_stop(str(refused))]))
         raise
     except UserError as problem:
-        evaluation = without_record([text.sentence(str(problem))])
+        evaluation = evaluate_unsaved_run([text.ensure_full_stop(str(problem))])
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
-        evaluation = without_record([text.sentence(f"The shard crashed: {type(error).__name__}: {error}")])
+        evaluation = evaluate_unsaved_run(
+            [text.ensure_full_stop(f"The shard crashed: {type(error).__name__}: {error}")]
+        )
     _write_result(folder, evaluation)
     return evaluation
 
@@ -104,7 +106,9 @@ def join_shards(config: NightlyConfig, coordinator: Shard, within: float) -> Run
         for shard in coordinator.others
         if shard not in missing
     }
-    errors = [f"{shard} is missing: it had not ended after {text.duration(within)}." for shard in missing]
+    errors = [
+        f"{shard} is missing: it had not ended after {text.format_duration(within)}." for shard in missing
+    ]
     errors += [f"{shard}: {reason}" for shard, result in results.items() for reason in result.blind]
     if config.tier == "all" and not missing:
         remaining_seconds = within - (time.monotonic() - started)
@@ -145,18 +149,18 @@ def _merge_runs(
     selection_by_run, interrupted_runs = dict[Path, str](), list[Path]()
     for shard in (*coordinator.others, coordinator):
         # For a shard that did not finish, use whatever its last run recorded.
-        runs = store.folders(_get_folder(config, shard))
+        runs = store.list_run_folders(_get_folder(config, shard))
         last_run_id = results[shard].run if shard in results else next((folder.name for folder in runs), "")
         selection = " ".join(_build_selection(config, shard) if shard.number else ("-m", _UNSHARDED_MARKERS))
         selection_by_run |= {folder: selection for folder in runs if folder.name == last_run_id}
         interrupted_runs += [folder for folder in runs if folder.name != last_run_id]
     if not selection_by_run:
-        return without_record([*errors, "No shard saved any results."])
+        return evaluate_unsaved_run([*errors, "No shard saved any results."])
     profile_selection = " ".join(PROFILES[config.tier])
     try:
         merged = merging.merge(config.out, selection_by_run, profile_selection, broken_off=interrupted_runs)
     except store.UnreadableRun as problem:
-        return without_record([*errors, text.sentence(str(problem))])
+        return evaluate_unsaved_run([*errors, text.ensure_full_stop(str(problem))])
     _remove_old_shards(config, coordinator)
     return evaluate_saved_run(merged, errors, profile_selection, needs_pins=config.own_pins is None)
 
@@ -174,7 +178,7 @@ def _prepare_durations(config: NightlyConfig, shard: Shard) -> Path:
     if not file.exists():
         seconds: dict[str, float] = {}
         with suppress(store.UnreadableRun):
-            last_run = store.load(next(iter(store.folders(config.out)), config.out))
+            last_run = store.load(next(iter(store.list_run_folders(config.out)), config.out))
             seconds = {scenario.node: scenario.seconds for scenario in last_run.scenarios if scenario.seconds}
         atomic.write(temporary, json.dumps(seconds).encode())
         with suppress(FileExistsError):
@@ -197,7 +201,9 @@ def _read_result(folder: Path) -> ShardResult:
     except Newer:
         return ShardResult(blind=("The shard ran a newer version of clusterspec.",))
     except Unreadable as problem:
-        return ShardResult(blind=(text.sentence(f"The shard's result cannot be read: {problem.why}"),))
+        return ShardResult(
+            blind=(text.ensure_full_stop(f"The shard's result cannot be read: {problem.why}"),)
+        )
 
 
 def _remove_old_shards(config: NightlyConfig, coordinator: Shard) -> None:

@@ -14,7 +14,7 @@ from pytest_bdd.parser import FeatureParser, ScenarioTemplate
 
 from clusterspec import paths, suites
 from clusterspec.inventory import Inventory, needs
-from clusterspec.inventory.errors import HAS_NO
+from clusterspec.inventory.errors import MISSING_KEY_PREFIX
 from clusterspec.reports.run_evaluation import PLANNED
 from clusterspec.runner import rows
 
@@ -35,7 +35,7 @@ def find_best_addition(inventory: Inventory) -> tuple[str, int] | None:
         if len(reasons := explain_unmet(requirements)) == 1
     )
     for reason, scenario_count in sole_blockers.most_common():
-        if reason.startswith(HAS_NO) or reason.endswith(_MISSING_PROGRAM_SUFFIX):
+        if reason.startswith(MISSING_KEY_PREFIX) or reason.endswith(_MISSING_PROGRAM_SUFFIX):
             return reason.removesuffix("."), scenario_count
     return None
 

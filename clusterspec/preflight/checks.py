@@ -16,7 +16,7 @@ from functools import partial
 from clusterspec import rbac as rights
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
-from clusterspec.preflight.required_programs import PROGRAMS, Program
+from clusterspec.preflight.required_programs import REQUIRED_PROGRAMS, RequiredProgram
 from clusterspec.preflight.specification import Specification
 from clusterspec.probes.cluster.access import can_perform
 from clusterspec.probes.cluster.kubeapi import Api
@@ -27,7 +27,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credentials, vantages
 from clusterspec.provisioning.existing import ExistingProvider
 from clusterspec.provisioning.power import CommandPower
-from clusterspec.rbac import Right
+from clusterspec.rbac import Permission
 from clusterspec.text import join_with_and
 
 _TIMEOUT_SECONDS = 8.0
@@ -80,7 +80,7 @@ class Denied(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Result:
+class PreflightResult:
     """The result of one check.
 
     Attributes:
@@ -95,25 +95,25 @@ class Result:
     change: str = ""
 
 
-def run(inventory: Inventory) -> tuple[Result, ...]:
+def run(inventory: Inventory) -> tuple[PreflightResult, ...]:
     """Run all checks. Omit the results of checks that depend on a failed one."""
     results = map_concurrently(_run_check, tuple(_build_checks(inventory)))
     failed_names = {check.name for check, result in results.items() if result.wrong}
     return tuple(result for check, result in results.items() if check.after not in failed_names)
 
 
-def _run_check(check: Check) -> Result:
+def _run_check(check: Check) -> PreflightResult:
     try:
         check.attempt()
     except UserError as problem:
-        return Result(check, problem.says, problem.change)
+        return PreflightResult(check, problem.says, problem.change)
     except Denied as denied:
-        return Result(replace(check, rights=denied.rights), str(denied), check.change)
+        return PreflightResult(replace(check, rights=denied.rights), str(denied), check.change)
     except CannotObserve as error:
-        return Result(check, error.because, check.change)
+        return PreflightResult(check, error.because, check.change)
     except OSError as error:
-        return Result(check, str(error), check.change)
-    return Result(check)
+        return PreflightResult(check, str(error), check.change)
+    return PreflightResult(check)
 
 
 def _build_checks(inventory: Inventory) -> Iterator[Check]:
@@ -134,12 +134,14 @@ def _build_checks(inventory: Inventory) -> Iterator[Check]:
             ),
             uses=frozenset({"acme"}),
         )
-    for program in PROGRAMS:
+    for program in REQUIRED_PROGRAMS:
         if program.place in vantage_points and program.when(inventory):
             yield _build_program_check(program, vantage_points[program.place])
     try:
         api = Api(
-            credentials.access(inventory).path, vantage_points["workstation"], timeout=_TIMEOUT_SECONDS / 2
+            credentials.load_kube_context(inventory).path,
+            vantage_points["workstation"],
+            timeout=_TIMEOUT_SECONDS / 2,
         )
     except (UserError, CannotObserve):
         return  # the first check already reports this
@@ -197,7 +199,7 @@ def _test_vantage(vantage: Vantage, *, forwards: bool) -> None:
         vantage.dial("127.0.0.1", 22, timeout=_TIMEOUT_SECONDS / 2).close()
 
 
-def _build_program_check(program: Program, vantage: Vantage) -> Check:
+def _build_program_check(program: RequiredProgram, vantage: Vantage) -> Check:
     def require_program() -> None:
         process = vantage.run(
             ["sh", "-c", f"command -v {shlex.quote(program.name)}"], timeout=_TIMEOUT_SECONDS
@@ -219,7 +221,9 @@ def _build_credential_checks(inventory: Inventory, api: Api) -> Iterator[Check]:
             others = {key: value for key, value in inventory.credentials.items() if key != name}
             yield Check(
                 f"the credential {name}",
-                partial(credentials.secret, inventory, name, partial(credentials.read_secret, api)),
+                partial(
+                    credentials.load_secret_value, inventory, name, partial(credentials.read_secret, api)
+                ),
                 f"correct [credentials.{name}], or let the kubeconfig's user read the Secret",
                 without=replace(inventory, credentials=others),
                 after=_API_CHECK_NAME if credential.kubernetes_secret else "",
@@ -236,8 +240,10 @@ def _group_permissions() -> Mapping[tuple[str, str], frozenset[str]]:
     already_covered = frozenset[str]()
     for profile in rights.PROFILES:
         for permission in sorted(rights.get_profile_permissions(recorded, profile) - already_covered):
-            parsed_permission = Right.of(permission)
-            if parsed_permission.role != rights.SECRETS and not parsed_permission.resource.startswith("/"):
+            parsed_permission = Permission.of(permission)
+            if parsed_permission.role != rights.SECRETS_ROLE and not parsed_permission.resource.startswith(
+                "/"
+            ):
                 key = profile, parsed_permission.role
                 by_role[key] = by_role.get(key, frozenset()) | {permission}
         already_covered |= rights.get_profile_permissions(recorded, profile)
@@ -246,7 +252,7 @@ def _group_permissions() -> Mapping[tuple[str, str], frozenset[str]]:
 
 def _require_permissions(api: Api, permissions: frozenset[str]) -> None:
     def is_allowed(permission: str) -> bool:
-        parsed_permission = Right.of(permission)
+        parsed_permission = Permission.of(permission)
         return can_perform(api, parsed_permission.verb, parsed_permission.resource, parsed_permission.group)
 
     if denied := {

@@ -9,7 +9,7 @@ from clusterspec.inventory import Inventory, VantageName
 
 
 @dataclass(frozen=True, slots=True)
-class Program:
+class RequiredProgram:
     """A program that must be installed on one of the machines from which scenarios test the cluster.
 
     Attributes:
@@ -35,12 +35,12 @@ def _define_program(
     used_by: str,
     package: str = "",
     when: Callable[[Inventory], bool] = lambda _inventory: True,
-) -> Program:
-    return Program(name, vantage_name, package or name, frozenset(used_by.split()), when)
+) -> RequiredProgram:
+    return RequiredProgram(name, vantage_name, package or name, frozenset(used_by.split()), when)
 
 
 _BROWSER_FIXTURE = "_browsers"
-PROGRAMS = (
+REQUIRED_PROGRAMS = (
     _define_program("kubectl", "workstation", "in_pod on_node at_node pod_on program=kubectl"),
     _define_program(
         "talosctl",

@@ -18,7 +18,7 @@ from clusterspec import suites
 from clusterspec.inventory import Inventory, needs
 from clusterspec.inventory.problem import UserError
 from clusterspec.rbac import load_recorded_permissions
-from clusterspec.reports.api_permissions import optional
+from clusterspec.reports.api_permissions import get_optional_permissions
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +89,9 @@ class Specification:
             name
             for name, scenario in self.scenarios.items()
             if name not in self.unsupported
-            and not ({*recorded.get(name.partition("[")[0], ())} - optional(scenario.tags)).isdisjoint(rights)
+            and not (
+                {*recorded.get(name.partition("[")[0], ())} - get_optional_permissions(scenario.tags)
+            ).isdisjoint(rights)
         )
 
     def chapters(self, names: Iterable[str]) -> str:

@@ -1,7 +1,7 @@
 """Formats the results of the preflight checks, which test a run's prerequisites, as a table.
 
 Each row has a status, the problem, the affected scenarios by category, and advice. The status "MISSING" marks a
-failed check, whose `Result` has the error in `wrong` and the advice in `change`. The status "left out" marks
+failed check, whose `PreflightResult` has the error in `wrong` and the advice in `change`. The status "left out" marks
 scenarios that will not run because the inventory (the description of the cluster) does not support them.
 """
 
@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from clusterspec.inventory.needs import count_reasons
-from clusterspec.preflight.checks import Result
+from clusterspec.preflight.checks import PreflightResult
 from clusterspec.preflight.specification import Specification
 from clusterspec.reports import columns, console
 from clusterspec.reports.columns import Column
@@ -28,7 +28,9 @@ _DEFAULT_WIDTH = 100
 """The table width when output is not a terminal. Cells hold sentences, so they are always wrapped."""
 
 
-def filter_relevant(results: Iterable[Result], specification: Specification) -> tuple[Result, ...]:
+def filter_relevant(
+    results: Iterable[PreflightResult], specification: Specification
+) -> tuple[PreflightResult, ...]:
     """Keep the results for prerequisites that a supported scenario uses or that the inventory names."""
     return tuple(
         result
@@ -37,13 +39,13 @@ def filter_relevant(results: Iterable[Result], specification: Specification) -> 
     )
 
 
-def rows(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
+def build_rows(results: Iterable[PreflightResult], specification: Specification) -> Iterator[Row]:
     """Yield a row for each failed check, then a row for each reason why scenarios are unsupported."""
     yield from build_missing_rows(results, specification)
     yield from build_unsupported_rows(specification)
 
 
-def build_missing_rows(results: Iterable[Result], specification: Specification) -> Iterator[Row]:
+def build_missing_rows(results: Iterable[PreflightResult], specification: Specification) -> Iterator[Row]:
     """Yield a row for each failed prerequisite."""
     for result in results:
         if result.wrong:
@@ -79,5 +81,5 @@ def _group_by_reason(unsupported: Mapping[str, str]) -> Mapping[str, list[str]]:
 def format_table(table: Iterable[Row], works: Iterable[str], style: console.Style) -> list[str]:
     """Format the table, preceded by the names of the checks that passed (``works``)."""
     style = replace(style, width=style.width or _DEFAULT_WIDTH)
-    rows = columns.lines(_COLUMNS, [*map(columns.Row, table)], style)
+    rows = columns.format_table(_COLUMNS, [*map(columns.Row, table)], style)
     return console.join_blocks((style.paragraph(f"works: {', '.join(works)}", "", ""), rows))

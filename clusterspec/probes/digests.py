@@ -7,7 +7,7 @@ import hashlib
 _LENGTH = 12
 
 
-def digest(value: str | bytes) -> str:
+def short_sha256(value: str | bytes) -> str:
     """Return the first 12 hexadecimal digits of the value's SHA-256."""
     data = value.encode() if isinstance(value, str) else value
     return hashlib.sha256(data).hexdigest()[:_LENGTH]

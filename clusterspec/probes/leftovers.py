@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-MARK = "CLUSTERSPEC_LAB"
+LAB_ENV_VARIABLE = "CLUSTERSPEC_LAB"
 """The environment variable with the lab's name, which every process of a lab has."""
 _MAX_FILES = 100
 _MAX_SHOWN = 10
@@ -99,7 +99,7 @@ class Leftovers:
         return "\n".join(lines)
 
 
-def leftovers(
+def find_leftovers(
     lab: str,
     state: Path,
     *,
@@ -145,7 +145,7 @@ class _LeftoverScanner:
         self.unreadable: list[str] = []
 
     def processes(self) -> Iterator[Process]:
-        mark = f"{MARK}={self.lab}".encode()
+        mark = f"{LAB_ENV_VARIABLE}={self.lab}".encode()
         # Only a process that has exited can be in a deleted group; cgroup v2 lists it there until its parent reaps it.
         group = re.compile(rf"/clusterspec/{re.escape(self.lab)}(/.*)?(?<! \(deleted\))$", re.MULTILINE)
         pids = sorted(int(entry.name) for entry in self.proc.iterdir() if entry.name.isdigit())

@@ -34,15 +34,15 @@ class File:
 
     def __init__(self, name: str, content: bytes) -> None:
         self._name = name
-        self._backing = file(name, content) if available() else _Pipe(content)
-        self.path = self._backing.path if isinstance(self._backing, _Pipe) else path(self._backing)
+        self._backing = create_file(name, content) if has_memory_files() else _Pipe(content)
+        self.path = self._backing.path if isinstance(self._backing, _Pipe) else descriptor_path(self._backing)
 
     def replace(self, content: bytes) -> None:
         """Replace the content atomically."""
         if isinstance(self._backing, _Pipe):
             self._backing.content = content
         else:
-            new = file(self._name, content)
+            new = create_file(self._name, content)
             os.dup2(new, self._backing, inheritable=False)
             os.close(new)
 
@@ -64,12 +64,12 @@ def get_cached_file(name: str, content: bytes) -> Path:
 os.register_at_fork(after_in_child=get_cached_file.cache_clear)
 
 
-def available() -> bool:
-    """Whether this system has files in memory, as `file` and `path` need."""
+def has_memory_files() -> bool:
+    """Whether this system has files in memory, as `create_file` and `descriptor_path` need."""
     return hasattr(os, "memfd_create") and Path(f"/proc/{os.getpid()}/fd").is_dir()
 
 
-def file(name: str, content: bytes) -> int:
+def create_file(name: str, content: bytes) -> int:
     """Create an in-memory file that only this user can read, and return its descriptor (Linux only).
 
     `name` is only a label for messages and need not be unique.
@@ -81,7 +81,7 @@ def file(name: str, content: bytes) -> int:
     return descriptor
 
 
-def path(descriptor: int) -> Path:
+def descriptor_path(descriptor: int) -> Path:
     """Return the path by which all processes of this user open the file, in any network namespace."""
     return Path(f"/proc/{os.getpid()}/fd/{descriptor}")
 

@@ -35,7 +35,7 @@ class Answered:
 
     Attributes:
         status: The HTTP status code.
-        itself: Whether the status is 200 and the body contains the product's marker text from `MARKS`.
+        itself: Whether the status is 200 and the body contains the product's marker text from `PRODUCT_MARKERS`.
         start: The first 120 bytes of the body as text, for use in messages.
 
     """
@@ -53,7 +53,7 @@ class Answered:
 
 
 _PING = b'"status":"OK"'
-MARKS = {
+PRODUCT_MARKERS = {
     "ActivityWatch": ("/", b"<title>ActivityWatch"),
     "Bazarr": ("/api/system/ping", _PING),  # bazarr/api/system/ping.py
     "Bazel Remote Cache": ("/status", b'"NumFiles"'),
@@ -84,7 +84,10 @@ PORTS = {
     "qBittorrent": 8080,
 }
 """The default port of each product's pages."""
-LOGINS = {"Jellyfin": "/sso/OID/start/{provider}", "Paperless-ngx": "/accounts/oidc/{provider}/login/"}
+SSO_LOGIN_PATHS = {
+    "Jellyfin": "/sso/OID/start/{provider}",
+    "Paperless-ngx": "/accounts/oidc/{provider}/login/",
+}
 """The path that starts an SSO login, for products that implement OIDC themselves.
 
 Jellyfin uses its SSO plugin, and Paperless-ngx uses django-allauth with login on GET. The other products rely on
@@ -97,7 +100,7 @@ def forward_to_product(api: Api, pod: Running, name: str) -> tuple[Vantage, int]
     return Forwarded(api, pod.namespace, pod.name), pod.container(name).port or PORTS[name]
 
 
-def product(
+def probe_product(
     vantage: Vantage,
     host: str,
     name: str,
@@ -106,12 +109,12 @@ def product(
     timeout: float = 10.0,
     port: int | None = None,
 ) -> Answered | NetworkFailure:
-    """Request a product's path from `MARKS` and check that the response comes from that product.
+    """Request a product's path from `PRODUCT_MARKERS` and check that the response comes from that product.
 
     Args:
         vantage: Where the request is sent from.
         host: The product's hostname.
-        name: The product's name, a key of `MARKS`.
+        name: The product's name, a key of `PRODUCT_MARKERS`.
         roots: A file of trusted CA certificates, or None for the default CAs.
         timeout: The request timeout in seconds.
         port: If set, use plain HTTP to this localhost port of the vantage point instead of HTTPS to `host`. The
@@ -119,14 +122,16 @@ def product(
 
     """
     origin = f"https://{host}" if port is None else f"http://localhost:{port}"
-    reply = http.get(vantage, origin + MARKS[name][0], verify=roots, headers={"Host": host}, timeout=timeout)
+    reply = http.get(
+        vantage, origin + PRODUCT_MARKERS[name][0], verify=roots, headers={"Host": host}, timeout=timeout
+    )
     return reply if isinstance(reply, NetworkFailure) else identify_response(reply.status, reply.body, name)
 
 
 def identify_response(status: int, body: bytes, name: str) -> Answered:
     """Check whether a response comes from the named product."""
     start = " ".join(body[:120].decode(errors="replace").split())
-    marked = b"".join(MARKS[name][1].split()) in b"".join(body.split())
+    marked = b"".join(PRODUCT_MARKERS[name][1].split()) in b"".join(body.split())
     return Answered(status, status == _OK and marked, start)
 
 

@@ -1,6 +1,6 @@
 """Keeps the suite from locking an account: a credential that a server has refused is not sent there again.
 
-Every probe that presents a credential does so inside `attempt`; for HTTP, `web.http` does it for all requests.
+Every probe that presents a credential does so inside `track_attempt`; for HTTP, `web.http` does it for all requests.
 
 * Within a run, other threads and workers wait until the first use of a credential has finished. If the server refused
   the credential, later uses get the recorded refusal without a request, and polling loops (`waiting`) stop early.
@@ -144,7 +144,7 @@ def watch() -> Callable[[], str | None]:
 
 
 @contextmanager
-def attempt(credential: Credential) -> Generator[Attempt]:
+def track_attempt(credential: Credential) -> Generator[Attempt]:
     """Wrap a block that sends a credential, and record the outcome. The block must check `Attempt.earlier` first.
 
     Raises:

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 
-def words(script: str) -> Iterator[str]:
+def split_words(script: str) -> Iterator[str]:
     """Yield the words of a script's commands."""
     for line in script.replace("\\\n", " ").splitlines():
         # A line of a heredoc or of another kind of file may have an unbalanced quote.
@@ -18,10 +18,10 @@ def words(script: str) -> Iterator[str]:
             yield from shlex.split(line, comments=True)
 
 
-def options(script: str) -> Iterator[tuple[str, str]]:
+def parse_script_options(script: str) -> Iterator[tuple[str, str]]:
     """Yield ("--name", "value") for each option written as `--name value` or `--name=value`."""
     previous_word = ""
-    for word in words(script):
+    for word in split_words(script):
         name, equals, value = word.partition("=")
         if name.startswith("--") and equals:
             yield name, value

@@ -28,7 +28,7 @@ _MAX_BODY_BYTES = 64 * 1024
 """Larger request bodies are assumed to be file uploads and are not searched for credentials."""
 
 
-def announce(name: str, value: str) -> None:
+def announce_secret(name: str, value: str) -> None:
     """Pass a secret's name and value to every listener."""
     for listener in tuple(LISTENERS):
         listener(name, value)
@@ -39,7 +39,7 @@ def announce_request(headers: Mapping[str, str | bytes], body: object) -> None:
     if LISTENERS:
         for name, value in (*_find_header_secrets(headers), *_find_body_secrets(body)):
             if len(value) >= _MIN_SECRET_LENGTH:
-                announce(name, value)
+                announce_secret(name, value)
 
 
 def _find_header_secrets(headers: Mapping[str, str | bytes]) -> Iterator[tuple[str, str]]:

@@ -137,7 +137,7 @@ class NamespaceVantage:
         namespace_path = _NETNS / self.namespace
         if not self.whole:
             return ("nsenter", f"--net={namespace_path}", "--")
-        pid = namespaces.first_process(namespace_path)
+        pid = namespaces.find_init_pid(namespace_path)
         if pid is None:
             raise CannotObserve(f"`{' '.join(argv)}`", self.name, "the machine is off")
         return ("nsenter", "--target", str(pid), "--all", "--", "env", *_LOGIN_ENVIRONMENT)

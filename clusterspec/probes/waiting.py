@@ -24,9 +24,9 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-QUIET = 2.0
+PROGRESS_DELAY_SECONDS = 2.0
 """Seconds before a wait reports progress."""
-REPEAT = 5.0
+PROGRESS_INTERVAL_SECONDS = 5.0
 """The maximum seconds between progress reports. Changes are reported immediately."""
 _MAX_CHANGES = 12
 """The maximum number of changes in a report. A longer history keeps its first two and its latest changes."""
@@ -87,8 +87,8 @@ class _SystemClock:
         time.sleep(seconds)
 
 
-SYSTEM: Clock = _SystemClock()
-pause = SYSTEM.sleep  # use only for a known delay, such as one that a server requests
+SYSTEM_CLOCK: Clock = _SystemClock()
+pause = SYSTEM_CLOCK.sleep  # use only for a known delay, such as one that a server requests
 
 
 class Progress(Protocol):
@@ -103,10 +103,10 @@ def _ignore_progress(expected: str, observed: object, elapsed: float, within: fl
     """Report no progress."""
 
 
-SILENT: Progress = _ignore_progress
+NO_PROGRESS: Progress = _ignore_progress
 
 
-def never(_value: object) -> str | None:
+def never_give_up(_value: object) -> str | None:
     """Never give up early."""
     return None
 
@@ -203,10 +203,10 @@ def eventually(
     *,
     expected: str,
     timeouts: Timeouts,
-    abort_if: Callable[[T], str | None] = never,
-    clock: Clock = SYSTEM,
-    progress: Progress = SILENT,
-    abort_unseen: Callable[[CannotObserve], str | None] = never,
+    abort_if: Callable[[T], str | None] = never_give_up,
+    clock: Clock = SYSTEM_CLOCK,
+    progress: Progress = NO_PROGRESS,
+    abort_unseen: Callable[[CannotObserve], str | None] = never_give_up,
 ) -> T:
     """Observe until the condition is true and has stayed true; return the last observation.
 
@@ -218,7 +218,7 @@ def eventually(
         timeouts: the time limits.
         abort_if: returns why the condition can never become true, or None; called while it is false.
         clock: the clock.
-        progress: receives observations after `QUIET` seconds.
+        progress: receives observations after `PROGRESS_DELAY_SECONDS` seconds.
         abort_unseen: returns why an observation that failed can never succeed, or None.
 
     Raises:
@@ -235,8 +235,8 @@ def holds(
     *,
     expected: str,
     timeouts: Timeouts,
-    clock: Clock = SYSTEM,
-    progress: Progress = SILENT,
+    clock: Clock = SYSTEM_CLOCK,
+    progress: Progress = NO_PROGRESS,
 ) -> T:
     """Observe for `timeouts.hold` seconds and require the condition each time; return the last observation.
 
@@ -272,7 +272,7 @@ class _Wait:
         observe: Callable[[], T],
         until: Callable[[T], bool],
         abort_if: Callable[[T], str | None],
-        abort_unseen: Callable[[CannotObserve], str | None] = never,
+        abort_unseen: Callable[[CannotObserve], str | None] = never_give_up,
     ) -> T:
         hold_start: float | None = None  # the end of the first observation of this hold
         while True:
@@ -320,7 +320,9 @@ class _Wait:
 
     def _report_progress(self) -> None:
         elapsed, last = self._elapsed(), self.history[-1]
-        if elapsed >= QUIET and (len(self.history) > self.reported or elapsed - self.reported_at >= REPEAT):
+        if elapsed >= PROGRESS_DELAY_SECONDS and (
+            len(self.history) > self.reported or elapsed - self.reported_at >= PROGRESS_INTERVAL_SECONDS
+        ):
             self.reported, self.reported_at = len(self.history), elapsed
             self.progress(self.expected, last.value, elapsed, max(self.end, self._round_limit()))
 
@@ -332,7 +334,7 @@ class _Wait:
     def _pause(self, until: float) -> None:
         """Sleep, and report progress in long pauses."""
         while (remaining := until - self._elapsed()) > 0:
-            due = self.reported_at + REPEAT if self.reported else QUIET
+            due = self.reported_at + PROGRESS_INTERVAL_SECONDS if self.reported else PROGRESS_DELAY_SECONDS
             self.clock.sleep(max(min(remaining, due - self._elapsed()), 0.001))
             self._report_progress()
 

@@ -12,7 +12,7 @@ from urllib.parse import quote, quote_plus, unquote, unquote_to_bytes
 
 from clusterspec import text as words
 
-SHORTEST = 8
+MIN_FRAGMENT_LENGTH = 8
 """Minimum length of a base64 fragment to search for. Shorter fragments would match by accident."""
 _BASE64_RUN = re.compile(rb"[A-Za-z0-9+/_-]{12,}")
 _ESCAPED = re.compile(rb"\\u([0-9A-Fa-f]{4})|\\x([0-9A-Fa-f]{2})|\\([\"'\\/nrt])")
@@ -29,7 +29,7 @@ _URLSAFE_TO_STANDARD_BASE64 = bytes.maketrans(b"-_", b"+/")
 
 def list_escaped_forms(value: str) -> Iterator[str]:
     """Yield the value, raw and cleaned, as it appears in JSON, Python literals, HTML, XML and URLs."""
-    for plain in {value, words.clean(value)}:
+    for plain in {value, words.sanitize_text(value)}:
         yield plain
         yield json.dumps(plain)[1:-1]
         yield json.dumps(plain, ensure_ascii=False)[1:-1]
@@ -61,7 +61,7 @@ def base64_forms(raw: bytes) -> Iterator[str]:
         # The characters at both ends also depend on the neighbours of the value.
         start = (0, 2, 3)[padding]
         inner = encoded[start : len(encoded) if (padding + len(raw)) % 3 == 0 else -1]
-        if len(inner) >= SHORTEST:
+        if len(inner) >= MIN_FRAGMENT_LENGTH:
             yield inner
             yield inner.replace("+", "-").replace("/", "_")
             yield quote(inner, safe="")

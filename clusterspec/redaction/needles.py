@@ -15,7 +15,7 @@ _MAX_DIRECT_SEARCH = 8
 """Up to this many needles, searching for each one directly is faster than using the index."""
 
 
-class Needles:
+class MultiStringMatcher:
     """Named byte strings to search for, in insertion order. Searching is safe while one thread adds strings."""
 
     def __init__(self) -> None:

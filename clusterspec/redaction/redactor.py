@@ -22,10 +22,10 @@ from typing import Any, NamedTuple
 
 from clusterspec import text as words
 from clusterspec.redaction import encodings, packed, shapes
-from clusterspec.redaction.needles import Needles
+from clusterspec.redaction.needles import MultiStringMatcher
 
 WITHHELD = "[withheld: this text could not be checked for secrets]"
-STRONG = 8
+MIN_DISTINCTIVE_LENGTH = 8
 """Minimum length at which a known secret is unlikely to match an ordinary word by accident."""
 _MIN_LINE_LENGTH = 16
 """A line of a multi-line secret (a PEM key) is itself a secret if it has at least this length."""
@@ -105,10 +105,10 @@ class Redactor:
         """Register (name, value) pairs of secrets. `cookies` names the applications' session cookies."""
         self._cookies = frozenset(cookies)
         self._cookie_pattern = shapes.compile_cookie_pattern(self._cookies)
-        self._strong = Needles()
+        self._strong = MultiStringMatcher()
         self._weak: dict[str, str] = {}
         self._long: dict[str, str] = {}  # secrets whose prefixes and suffixes are redacted too
-        self._plain = Needles()
+        self._plain = MultiStringMatcher()
         self._values: dict[str, str] = {}
         self._learning = threading.Lock()
         self._generation = 0
@@ -149,16 +149,16 @@ class Redactor:
         # Other threads may be reading: each dictionary is replaced, never changed.
         strong, plain, weak, long = self._strong, self._plain, dict(self._weak), dict(self._long)
         for part in _split_secret(secret):
-            if len(part) < STRONG:
+            if len(part) < MIN_DISTINCTIVE_LENGTH:
                 weak.setdefault(part, name)
                 continue
             for form in encodings.list_escaped_forms(part):
                 strong.add(form.encode("utf-8", "surrogatepass"), name)
-            for variant in (part, words.clean(part), part.replace(" ", "+")):
+            for variant in (part, words.sanitize_text(part), part.replace(" ", "+")):
                 plain.add(variant.encode("utf-8", "surrogatepass"), name)
             if len(part) >= _MIN_LINE_LENGTH and not _COMMON_PREFIX.match(part):
                 long.setdefault(part, name)
-        if len(secret.strip()) >= STRONG:
+        if len(secret.strip()) >= MIN_DISTINCTIVE_LENGTH:
             for form in encodings.base64_forms(raw):
                 strong.add(form.encode(), name)
         self._weak, self._long = weak, long
@@ -180,7 +180,7 @@ class Redactor:
         generation = self._generation  # another thread may learn a secret meanwhile
         try:
             if since < 0 or self.needs_rescan(value.encode("utf-8", "backslashreplace"), since):
-                redacted = self._redact(words.clean(value))
+                redacted = self._redact(words.sanitize_text(value))
         except Exception:  # noqa: BLE001 - an unchecked text must not be written
             return WITHHELD
         if since < 0 and len(self._cleaned) >= _MAX_CACHED_TEXTS:
@@ -308,7 +308,11 @@ def _choose_replacement(match: re.Match[str], name: str) -> str:
         match.string[match.end() : match.end() + 2],
     )
     is_inside = re.fullmatch(r"\w[.-]", before) or re.fullmatch(r"[.-]\w", after)
-    return _REDACT_WHOLE_NAME_MARK if len(match[0]) < STRONG and is_inside else f"[redacted: {name}]"
+    return (
+        _REDACT_WHOLE_NAME_MARK
+        if len(match[0]) < MIN_DISTINCTIVE_LENGTH and is_inside
+        else f"[redacted: {name}]"
+    )
 
 
 def _is_public(value: str) -> bool:

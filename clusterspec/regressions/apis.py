@@ -11,10 +11,10 @@ from clusterspec.health.network.services import Service
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web.pages import Page
 from clusterspec.regressions import documents
-from clusterspec.regressions.context import Context
-from clusterspec.regressions.signals import Signal, Signals, State
+from clusterspec.regressions.context import SignalContext
+from clusterspec.regressions.signals import Signal, Signals, SignalState
 from clusterspec.websites import served
-from clusterspec.websites.browser import Answer, describe_response
+from clusterspec.websites.browser import PageResult, describe_response
 
 _OIDC = "/.well-known/openid-configuration"
 _MATRIX_DISCOVERY = ("/.well-known/matrix/client", "/.well-known/matrix/server")
@@ -55,7 +55,7 @@ _OPTIONAL_PREFIXES = (
 _WORKING_RESPONSES = frozenset({"data", "challenge"})
 
 
-def observe_apis(context: Context, before: Signals) -> Iterator[Signal]:
+def observe_apis(context: SignalContext, before: Signals) -> Iterator[Signal]:
     """Request the API paths of every working host."""
     yield from context.keep_unreachable(before)
     hosts = context.survey.hosts
@@ -66,7 +66,7 @@ def observe_apis(context: Context, before: Signals) -> Iterator[Signal]:
         yield from signals
 
 
-def _list_paths(context: Context, host: PublishedHost) -> dict[str, bool]:
+def _list_paths(context: SignalContext, host: PublishedHost) -> dict[str, bool]:
     """Return the paths to request, each with whether it belongs to a feature that may be switched off."""
     workloads = (ref for service in host.services for ref in Service(context.snapshot, service).workloads())
     images = {image for ref in workloads if context.is_running(ref) for image in context.list_images(ref)}
@@ -86,7 +86,7 @@ def _list_paths(context: Context, host: PublishedHost) -> dict[str, bool]:
     return paths
 
 
-def _observe_host(context: Context, host: PublishedHost, before: Signals) -> Iterator[Signal]:
+def _observe_host(context: SignalContext, host: PublishedHost, before: Signals) -> Iterator[Signal]:
     for path, is_optional in _list_paths(context, host).items():
         name, rule = f"{host.name}{path}", host.path_for(path)
         routes = tuple(dict.fromkeys((*([rule.route] if rule else ()), *host.routes)))
@@ -108,7 +108,7 @@ def _observe_host(context: Context, host: PublishedHost, before: Signals) -> Ite
             )
 
 
-def _classify_response(page: Answer) -> str:
+def _classify_response(page: PageResult) -> str:
     state = served.classify_response(page)
     if not isinstance(page, Page) or page.dead_end:
         return "fails"
@@ -128,7 +128,7 @@ def _classify_response(page: Answer) -> str:
     )
 
 
-def _compare_responses(path: str, previous: str, current: str) -> State:
+def _compare_responses(path: str, previous: str, current: str) -> SignalState:
     if current == "unclear":
         return "unknown"
     if current == "refused" or (previous, current) in {("data", "challenge"), ("challenge", "data")}:

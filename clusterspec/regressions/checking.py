@@ -10,12 +10,12 @@ from clusterspec.probes.observability.servers import Failed
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.regressions import apis, errors, log_streams, metrics, published, redirects, signals
-from clusterspec.regressions.context import Context
+from clusterspec.regressions.context import SignalContext
 from clusterspec.regressions.signals import Signal, Signals
 from clusterspec.reports.model import NotJudged, Scenario
 from clusterspec.websites.checking import SignalComparison
 
-Source = Callable[[Context, Signals], Iterable[Signal]]
+Source = Callable[[SignalContext, Signals], Iterable[Signal]]
 _ENDPOINT_SOURCES: Mapping[str, Source] = {
     "HTTP redirect": redirects.observe_redirects,
     "API path": apis.observe_apis,
@@ -31,7 +31,10 @@ _PASSIVE_SOURCES: Mapping[str, Source] = {
 
 
 def compare_with_earlier_run(
-    context: Context, earlier: Scenario | None, failing_hosts: Collection[str], login_urls: Sequence[str]
+    context: SignalContext,
+    earlier: Scenario | None,
+    failing_hosts: Collection[str],
+    login_urls: Sequence[str],
 ) -> SignalComparison:
     """Return the regressions since the run that has the record `earlier`, and the signals for the next run."""
     context = replace(context, failing_hosts=failing_hosts, login_urls=login_urls)
@@ -51,7 +54,7 @@ def compare_with_earlier_run(
 
 
 def compare_source(
-    context: Context, name: str, observe: Source, earlier: Scenario | None
+    context: SignalContext, name: str, observe: Source, earlier: Scenario | None
 ) -> SignalComparison:
     """Compare the signals of one source. Those that a change affects but that cannot be observed are a gap."""
     before = signals.load_signals(name, earlier)

@@ -7,18 +7,18 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers, is_ready, template
+from clusterspec.health.fields import PodIndex, get_containers, get_pod_template, is_ready
 from clusterspec.health.logs.sources import LogSource
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.regressions.scope import NO_CHANGE, ChangeScope
 from clusterspec.regressions.signals import Signal, Signals
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.survey import WebsiteSurvey
 
 
 @dataclass(frozen=True)
-class Context:
+class SignalContext:
     """Access to the cluster and its websites.
 
     Attributes:
@@ -27,7 +27,7 @@ class Context:
 
     """
 
-    survey: Survey
+    survey: WebsiteSurvey
     api: Api
     logs: LogSource
     scope: ChangeScope = NO_CHANGE
@@ -58,9 +58,12 @@ class Context:
 
     def is_running(self, workload: Ref) -> bool:
         """Whether a workload has a ready pod."""
-        return any(is_ready(pod) for _, pod in self.snapshot.derived(Pods).alive(workload))
+        return any(is_ready(pod) for _, pod in self.snapshot.derived(PodIndex).alive(workload))
 
     def list_images(self, workload: Ref) -> set[str]:
         """Return the image names of a workload or pod, without registry, path and version."""
-        images = (str(spec.get("image", "")) for spec in containers(template(self.snapshot.get(workload))))
+        images = (
+            str(spec.get("image", ""))
+            for spec in get_containers(get_pod_template(self.snapshot.get(workload)))
+        )
         return {image.partition("@")[0].rpartition("/")[2].partition(":")[0] for image in images}

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from urllib.parse import urlsplit
 
-from clusterspec.jsonobjects import parse_json_object, table
+from clusterspec.jsonobjects import mapping_or_empty, parse_json_object
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.pages import Page
-from clusterspec.regressions.context import Context
-from clusterspec.regressions.signals import Signal, Signals, State
+from clusterspec.regressions.context import SignalContext
+from clusterspec.regressions.signals import Signal, Signals, SignalState
 from clusterspec.websites import served, sign_in
 from clusterspec.websites.browser import describe_response
 
@@ -20,7 +20,7 @@ _TOKEN_SERVICE = re.compile(r'(?i)^bearer .*?realm="(https?://[^"]+)"')
 _PRIVATE_PARTS = re.compile(r"(?<=//)[^/]*@|[?#].*")
 
 
-def observe_links(context: Context, document: Signal, page: Page, before: Signals) -> Iterator[Signal]:
+def observe_links(context: SignalContext, document: Signal, page: Page, before: Signals) -> Iterator[Signal]:
     """Yield a signal for each URL that a response publishes or used to publish."""
     host, suffix = document.memory["host"], f" of {document.name}"
     links = {f"{field}{suffix}": _PRIVATE_PARTS.sub("", url) for field, url in _extract_links(page)}
@@ -47,14 +47,14 @@ def _extract_links(page: Page) -> Iterator[tuple[str, str]]:
     yield from ((field, str(document[field])) for field in _OIDC_FIELDS if document.get(field))
     if issuer := document.get("issuer"):
         yield "issuer", f"{str(issuer).rstrip('/')}/.well-known/openid-configuration"
-    if base_url := table(document, "m.homeserver").get("base_url"):
+    if base_url := mapping_or_empty(document, "m.homeserver").get("base_url"):
         yield "m.homeserver", f"{str(base_url).rstrip('/')}/_matrix/client/versions"
     if server := str(document.get("m.server") or ""):
         # Without a port, other servers look for an SRV record and then use 8448.
         yield "m.server", f"https://{server}{'' if ':' in server else ':8448'}/_matrix/key/v2/server"
 
 
-def _request_link(context: Context, publisher: str, url: str) -> tuple[State, str]:
+def _request_link(context: SignalContext, publisher: str, url: str) -> tuple[SignalState, str]:
     """Request a URL, unless it belongs to a third party. Raises ValueError if it is malformed."""
     survey, target = context.survey, urlsplit(url)
     name, is_secure = target.hostname or "", target.scheme == "https"

@@ -14,13 +14,13 @@ from datetime import timedelta
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import SCRATCH, Pods, is_ready, is_scratch, to_single_line
+from clusterspec.health.fields import SCRATCH_NAME_PATTERN, PodIndex, is_ready, is_scratch, to_single_line
 from clusterspec.health.logs import controllers, harmless_errors, lines, origins, selection
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.sources import NotRead, Run
 from clusterspec.health.references.messages import find_unreachable_services
 from clusterspec.probes.together import map_concurrently
-from clusterspec.regressions.context import Context
+from clusterspec.regressions.context import SignalContext
 from clusterspec.regressions.rules import NEW_ERROR_LOGGED
 from clusterspec.regressions.signals import Signal, Signals, hash_text, poll_until
 
@@ -46,13 +46,13 @@ Errors = dict[str, list[Line]]
 """The occurrences of each error, by the digest of its wording."""
 
 
-def observe_errors(context: Context, before: Signals) -> Iterator[Signal]:
+def observe_errors(context: SignalContext, before: Signals) -> Iterator[Signal]:
     """Yield one signal for each container of each long-running workload."""
     snapshot = context.snapshot
     runs = [
         run
         for run in selection.select_healthy(snapshot)[: selection.MAX_HEALTHY_CONTAINERS]
-        if snapshot.derived(Pods).top(run.pod).kind not in {"Job", "CronJob"}
+        if snapshot.derived(PodIndex).top(run.pod).kind not in {"Job", "CronJob"}
         if is_ready(snapshot.get(run.pod)) and not is_scratch(snapshot, run.pod)
     ]
     yield from map_concurrently(
@@ -68,9 +68,9 @@ def _hash_wording(line: str) -> str:
 class _ContainerErrors:
     """Compares the errors of one container with those of the earlier runs."""
 
-    def __init__(self, context: Context, run: Run, before: Signals) -> None:
+    def __init__(self, context: SignalContext, run: Run, before: Signals) -> None:
         self._context, self._run, self._settled = context, run, context.snapshot.taken
-        self._workload = context.snapshot.derived(Pods).top(run.pod)
+        self._workload = context.snapshot.derived(PodIndex).top(run.pod)
         self._name = f"container {run.container} of {self._workload}"
         self._memory = before[self._name].memory if self._name in before else {}
         self._known = self._memory.get("known", "").split()
@@ -82,8 +82,8 @@ class _ContainerErrors:
             return Signal(self._name, (self._workload,), "unknown", error.why.value)
 
     def _read_errors(self, pod: Ref | None = None) -> Errors:
-        last_read = text.moment(self._memory.get("read", ""))
-        since = {"sinceTime": text.timestamp(last_read - _RECENT_PERIOD)} if last_read else {}
+        last_read = text.parse_utc_time(self._memory.get("read", ""))
+        since = {"sinceTime": text.format_timestamp(last_read - _RECENT_PERIOD)} if last_read else {}
         log = self._context.logs.read(
             Run(pod or self._run.pod, self._run.container),
             tailLines=_TAIL_LINES,
@@ -106,7 +106,7 @@ class _ContainerErrors:
                 if errors[digest][-1].at > self._settled - _RECENT_PERIOD and len(errors[digest]) > 1
             ),
             "pod": self._run.pod.name,
-            "read": text.timestamp(self._settled),
+            "read": text.format_timestamp(self._settled),
         }
         if recurring := self._watch({digest: errors[digest] for digest in new}):
             digest, occurrences = next(iter(recurring.items()))
@@ -124,7 +124,7 @@ class _ContainerErrors:
 
     def _has_comparable_baseline(self, digest: str) -> bool:
         """Rule out an old error of only some replicas, such as the leader, whose logs were never read."""
-        pods = self._context.snapshot.derived(Pods).alive(self._workload)
+        pods = self._context.snapshot.derived(PodIndex).alive(self._workload)
         siblings = [ref for ref, pod in pods if ref != self._run.pod and is_ready(pod)]
         return self._memory.get("pod") == self._run.pod.name or all(
             digest in self._read_errors(sibling) for sibling in siblings[:_MAX_SIBLINGS]
@@ -139,7 +139,7 @@ class _ContainerErrors:
             not (self._memory and scope.started)
             or digest in self._known
             or occurrences[0].at < scope.started
-            or SCRATCH.search(line)
+            or SCRATCH_NAME_PATTERN.search(line)
             or _TRANSIENT.search(line)
             or harmless_errors.is_harmless(snapshot.get(self._run.pod), self._run.container, occurrences)
         ):
@@ -165,12 +165,12 @@ class _ContainerErrors:
 
     def _is_notable(self, line: Line) -> bool:
         """Whether an error that does not recur deserves a warning. Connections fail during every rollout."""
-        if origins.cannot_connect(line.text):
+        if origins.is_connection_failure(line.text):
             return line.at > self._settled
         return bool(
-            lines.rule_of(line.text)
+            lines.match_rule(line.text)
             or self._find_named_object(line.text)
-            or lines.level(line.text) == "error"
+            or lines.parse_level(line.text) == "error"
         )
 
     def _watch(self, errors: Errors) -> Errors:
@@ -208,7 +208,10 @@ class _ContainerErrors:
             if line.at in times
         ]
         quote = max(quotes, key=lambda line: _hash_wording(line) == _hash_wording(last.text), default="")
-        rule, command = lines.rule_of(last.text), run.pod.kubectl("logs", "-c", run.container, "--timestamps")
+        rule, command = (
+            lines.match_rule(last.text),
+            run.pod.kubectl("logs", "-c", run.container, "--timestamps"),
+        )
         detail = f"it {verb} a new error since {occurrences[0].at:%H:%M:%S} UTC"
         return Signal(
             self._name,

@@ -7,14 +7,20 @@ from contextlib import suppress
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import SCRATCH, Pods, containers, is_ready, template
+from clusterspec.health.fields import (
+    SCRATCH_NAME_PATTERN,
+    PodIndex,
+    get_containers,
+    get_pod_template,
+    is_ready,
+)
 from clusterspec.health.logs import lines, selection
 from clusterspec.health.logs.sources import NotRead, Run
-from clusterspec.jsonobjects import table, tables
+from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
 from clusterspec.probes.observability import logs
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.together import map_concurrently
-from clusterspec.regressions.context import Context
+from clusterspec.regressions.context import SignalContext
 from clusterspec.regressions.rules import SIGNAL_LOST
 from clusterspec.regressions.signals import Signal, Signals, poll_until
 
@@ -34,26 +40,32 @@ _DELIVERY_WAIT_SECONDS = 45
 _TIMESTAMP_TOLERANCE_SECONDS = 2
 
 
-def observe_log_streams(context: Context, before: Signals) -> Iterator[Signal]:
+def observe_log_streams(context: SignalContext, before: Signals) -> Iterator[Signal]:
     """Query each log store. After a change to log collection, require lines that were written after the rollout."""
-    pods, in_pod = context.snapshot.derived(Pods), context.survey.visitor.in_pod
+    pods, in_pod = context.snapshot.derived(PodIndex), context.survey.visitor.in_pod
     if context.snapshot.namespace or in_pod is None:
         return
     collectors = [ref for ref in pods.of if _is_collector(context, ref)]
     for workload in pods.of if collectors else ():
         for pod, item in [(pod, item) for pod, item in pods.alive(workload) if is_ready(item)][:1]:
             ports = {
-                port.get("containerPort") for spec in containers(item) for port in tables(spec.get("ports"))
+                port.get("containerPort")
+                for spec in get_containers(item)
+                for port in filter_mappings(spec.get("ports"))
             }
             for (image, port), kind in _STORES.items():
                 if port in ports and image in context.list_images(pod):
-                    store = logs.store(kind, Server(workload, in_pod(pod), f"http://localhost:{port}"))
+                    store = logs.make_log_store(
+                        kind, Server(workload, in_pod(pod), f"http://localhost:{port}")
+                    )
                     yield from _observe_store(context, store, kind, (*collectors, workload), before)
 
 
-def _is_collector(context: Context, workload: Ref) -> bool:
-    volumes = tables(table(template(context.snapshot.get(workload)), "spec").get("volumes"))
-    paths = {str(table(volume, "hostPath").get("path")).rstrip("/") for volume in volumes}
+def _is_collector(context: SignalContext, workload: Ref) -> bool:
+    volumes = filter_mappings(
+        mapping_or_empty(get_pod_template(context.snapshot.get(workload)), "spec").get("volumes")
+    )
+    paths = {str(mapping_or_empty(volume, "hostPath").get("path")).rstrip("/") for volume in volumes}
     return bool(
         paths & {"/var/log", "/var/log/pods", "/var/log/containers"}
         or context.list_images(workload) & _COLLECTOR_IMAGES
@@ -61,7 +73,7 @@ def _is_collector(context: Context, workload: Ref) -> bool:
 
 
 def _observe_store(
-    context: Context, store: logs.Store, kind: str, pipeline: tuple[Ref, ...], before: Signals
+    context: SignalContext, store: logs.Store, kind: str, pipeline: tuple[Ref, ...], before: Signals
 ) -> Iterator[Signal]:
     settled, suffix = context.snapshot.taken.timestamp(), f" in {store.server.object}"
 
@@ -69,7 +81,7 @@ def _observe_store(
         for label in _NAMESPACE_LABELS[kind]:
             counts = store.counts((label,), settled - seconds_before, settled + _WINDOW_SECONDS)
             if namespaces := {name for (name,), count in counts.items() if name and count}:
-                return {name for name in namespaces if not SCRATCH.search(name)}
+                return {name for name in namespaces if not SCRATCH_NAME_PATTERN.search(name)}
         return set()
 
     previous = {
@@ -101,14 +113,14 @@ def _observe_store(
 
 
 def _find_writing_namespaces(
-    context: Context, namespaces: Collection[str], pipeline: Collection[Ref]
+    context: SignalContext, namespaces: Collection[str], pipeline: Collection[Ref]
 ) -> set[str]:
     """Return the namespaces in which a kubelet has a line from after the rollout."""
     snapshot = context.snapshot
 
     def has_written(run: Run) -> bool:
         with suppress(NotRead):
-            since = text.timestamp(snapshot.taken)
+            since = text.format_timestamp(snapshot.taken)
             log = context.logs.read(run, sinceTime=since, tailLines=1, limitBytes=2000, timestamps="true")
             return any(line.at >= snapshot.taken for line in lines.parse_timestamped(log))
         return False
@@ -116,7 +128,7 @@ def _find_writing_namespaces(
     runs = [
         run
         for run in selection.select_healthy(snapshot)[: selection.MAX_HEALTHY_CONTAINERS]
-        if run.pod.namespace in namespaces and snapshot.derived(Pods).top(run.pod) not in pipeline
+        if run.pod.namespace in namespaces and snapshot.derived(PodIndex).top(run.pod) not in pipeline
     ]
     return {
         run.pod.namespace for run, result in map_concurrently(has_written, runs, most=8).items() if result

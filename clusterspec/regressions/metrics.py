@@ -10,15 +10,15 @@ from functools import cached_property
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers, is_ready, is_scratch
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.health.fields import PodIndex, get_containers, is_ready, is_scratch
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.observability import firing, prometheus, rules, series
 from clusterspec.probes.observability.promql import Selector
-from clusterspec.probes.observability.servers import SCENARIOS, Server, list_custom_resources
-from clusterspec.regressions.context import Context
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Server, list_custom_resources
+from clusterspec.regressions.context import SignalContext
 from clusterspec.regressions.rules import SIGNAL_LOST
-from clusterspec.regressions.signals import Signal, Signals, State, poll_until
+from clusterspec.regressions.signals import Signal, Signals, SignalState, poll_until
 
 _SCRAPE_WAIT_SECONDS = 36
 _RELOAD_WAIT_SECONDS = 90
@@ -33,7 +33,7 @@ _DECLARED_ALERT = re.compile(r"""(?m)^[^#\n]*?\balert["']?: *["']?([\w:.-]+)""")
 _URL_SECRETS = re.compile(r"(?<=//)[^/\s]*@|\?[^\s\"]*")
 
 
-def observe_metrics(context: Context, before: Signals) -> Iterator[Signal]:
+def observe_metrics(context: SignalContext, before: Signals) -> Iterator[Signal]:
     """Query each Prometheus. After a change, wait for it to reload and to scrape the affected targets."""
     images = (image for pod in context.snapshot.of("Pod") for image in context.list_images(pod))
     if context.snapshot.namespace or not any(image.endswith("prometheus") for image in images):
@@ -45,9 +45,9 @@ def observe_metrics(context: Context, before: Signals) -> Iterator[Signal]:
 class PrometheusSignals:
     """Observes one Prometheus. Methods raise `Failed` or CannotObserve if it does not respond."""
 
-    def __init__(self, context: Context, server: Server, before: Signals) -> None:
+    def __init__(self, context: SignalContext, server: Server, before: Signals) -> None:
         self._context, self._server = context, server
-        self._workload = context.snapshot.derived(Pods).top(server.object)
+        self._workload = context.snapshot.derived(PodIndex).top(server.object)
         self._before = {
             name: signal for name, signal in before.items() if signal.memory.get("server") == self._workload
         }
@@ -62,26 +62,30 @@ class PrometheusSignals:
         write_times = [
             written
             for change in self._context.scope.find_changes(self._workload)
-            if change.object.kind in _CONFIGURATION_KINDS and (written := text.moment(change.at))
+            if change.object.kind in _CONFIGURATION_KINDS and (written := text.parse_utc_time(change.at))
             if change.object.kind != "ConfigMap" or change.object.name in self._mounted_config_maps
         ]
 
         def has_reloaded() -> bool:
-            status = table(self._server.json("/api/v1/status/runtimeinfo"), "data")
-            loaded = text.moment(str(status.get("lastConfigTime", "")))
+            status = mapping_or_empty(self._server.json("/api/v1/status/runtimeinfo"), "data")
+            loaded = text.parse_utc_time(str(status.get("lastConfigTime", "")))
             return loaded is None or loaded >= max(write_times) or not status.get("reloadConfigSuccess")
 
-        has_sidecar = len(containers(self._context.snapshot.get(self._server.object))) > 1
+        has_sidecar = len(get_containers(self._context.snapshot.get(self._server.object))) > 1
         if write_times and has_sidecar:
             poll_until(has_reloaded, bool, _RELOAD_WAIT_SECONDS)
 
     @cached_property
     def _mounted_config_maps(self) -> set[str]:
-        volumes = tables(table(self._context.snapshot.get(self._server.object), "spec").get("volumes"))
+        volumes = filter_mappings(
+            mapping_or_empty(self._context.snapshot.get(self._server.object), "spec").get("volumes")
+        )
         projected = [
-            source for volume in volumes for source in tables(table(volume, "projected").get("sources"))
+            source
+            for volume in volumes
+            for source in filter_mappings(mapping_or_empty(volume, "projected").get("sources"))
         ]
-        return {str(table(source, "configMap").get("name")) for source in (*volumes, *projected)}
+        return {str(mapping_or_empty(source, "configMap").get("name")) for source in (*volumes, *projected)}
 
     def _is_settled(self, signals: list[Signal]) -> bool:
         objects = {
@@ -93,7 +97,7 @@ class PrometheusSignals:
         return not self._context.scope.find_changes(*objects)
 
     def _build_signal(
-        self, subject: str, sources: tuple[Ref, ...], state: State, detail: str, **memory: str
+        self, subject: str, sources: tuple[Ref, ...], state: SignalState, detail: str, **memory: str
     ) -> Signal:
         name, objects = f"{subject} in {self._workload}", tuple(dict.fromkeys((*sources, self._workload)))
         return Signal(
@@ -107,15 +111,17 @@ class PrometheusSignals:
         yield from self._read_sample_counts(targets)
         yield from self._read_rules()
         yield from self._read_alert_inputs(targets)
-        pods = self._context.snapshot.derived(Pods).of
+        pods = self._context.snapshot.derived(PodIndex).of
         alertmanagers = tuple(
             ref
             for ref in pods
             if "alertmanager" in self._context.list_images(ref) and self._context.is_running(ref)
         )
         if alertmanagers:
-            active = tables(
-                table(self._server.json("/api/v1/alertmanagers"), "data").get("activeAlertmanagers")
+            active = filter_mappings(
+                mapping_or_empty(self._server.json("/api/v1/alertmanagers"), "data").get(
+                    "activeAlertmanagers"
+                )
             )
             detail = f"Prometheus knows {text.pluralize(len(active), 'Alertmanager')}"
             yield self._build_signal("alert delivery", alertmanagers, "works" if active else "broken", detail)
@@ -123,16 +129,18 @@ class PrometheusSignals:
     def _read_targets(self) -> Iterator[Signal]:
         """Yield one signal per scrape pool and workload, because pods and their addresses come and go."""
         snapshot, groups = self._context.snapshot, defaultdict[tuple[str, Ref], list[JsonObject]](list)
-        for target in tables(
-            table(self._server.json("/api/v1/targets", state="active"), "data").get("activeTargets")
+        for target in filter_mappings(
+            mapping_or_empty(self._server.json("/api/v1/targets", state="active"), "data").get(
+                "activeTargets"
+            )
         ):
             pod, pool = _get_pod(target), str(target.get("scrapePool"))
-            if not pod.name and not SCENARIOS.fullmatch(pod.namespace):
+            if not pod.name and not TEST_NAMESPACE_PATTERN.fullmatch(pod.namespace):
                 groups[pool, self._workload].append(target)
             elif is_ready(snapshot.get(pod) or {"metadata": {}}) and not is_scratch(snapshot, pod):
-                groups[pool, snapshot.derived(Pods).top(pod)].append(target)
+                groups[pool, snapshot.derived(PodIndex).top(pod)].append(target)
         for (pool, workload), targets in groups.items():
-            labels, monitor = table(targets[0], "discoveredLabels"), prometheus.parse_monitor(pool)
+            labels, monitor = mapping_or_empty(targets[0], "discoveredLabels"), prometheus.parse_monitor(pool)
             service = Ref(
                 "Service", _get_pod(targets[0]).namespace, labels.get("__meta_kubernetes_service_name", "")
             )
@@ -142,16 +150,16 @@ class PrometheusSignals:
                 *self._classify_targets(targets),
                 pool=pool,
                 workload=str(workload),
-                job=str(table(targets[0], "labels").get("job", "")),
+                job=str(mapping_or_empty(targets[0], "labels").get("job", "")),
             )
 
-    def _classify_targets(self, targets: list[JsonObject]) -> tuple[State, str]:
+    def _classify_targets(self, targets: list[JsonObject]) -> tuple[SignalState, str]:
         if any(target.get("health") == "up" for target in targets):
             return "works", "a target is up"
         for target in targets:
             pod = self._context.snapshot.get(_get_pod(target))
-            scraped = text.moment(str(target.get("lastScrape", "")))
-            ready = text.moment(str(condition(pod, "Ready").get("lastTransitionTime", "")))
+            scraped = text.parse_utc_time(str(target.get("lastScrape", "")))
+            ready = text.parse_utc_time(str(get_condition(pod, "Ready").get("lastTransitionTime", "")))
             # A scrape during the rollout proves nothing.
             if scraped is None or (scraped - (ready or self._context.snapshot.taken)).total_seconds() < 1:
                 return "unknown", "a target has not been scraped since the rollout"
@@ -167,7 +175,7 @@ class PrometheusSignals:
             return
         pools = {
             job.get("job_name")
-            for job in tables(prometheus.configuration(self._server).get("scrape_configs"))
+            for job in filter_mappings(prometheus.get_config(self._server).get("scrape_configs"))
         }
         loaded_monitors = {prometheus.parse_monitor(str(pool)) for pool in pools}
         scraped = {target.memory["workload"] for target in targets if target.state == "works"}
@@ -219,7 +227,11 @@ class PrometheusSignals:
 
     def _read_rules(self) -> Iterator[Signal]:
         errors = dict[str, str]()
-        for rule in (rule for group in rules.groups(self._server) for rule in tables(group.get("rules"))):
+        for rule in (
+            rule
+            for group in rules.list_rule_groups(self._server)
+            for rule in filter_mappings(group.get("rules"))
+        ):
             if rule.get("type") == "alerting":
                 errors[rule["name"]] = errors.get(rule["name"]) or text.first_line(
                     rule.get("lastError") or ""
@@ -242,13 +254,15 @@ class PrometheusSignals:
         api, namespace, sources = self._context.api, self._workload.namespace, dict[str, Ref]()
         for item in api.list("the ConfigMaps", f"/api/v1/namespaces/{namespace}/configmaps"):
             if item["metadata"]["name"] in self._mounted_config_maps:
-                alerts = _DECLARED_ALERT.findall("\n".join(table(item, "data").values()))
+                alerts = _DECLARED_ALERT.findall("\n".join(mapping_or_empty(item, "data").values()))
                 sources.update(dict.fromkeys(alerts, Ref("ConfigMap", namespace, item["metadata"]["name"])))
         if self._context.snapshot.of("PrometheusRule"):
-            for item in list_custom_resources(api, prometheus.OPERATOR, "prometheusrules"):
+            for item in list_custom_resources(api, prometheus.OPERATOR_API_VERSION, "prometheusrules"):
                 ref = Ref("PrometheusRule", item["metadata"]["namespace"], item["metadata"]["name"])
-                for group in tables(table(item, "spec").get("groups")):
-                    sources.update((str(rule.get("alert")), ref) for rule in tables(group.get("rules")))
+                for group in filter_mappings(mapping_or_empty(item, "spec").get("groups")):
+                    sources.update(
+                        (str(rule.get("alert")), ref) for rule in filter_mappings(group.get("rules"))
+                    )
         return sources
 
     def _read_alert_inputs(self, targets: list[Signal]) -> Iterator[Signal]:
@@ -281,7 +295,9 @@ class PrometheusSignals:
                 advice = "Restore the metric and its job label, or update the alerting rules."
                 yield Signal(signal.name, previous.objects, state, detail, rule=SIGNAL_LOST, advice=advice)
 
-    def _classify_absence(self, selector: Selector, previous: Signal, targets: list[Signal]) -> State | None:
+    def _classify_absence(
+        self, selector: Selector, previous: Signal, targets: list[Signal]
+    ) -> SignalState | None:
         """Return None if a metric is merely empty, or if its exporter is no longer scraped at all."""
         exporters = {*previous.objects} - {self._workload}
         states = {
@@ -301,7 +317,7 @@ class PrometheusSignals:
 
 
 def _get_pod(target: JsonObject) -> Ref:
-    labels = table(target, "discoveredLabels")
+    labels = mapping_or_empty(target, "discoveredLabels")
     return Ref(
         "Pod", labels.get("__meta_kubernetes_namespace", ""), labels.get("__meta_kubernetes_pod_name", "")
     )

@@ -10,18 +10,18 @@ from functools import cache, partial
 from http import HTTPStatus
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.causes.graph import endpoints
+from clusterspec.health.causes.graph import iter_ready_endpoints
 from clusterspec.health.fields import is_scratch
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page
-from clusterspec.regressions.context import Context
+from clusterspec.regressions.context import SignalContext
 from clusterspec.regressions.rules import WEBHOOK_MOVED
-from clusterspec.regressions.signals import Signal, Signals, State, hash_text
+from clusterspec.regressions.signals import Signal, Signals, SignalState, hash_text
 from clusterspec.websites.browser import describe_response
 
 _ORIGIN = re.compile(r"(https?)://([a-z0-9.-]+)(?::(\d{1,5}))?(?=/|$)")
@@ -29,13 +29,15 @@ _UNUSED_WEBHOOK = f"/hook/{'0' * 64}"
 """Any request to a generic Receiver's real path starts a reconciliation, and that path is a credential."""
 
 
-def observe_status_urls(context: Context, _before: Signals) -> Iterator[Signal]:
+def observe_status_urls(context: SignalContext, _before: Signals) -> Iterator[Signal]:
     """Check that each in-cluster URL in an object's status leads to a ready pod."""
     snapshot, check_port = context.snapshot, cache(partial(_check_service_port, context))
     for ref, item in snapshot.objects.items():
-        status = table(item, "status")
-        artifact_url = table(status, "artifact").get("url")
-        origin = _ORIGIN.match(str(artifact_url or table(status, "address").get("url") or status.get("url")))
+        status = mapping_or_empty(item, "status")
+        artifact_url = mapping_or_empty(status, "artifact").get("url")
+        origin = _ORIGIN.match(
+            str(artifact_url or mapping_or_empty(status, "address").get("url") or status.get("url"))
+        )
         if not origin or is_scratch(snapshot, ref):
             continue
         name, port = (
@@ -50,13 +52,15 @@ def observe_status_urls(context: Context, _before: Signals) -> Iterator[Signal]:
             yield Signal(name, (ref,), "suspect", f"{origin[0]} is not the address of a Service")
 
 
-def _check_service_port(context: Context, ref: Ref, port: int, *, connect: bool) -> tuple[State, str]:
+def _check_service_port(
+    context: SignalContext, ref: Ref, port: int, *, connect: bool
+) -> tuple[SignalState, str]:
     service, in_pod = Service(context.snapshot, ref), context.survey.visitor.in_pod
     if context.snapshot.lacks(ref):
         return "broken", f"points to {ref}, which does not exist"
     if not (service.spec.get("selector") and service.pods()):
         return "unknown", "has no known pods"
-    backend = next(endpoints(service, port), None)
+    backend = next(iter_ready_endpoints(service, port), None)
     if backend is None:
         return "broken", f"points to port {port} of {ref}, which leads to no ready pod"
     if connect and in_pod:
@@ -70,7 +74,7 @@ def _check_service_port(context: Context, ref: Ref, port: int, *, connect: bool)
     return "works", "leads to a ready pod"
 
 
-def observe_webhooks(context: Context, before: Signals) -> Iterator[Signal]:
+def observe_webhooks(context: SignalContext, before: Signals) -> Iterator[Signal]:
     """Check that each Flux Receiver keeps its path, and that requests to that path reach the controller."""
     if reason := context.snapshot.unread.get("Receiver"):
         raise CannotObserve("the Receivers", context.api.vantage.name, reason)
@@ -81,26 +85,26 @@ def observe_webhooks(context: Context, before: Signals) -> Iterator[Signal]:
         yield from _observe_routes(context, paths, before)
 
 
-def _fetch_receivers(context: Context) -> Iterator[tuple[Ref, JsonObject]]:
+def _fetch_receivers(context: SignalContext) -> Iterator[tuple[Ref, JsonObject]]:
     """Fetch the active Receivers again, because a snapshot does not keep their paths."""
     for ref, item in context.snapshot.of("Receiver").items():
-        is_active = not (table(item, "spec").get("suspend") or is_scratch(context.snapshot, ref))
+        is_active = not (mapping_or_empty(item, "spec").get("suspend") or is_scratch(context.snapshot, ref))
         if is_active and str(item.get("apiVersion")).startswith("notification.toolkit.fluxcd.io/"):
             path = f"/apis/{item['apiVersion']}/namespaces/{ref.namespace}/receivers/{ref.name}"
             yield ref, context.api.get(str(ref), path, optional=True) or {}
 
 
 def _get_path(receiver: JsonObject) -> str:
-    status = table(receiver, "status")
+    status = mapping_or_empty(receiver, "status")
     return str(status.get("webhookPath") or status.get("url") or "")
 
 
 def _compare_paths(receivers: dict[Ref, JsonObject], before: Signals) -> Iterator[Signal]:
     current = dict[str, Signal]()
     for ref, item in receivers.items():
-        name, spec = f"the webhook URL of {ref}", table(item, "spec")
+        name, spec = f"the webhook URL of {ref}", mapping_or_empty(item, "spec")
         targets = sorted(
-            f"{target.get('kind')}/{target.get('name')}" for target in tables(spec.get("resources"))
+            f"{target.get('kind')}/{target.get('name')}" for target in filter_mappings(spec.get("resources"))
         )
         memory = {"path": hash_text(_get_path(item)), "purpose": hash_text(f"{spec.get('type')} {targets}")}
         current[name] = Signal(name, (ref,), "works", "it is published", memory, rule=WEBHOOK_MOVED)
@@ -125,7 +129,7 @@ def _compare_paths(receivers: dict[Ref, JsonObject], before: Signals) -> Iterato
                 yield Signal(name, successor.objects, "broken", detail, rule=WEBHOOK_MOVED)
 
 
-def _observe_routes(context: Context, paths: list[str], before: Signals) -> Iterator[Signal]:
+def _observe_routes(context: SignalContext, paths: list[str], before: Signals) -> Iterator[Signal]:
     def is_controller(service: Ref) -> bool:
         workloads = Service(context.snapshot, service).workloads()
         return any("notification-controller" in {ref.name, *context.list_images(ref)} for ref in workloads)

@@ -14,15 +14,15 @@ from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
-from clusterspec.regressions.context import Context
+from clusterspec.regressions.context import SignalContext
 from clusterspec.regressions.rules import REDIRECT_BROKEN
-from clusterspec.regressions.signals import Signal, Signals, State
+from clusterspec.regressions.signals import Signal, Signals, SignalState
 from clusterspec.websites import browser, served, visits
 
 _CONNECT_SECONDS = 2.0
 
 
-def observe_redirects(context: Context, before: Signals) -> Iterator[Signal]:
+def observe_redirects(context: SignalContext, before: Signals) -> Iterator[Signal]:
     """Request each website on port 80, at its DNS address and at its load balancer."""
     yield from context.keep_unreachable(before)
     endpoints = dict(_list_endpoints(context))
@@ -47,7 +47,7 @@ def observe_redirects(context: Context, before: Signals) -> Iterator[Signal]:
         yield Signal(name, (*proxies, *host.routes), state, detail, memory, rule=REDIRECT_BROKEN)
 
 
-def _list_endpoints(context: Context) -> Iterator[tuple[str, Endpoint]]:
+def _list_endpoints(context: SignalContext) -> Iterator[tuple[str, Endpoint]]:
     visitor = context.survey.visitor
     for name, endpoint in context.endpoints.items():
         if endpoint.tls:
@@ -59,7 +59,7 @@ def _list_endpoints(context: Context) -> Iterator[tuple[str, Endpoint]]:
                 yield f"http://{name} at the load balancer", direct
 
 
-def _follow(context: Context, secure: Endpoint, previous: Signal | None) -> tuple[State, str]:
+def _follow(context: SignalContext, secure: Endpoint, previous: Signal | None) -> tuple[SignalState, str]:
     survey, plain = context.survey, replace(secure, port=HTTP_PORT, tls=False)
     path = visits.front_page(survey.hosts[secure.name])[1]
     response = exchange.send_request(plain, path)

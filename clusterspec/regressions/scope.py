@@ -23,20 +23,23 @@ class ChangeScope:
         """The changes that can affect behaviour."""
         if not (self.before and self.after):
             return []
-        differences = changes.differences(self.before, self.after)
+        differences = changes.list_differences(self.before, self.after)
         return [difference for difference in differences if not suspects.is_slight(difference)]
 
     @cached_property
     def started(self) -> datetime | None:
         """The time of the first write. A deletion has no time, so the fallback is that of the earlier run."""
-        times = filter(None, (text.moment(difference.at) for difference in self.differences))
-        return min(times, default=text.moment(self.before.taken) if self.before else None)
+        times = filter(None, (text.parse_utc_time(difference.at) for difference in self.differences))
+        return min(times, default=text.parse_utc_time(self.before.taken) if self.before else None)
 
     def find_changes(self, *refs: Ref) -> list[Difference]:
         """Return the changes to these objects and to their dependencies."""
         if not (self.before and self.after and self.differences):
             return []
-        dependencies = {*paths.path(self.before, *refs), *paths.path(self.after, *refs)}
+        dependencies = {
+            *paths.find_dependencies(self.before, *refs),
+            *paths.find_dependencies(self.after, *refs),
+        }
         return [difference for difference in self.differences if difference.object in dependencies]
 
 

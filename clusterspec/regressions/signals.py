@@ -17,13 +17,13 @@ from clusterspec import text
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.waiting import pause
 from clusterspec.regressions.rules import ENDPOINT_LOST, REDIRECT_BROKEN, SIGNAL_LOST
 from clusterspec.regressions.scope import ChangeScope
 from clusterspec.reports.model import Observation, Scenario
 
-State = Literal["works", "broken", "suspect", "unknown"]
+SignalState = Literal["works", "broken", "suspect", "unknown"]
 """A "suspect" signal has become worse in a way that may be intended. It is reported once, as a warning."""
 POLL_SECONDS = 3
 _WARNING_PERIOD = timedelta(days=7)
@@ -46,7 +46,7 @@ class Signal:
 
     name: str
     objects: tuple[Ref, ...]
-    state: State
+    state: SignalState
     detail: str = ""
     memory: Mapping[str, str] = field(default_factory=dict[str, str])
     lost: str = ""
@@ -74,12 +74,15 @@ def compare_signals(
                 findings.append(Finding.of(signal.rule, signal.objects[0], message, level="warning"))
         elif signal.state == "unknown":
             stored.append(previous)
-        elif now - (text.moment(previous.lost) or now) < _WARNING_PERIOD:
+        elif now - (text.parse_utc_time(previous.lost) or now) < _WARNING_PERIOD:
             finding = _report_regression(previous, signal, scope)
             findings.append(finding)
             if signal.state == "broken" or previous.lost:
                 objects = tuple(dict.fromkeys((finding.object, *previous.objects)))
-                memory, lost = {**signal.memory, **previous.memory}, previous.lost or text.timestamp(now)
+                memory, lost = (
+                    {**signal.memory, **previous.memory},
+                    previous.lost or text.format_timestamp(now),
+                )
                 stored.append(replace(previous, objects=objects, memory=memory, lost=lost))
             elif signal.memory:
                 stored.append(signal)
@@ -130,7 +133,7 @@ def load_signals(source: str, scenario: Scenario | None) -> Signals:
     """Return the signals that an earlier run stored for a source."""
     signals = dict[str, Signal]()
     for step in scenario.steps if scenario else ():
-        for fact in (table(observation.fact) for observation in step.observations):
+        for fact in (mapping_or_empty(observation.fact) for observation in step.observations):
             with suppress(KeyError, TypeError):
                 if fact["source"] == source and fact["objects"]:
                     objects = tuple(Ref.read(str(name)) for name in fact["objects"])
@@ -139,7 +142,7 @@ def load_signals(source: str, scenario: Scenario | None) -> Signals:
                         objects,
                         fact["state"],
                         fact["detail"],
-                        table(fact, "memory"),
+                        mapping_or_empty(fact, "memory"),
                         fact["lost"],
                     )
     return signals

@@ -19,16 +19,16 @@ from enum import Enum
 from fnmatch import fnmatchcase
 
 from clusterspec.repository import baseline
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.hcl import Block
-from clusterspec.repository.reading.paths import NOT_APPLIED, is_within
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, is_within
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Document, Object, Place, Unread
-from clusterspec.repository.waivers import UNREAD, Waiver, WaiverProblem, Waivers
+from clusterspec.repository.values import Document, FileLocation, RenderedObject, UnreadFile
+from clusterspec.repository.waivers import UNREAD_RULE, Waiver, WaiverProblem, Waivers
 
 IN_BASELINE, EXCLUDED = "it is in the baseline", "its file is excluded"
-EARLIER = "it was there before the change"
+PREEXISTING = "it was there before the change"
 """Reasons for accepting a finding that has no explicit waiver."""
 
 
@@ -42,7 +42,7 @@ class Verdict(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Judgement:
+class RuleResult:
     """The result of one rule.
 
     Attributes:
@@ -60,12 +60,12 @@ class Judgement:
     rule: Decision
     verdict: Verdict
     findings: tuple[Violation, ...] = ()
-    unsure: tuple[Unsure, ...] = ()
-    unread: tuple[Unread, ...] = ()
-    waived: tuple[tuple[Violation | Unsure, Waiver], ...] = ()
+    unsure: tuple[Undetermined, ...] = ()
+    unread: tuple[UnreadFile, ...] = ()
+    waived: tuple[tuple[Violation | Undetermined, Waiver], ...] = ()
     why: str = ""
     seconds: float = 0.0
-    outside: tuple[Unsure, ...] = ()
+    outside: tuple[Undetermined, ...] = ()
     warns: bool = False
 
 
@@ -83,9 +83,9 @@ class Audit:
     """
 
     repository: Repository
-    judgements: Mapping[str, Judgement]
-    unread: tuple[Unread, ...]
-    waived: tuple[tuple[Unread, Waiver], ...]
+    judgements: Mapping[str, RuleResult]
+    unread: tuple[UnreadFile, ...]
+    waived: tuple[tuple[UnreadFile, Waiver], ...]
     problems: tuple[WaiverProblem, ...]
     mended: int = 0
 
@@ -102,7 +102,7 @@ class Audit:
             "objects of charts": len(repository.charted),
             "objects that nothing applies": len(repository.unused),
             "example objects, checked only for secrets": sum(
-                obj.file not in checked_files and bool(NOT_APPLIED.search(obj.file))
+                obj.file not in checked_files and bool(NOT_APPLIED_PATH.search(obj.file))
                 for obj in repository.written
             ),
             "Flux Kustomizations": len(repository.kustomizations),
@@ -112,18 +112,20 @@ class Audit:
         return ", ".join(f"{number} {name}" for name, number in parts.items() if number)
 
 
-def audit(repository: Repository, rules: Iterable[Decision], waivers: Waivers, today: date) -> Audit:
+def audit_repository(
+    repository: Repository, rules: Iterable[Decision], waivers: Waivers, today: date
+) -> Audit:
     """Check every rule."""
     matcher = _WaiverMatcher(waivers)
     unread_with_waivers = [
-        (unreadable, matcher.find_waiver(UNREAD, unreadable)) for unreadable in repository.unread
+        (unreadable, matcher.find_waiver(UNREAD_RULE, unreadable)) for unreadable in repository.unread
     ]
     unread = tuple(unreadable for unreadable, waiver in unread_with_waivers if waiver is None)
     waived = tuple((unreadable, waiver) for unreadable, waiver in unread_with_waivers if waiver is not None)
     judgements = {rule.slug: _run_rule_safely(rule, repository, unread, matcher) for rule in rules}
     problems = waivers.problems(matcher.used, judgements, today)
     # A disabled rule reads nothing, so its baseline entries cannot be counted as fixed.
-    checked = {UNREAD, *(slug for slug, rule_result in judgements.items() if rule_result.rule.reads)}
+    checked = {UNREAD_RULE, *(slug for slug, rule_result in judgements.items() if rule_result.rule.reads)}
     fixed_count = sum(count for entry, count in matcher.unmatched_baseline.items() if entry.rule in checked)
     return Audit(repository, judgements, unread, waived, problems, fixed_count)
 
@@ -137,7 +139,7 @@ class _WaiverMatcher:
         self.unmatched_baseline = Counter(waivers.baseline)
         self._earlier = Counter(waivers.earlier)
 
-    def find_waiver(self, rule: str, finding: Violation | Unsure | Unread) -> Waiver | None:
+    def find_waiver(self, rule: str, finding: Violation | Undetermined | UnreadFile) -> Waiver | None:
         is_preexisting = self._is_preexisting(rule, finding)
         if waiver := self._waivers.of_finding(rule, finding.object):
             self.used.add(waiver)
@@ -154,19 +156,19 @@ class _WaiverMatcher:
         ):
             self.unmatched_baseline[entry] -= 1
             return Waiver(finding.place, rule, finding.object, IN_BASELINE, date.max)
-        return Waiver(finding.place, rule, finding.object, EARLIER, date.max) if is_preexisting else None
+        return Waiver(finding.place, rule, finding.object, PREEXISTING, date.max) if is_preexisting else None
 
-    def _is_preexisting(self, rule: str, finding: Violation | Unsure | Unread) -> bool:
+    def _is_preexisting(self, rule: str, finding: Violation | Undetermined | UnreadFile) -> bool:
         if not self._earlier:
             return False
-        identity = baseline.identity(rule, finding)
+        identity = baseline.make_entry(rule, finding)
         self._earlier[identity] -= 1
         return self._earlier[identity] >= 0
 
 
 def _run_rule_safely(
-    rule: Decision, repository: Repository, unread: tuple[Unread, ...], matcher: _WaiverMatcher
-) -> Judgement:
+    rule: Decision, repository: Repository, unread: tuple[UnreadFile, ...], matcher: _WaiverMatcher
+) -> RuleResult:
     started_at = time.perf_counter()
     try:
         with _limit_cpu_time():
@@ -178,10 +180,16 @@ def _run_rule_safely(
         # The object that the rule was processing tells the user which file to look at.
         frame_locals = (variable for frame in reversed(frames) for variable in frame.f_locals.values())
         place = next(
-            (variable.at() for variable in frame_locals if isinstance(variable, Object | Document | Block)),
-            Place("."),
+            (
+                variable.at()
+                for variable in frame_locals
+                if isinstance(variable, RenderedObject | Document | Block)
+            ),
+            FileLocation("."),
         )
-        rule_result = Judgement(rule, Verdict.UNKNOWN, unsure=(Unsure(place, place.file, why),), why=why)
+        rule_result = RuleResult(
+            rule, Verdict.UNKNOWN, unsure=(Undetermined(place, place.file, why),), why=why
+        )
     return replace(rule_result, seconds=time.perf_counter() - started_at)
 
 
@@ -205,19 +213,19 @@ def _limit_cpu_time() -> Generator[None]:
 
 
 def _evaluate_rule(
-    rule: Decision, repository: Repository, unread: tuple[Unread, ...], matcher: _WaiverMatcher
-) -> Judgement:
+    rule: Decision, repository: Repository, unread: tuple[UnreadFile, ...], matcher: _WaiverMatcher
+) -> RuleResult:
     relevant_unread = tuple(filter(rule.is_hidden_by, unread))
     reason = rule.applies(repository)
     if reason:
         # The rule may apply to an unreadable file.
         verdict = Verdict.UNKNOWN if relevant_unread else Verdict.DOES_NOT_APPLY
-        return Judgement(rule, verdict, unread=relevant_unread, why=reason)
+        return RuleResult(rule, verdict, unread=relevant_unread, why=reason)
     violations: list[Violation] = []
-    unsure: list[Unsure] = []
-    outside: list[Unsure] = []
+    unsure: list[Undetermined] = []
+    outside: list[Undetermined] = []
     warns = rule.warns and rule.lenient and repository.earlier is None
-    waived: list[tuple[Violation | Unsure, Waiver]] = []
+    waived: list[tuple[Violation | Undetermined, Waiver]] = []
     for finding in sorted(
         set(rule.check(repository)), key=lambda finding: (finding.place, finding.object, str(finding))
     ):
@@ -240,7 +248,7 @@ def _evaluate_rule(
         if unsure or relevant_unread
         else Verdict.PASS
     )
-    return Judgement(
+    return RuleResult(
         rule,
         verdict,
         tuple(violations),

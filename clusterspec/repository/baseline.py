@@ -17,13 +17,13 @@ from typing import NamedTuple
 
 from clusterspec.compat.baseline_wording import restore_released_wording
 from clusterspec.repository import stored
-from clusterspec.repository.decision import Unsure, Violation
+from clusterspec.repository.decision import Undetermined, Violation
 from clusterspec.repository.reading import paths
-from clusterspec.repository.values import Unread
+from clusterspec.repository.values import UnreadFile
 from clusterspec.state import atomic
 from clusterspec.state.formats import Format
 
-NAME = "clusterspec-baseline.toml"
+FILE_NAME = "clusterspec-baseline.toml"
 FORMAT = Format("baseline")
 _VOLATILE_TEXT = re.compile(
     r"(?<=\.yaml):\d+|(?<=\.yml):\d+| and \d+ more$|, and there is .*|: not rendered here: .*|\b0xc[0-9a-f]{9}\b"
@@ -40,7 +40,7 @@ class Entry(NamedTuple):
     digest: str
 
 
-def build_entry(rule: str, finding: Violation | Unsure | Unread) -> Entry:
+def build_entry(rule: str, finding: Violation | Undetermined | UnreadFile) -> Entry:
     """Return the baseline entry that matches a finding."""
     message = finding.found if isinstance(finding, Violation) else finding.why
     message = _VOLATILE_TEXT.sub("", restore_released_wording(rule, message))
@@ -53,13 +53,13 @@ def build_entry(rule: str, finding: Violation | Unsure | Unread) -> Entry:
     )
 
 
-def identity(rule: str, finding: Violation | Unsure | Unread) -> Entry:
+def make_entry(rule: str, finding: Violation | Undetermined | UnreadFile) -> Entry:
     """Return a key that identifies a finding across commits. The key omits the file, which may have moved.
 
     Unreadable input gets a new key when its text changes, because the change itself was then not checked.
     """
     baseline_entry = build_entry(rule, finding)
-    if isinstance(finding, Unread):
+    if isinstance(finding, UnreadFile):
         return baseline_entry._replace(
             file=hashlib.sha256(paths.to_printable(finding.text or "").encode()).hexdigest()
         )
@@ -68,7 +68,7 @@ def identity(rule: str, finding: Violation | Unsure | Unread) -> Entry:
 
 def load(path: Path, shown: str) -> Counter[Entry]:
     """Read a baseline file. ``shown`` is its name in error messages. Raises ``stored.BadFile`` if it is invalid."""
-    document = stored.toml(path, shown, FORMAT, stored.LARGEST)[0]
+    document = stored.read_versioned_toml(path, shown, FORMAT, stored.MAX_FILE_BYTES)[0]
     tables = document.pop("findings", None)
     if document or not isinstance(tables, list) or not all(map(_is_entry, tables)):
         raise stored.BadFile(f"{shown}: not a valid baseline; regenerate it with --write-baseline")

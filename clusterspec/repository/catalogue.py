@@ -33,7 +33,7 @@ def _read_features() -> tuple[str, ...]:
 
 
 @cache
-def decisions() -> Mapping[str, tuple[str, str]]:
+def read_rule_descriptions() -> Mapping[str, tuple[str, str]]:
     """Map each rule name to the title and description of its scenario."""
     return {
         rule: (title, rationale)
@@ -44,10 +44,10 @@ def decisions() -> Mapping[str, tuple[str, str]]:
 
 def describe_rule(rule: str) -> tuple[str, str]:
     """Return the title and rationale of a rule, including the rules of ``--against``."""
-    return CHANGE_RULES.get(rule) or decisions()[rule]
+    return CHANGE_RULES.get(rule) or read_rule_descriptions()[rule]
 
 
-def not_covered(rule: str) -> str:
+def read_not_covered_note(rule: str) -> str:
     """Return the "Not covered" note from a rule's feature file."""
     text = next(feature for feature in _read_features() if f"no violation of {rule}\n" in feature)
     return match[1] if (match := _NOT_COVERED.search(text)) else ""

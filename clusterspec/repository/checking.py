@@ -13,14 +13,14 @@ from pathlib import Path
 
 from clusterspec.reports import model
 from clusterspec.repository import baseline, catalogue, settings, stored, waivers
-from clusterspec.repository.audit import Audit, audit
+from clusterspec.repository.audit import Audit, audit_repository
 from clusterspec.repository.decision import Decision, discover
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.settings import Settings
 from clusterspec.repository.waivers import Waivers
 
-STAGED = "staged"
+STAGING_LABEL = "staged"
 """The label of the temporary directories to which a repository is copied for rendering."""
 _FORMER_DEFAULT_RULES = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "wait-or-health-checks"}
 """Rules that used to be enabled by default. They stay enabled for a baseline that has entries for them."""
@@ -55,14 +55,14 @@ class AuditConfig:
     def run_audit(self, repository: Repository) -> Audit:
         """Check the rules."""
         repository = replace(repository, provided=self.provided)
-        return audit(repository, self.rules, self.waivers, datetime.now(UTC).date())
+        return audit_repository(repository, self.rules, self.waivers, datetime.now(UTC).date())
 
 
 def load_audit_config(
     root: Path, waivers_file: Path, baseline_file: Path | None, enable: Iterable[str] = ()
 ) -> AuditConfig:
     """Load the settings, waivers and baseline, where they exist. Raises ``stored.BadFile``."""
-    settings_file = root / settings.NAME
+    settings_file = root / settings.FILE_NAME
     repo_settings = settings.load(settings_file, discover()) if settings_file.exists() else Settings()
     loaded_waivers = (
         waivers.load(waivers_file, _display_path(root, waivers_file)) if waivers_file.exists() else Waivers()
@@ -89,7 +89,7 @@ def load_audit_config(
 def rules_enabled_by_baseline(baseline_file: Path | None) -> set[str]:
     """Return the optional rules that stay enabled because the baseline has entries for them."""
     try:
-        entries = baseline.load(baseline_file, baseline.NAME) if baseline_file else ()
+        entries = baseline.load(baseline_file, baseline.FILE_NAME) if baseline_file else ()
     except stored.BadFile:
         return set()
     return {entry.rule for entry in entries} & _FORMER_DEFAULT_RULES
@@ -107,7 +107,7 @@ def _display_path(root: Path, file: Path) -> str:
     return (file.relative_to(root) if file.is_relative_to(root) else file).as_posix()
 
 
-def decisions(checked: Audit) -> Iterator[model.Decision]:
+def to_report_results(checked: Audit) -> Iterator[model.Decision]:
     """Convert the audited rules to the report model."""
     for slug, rule_result in checked.judgements.items():
         yield model.Decision(slug, *catalogue.describe_rule(slug), rule_result.rule.incident)

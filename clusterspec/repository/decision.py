@@ -15,9 +15,9 @@ from functools import cache
 
 from clusterspec.repository import rules as rules_package
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Place, Unread
+from clusterspec.repository.values import FileLocation, UnreadFile
 
-FLUX = "kustomize.toolkit.fluxcd.io/v"
+FLUX_API_PATTERN = "kustomize.toolkit.fluxcd.io/v"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -37,13 +37,13 @@ class Violation:
         habit: A repository-wide practice, such as unpinned images. Many cases of it are listed as one.
     """
 
-    place: Place
+    place: FileLocation
     object: str
     found: str
     would_satisfy: str
     aspect: str = ""
     cause: str = field(default="", compare=False)
-    unread: Unread | None = field(default=None, compare=False, repr=False)
+    unread: UnreadFile | None = field(default=None, compare=False, repr=False)
     minor: bool = field(default=False, compare=False)
     habit: str = field(default="", compare=False)
 
@@ -52,7 +52,7 @@ class Violation:
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Unsure:
+class Undetermined:
     """An object that a rule cannot check, because the files do not determine a value.
 
     Attributes:
@@ -64,7 +64,7 @@ class Unsure:
 
     """
 
-    place: Place
+    place: FileLocation
     object: str
     why: str
     cause: str = field(default="", compare=False)
@@ -102,7 +102,7 @@ class Decision:
     """
 
     slug: str
-    check: Callable[[Repository], Iterable[Violation | Unsure]]
+    check: Callable[[Repository], Iterable[Violation | Undetermined]]
     reads: tuple[str, ...] = ("yaml", "rendered")
     incident: str = ""
     applies: Callable[[Repository], str] = applies_always
@@ -113,18 +113,18 @@ class Decision:
     only_where_read: bool = False
     warns: bool = False
 
-    def is_hidden_by(self, unread: Unread) -> bool:
+    def is_hidden_by(self, unread: UnreadFile) -> bool:
         """Whether unreadable input could hide a violation of this rule."""
         if unread.kind not in self.reads or unread.text == "":
             return False
-        if self.of_flux and (FLUX in unread.text if unread.text else unread.kind == "yaml"):
+        if self.of_flux and (FLUX_API_PATTERN in unread.text if unread.text else unread.kind == "yaml"):
             return True
         if self.of_flux and (unread.elsewhere or not unread.renderer):
             return False
         return unread.text is None or bool(re.search(self.signs, unread.text))
 
 
-def kinds(*names: str) -> str:
+def build_kind_pattern(*names: str) -> str:
     """Return a ``signs`` pattern that matches manifests of these kinds."""
     return rf"\bkind\W{{1,12}}(?:{'|'.join(names)})\b"
 

@@ -18,7 +18,7 @@ import yaml
 from clusterspec.text import truncate_middle
 
 if TYPE_CHECKING:
-    from clusterspec.repository.operator import Operator
+    from clusterspec.repository.operator import CheckoutTools
     from clusterspec.repository.reading.flux import FluxKustomization
     from clusterspec.repository.repository import Repository
 
@@ -86,7 +86,7 @@ class ScratchCheckout:
 
     """
 
-    operator: Operator
+    operator: CheckoutTools
     folder: Path
     beside: FluxKustomization
 

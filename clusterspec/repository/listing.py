@@ -12,10 +12,10 @@ from dataclasses import replace
 
 from clusterspec.reports import model
 from clusterspec.repository import waivers
-from clusterspec.repository.audit import Audit, Judgement
-from clusterspec.repository.decision import Unsure, Violation
+from clusterspec.repository.audit import Audit, RuleResult
+from clusterspec.repository.decision import Undetermined, Violation
 from clusterspec.repository.reading import paths
-from clusterspec.repository.values import Unread
+from clusterspec.repository.values import UnreadFile
 from clusterspec.repository.waivers import WaiverProblem
 from clusterspec.text import join_with_and
 
@@ -23,15 +23,15 @@ WAIVERS = "waivers"
 WARNING = "warning"
 """The level of a violation whose rule only warns."""
 _EXPECTED_BY_TYPE: Mapping[type, str] = {
-    Unread: "a readable file",
-    Unsure: "a value that the files contain",
+    UnreadFile: "a readable file",
+    Undetermined: "a value that the files contain",
     WaiverProblem: "a waiver that is needed and has not expired",
 }
 _MAX_EXAMPLES = 3
 _HABIT_THRESHOLD = 5
 """The number of cases at which a habit is listed only once, so that it does not bury other findings."""
 
-AuditFinding = Violation | Unsure | Unread | WaiverProblem
+AuditFinding = Violation | Undetermined | UnreadFile | WaiverProblem
 
 
 def list_findings(checked: Audit, *, together: bool = True) -> list[model.Violation]:
@@ -48,7 +48,7 @@ def list_findings(checked: Audit, *, together: bool = True) -> list[model.Violat
     )
 
 
-def list_rule_findings(judgement: Judgement, *, together: bool = True) -> Iterator[model.Violation]:
+def list_rule_findings(judgement: RuleResult, *, together: bool = True) -> Iterator[model.Violation]:
     """Yield a rule's violations and the objects that it could not check."""
     slug = judgement.rule.slug
     for finding in _group_by_cause(slug, (*judgement.findings, *judgement.unsure), should_group=together):
@@ -62,8 +62,8 @@ def list_unread_files(checked: Audit, *, together: bool = True) -> Iterator[mode
         finding.unread for rule_result in checked.judgements.values() for finding in rule_result.findings
     }
     unread = (finding for finding in checked.unread if finding not in explained)
-    yield from _group_by_cause(waivers.UNREAD, unread, should_group=together)
-    yield from (record(waivers.UNREAD, finding, waiver.reason) for finding, waiver in checked.waived)
+    yield from _group_by_cause(waivers.UNREAD_RULE, unread, should_group=together)
+    yield from (record(waivers.UNREAD_RULE, finding, waiver.reason) for finding, waiver in checked.waived)
 
 
 def list_waiver_problems(checked: Audit) -> Iterator[model.Violation]:
@@ -97,7 +97,7 @@ def explain_incomplete_rules(checked: Audit) -> dict[str, str]:
 
 
 def _group_by_cause(
-    rule: str, findings: Iterable[Violation | Unsure | Unread], *, should_group: bool
+    rule: str, findings: Iterable[Violation | Undetermined | UnreadFile], *, should_group: bool
 ) -> Iterator[model.Violation]:
     causes: dict[Hashable, list[AuditFinding]] = {}
     for finding in findings:

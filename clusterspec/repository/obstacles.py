@@ -37,7 +37,7 @@ def find_bootstrap_blockers(root: Path) -> list[str]:
     from clusterspec.repository import checking, stored, waivers  # noqa: PLC0415
 
     try:
-        config = checking.load_audit_config(root, root / waivers.NAME, None, RULES)
+        config = checking.load_audit_config(root, root / waivers.WAIVERS_FILE_NAME, None, RULES)
     except stored.BadFile as error:
         return [f"not checked: {error}"]
     config = replace(config, rules=tuple(rule for rule in config.rules if rule.slug in RULES))

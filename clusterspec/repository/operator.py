@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec.inventory import commands
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.repository.reading import files
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from clusterspec.inventory.services import Repository
     from clusterspec.probes.vantage import Completed, Vantage
 
-SETTINGS = ".tflint.hcl"
+TFLINT_CONFIG = ".tflint.hcl"
 _TIMEOUT_SECONDS = 600.0
 _OUTPUT_TAIL_CHARS = 600
 """The number of characters from the end of a failed command's output to include in the error."""
@@ -42,7 +42,7 @@ resource "random_id" "sample" {
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Issue:
+class TflintIssue:
     """A TFLint finding. ``file`` is relative to the folder in which TFLint ran."""
 
     file: str
@@ -54,7 +54,7 @@ class Issue:
 
 
 @dataclass(frozen=True, slots=True)
-class Operator:
+class CheckoutTools:
     """Runs commands in the checkout as a human operator would. Methods raise CannotObserve if a program fails to run.
 
     Attributes:
@@ -111,34 +111,34 @@ class Operator:
             raise self._build_error(
                 self.repository.plan, process, errors or process.stderr or "it printed no plan"
             )
-        changes = (part(event, "change") for event in events if event.get("type") == "planned_change")
+        changes = (get_mapping(event, "change") for event in events if event.get("type") == "planned_change")
         resources = (
-            part(change, "resource") for change in changes if change.get("action") in _CREATING_ACTIONS
+            get_mapping(change, "resource") for change in changes if change.get("action") in _CREATING_ACTIONS
         )
         return {
             resource["addr"]: (resource["resource_type"], resource["resource_name"]) for resource in resources
         }
 
-    def issues(self) -> list[Issue]:
+    def issues(self) -> list[TflintIssue]:
         """Run TFLint in each Terraform folder. `--recursive` would start it in every folder of the checkout."""
         names = files.discover(self.repository.path.absolute()).with_suffixes(".tf")
         folders = sorted({posixpath.dirname(name) or "." for name in names})
         return [issue for folder in folders for issue in self._lint(f"--chdir={folder}")]
 
-    def issues_of_sample(self, folder: Path) -> list[Issue]:
+    def issues_of_sample(self, folder: Path) -> list[TflintIssue]:
         """Run TFLint on a sample module with mismatched provider declarations. ``folder`` must be empty."""
         (folder / "main.tf").write_text(_SAMPLE, encoding="utf-8")
         return self._lint(f"--chdir={folder}")
 
-    def _lint(self, option: str) -> list[Issue]:
-        settings = self.repository.path.absolute() / SETTINGS
+    def _lint(self, option: str) -> list[TflintIssue]:
+        settings = self.repository.path.absolute() / TFLINT_CONFIG
         config_args = [f"--config={settings}"] if settings.is_file() else []
         process = self.run([*self.repository.tflint, *config_args, "--format=json", option])
         report = parse_json_object(process.stdout.encode()) or {}
-        if "issues" not in report or parts(report, "errors"):
-            errors = "; ".join(str(error.get("message")) for error in parts(report, "errors"))
+        if "issues" not in report or get_list(report, "errors"):
+            errors = "; ".join(str(error.get("message")) for error in get_list(report, "errors"))
             raise self._build_error(self.repository.tflint, process, errors or process.stderr)
-        return sorted(map(_parse_issue, parts(report, "issues")))
+        return sorted(map(_parse_issue, get_list(report, "issues")))
 
     def _build_error(self, command: Sequence[str], process: Completed, output: str) -> CannotObserve:
         reason = f"it exited with status {process.returncode}: {output.strip()[-_OUTPUT_TAIL_CHARS:]}"
@@ -148,7 +148,9 @@ class Operator:
         return f"`{commands.redact_command(command, self.repository.path)}`"
 
 
-def _parse_issue(raw_issue: JsonObject) -> Issue:
-    return Issue(
-        part(raw_issue, "range").get("filename", ""), part(raw_issue, "rule")["name"], raw_issue["message"]
+def _parse_issue(raw_issue: JsonObject) -> TflintIssue:
+    return TflintIssue(
+        get_mapping(raw_issue, "range").get("filename", ""),
+        get_mapping(raw_issue, "rule")["name"],
+        raw_issue["message"],
     )

@@ -12,19 +12,19 @@ from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.repository.reading import charts, files, flux, hcl, manifests, markdown, roots, shapes, shell
-from clusterspec.repository.reading.clusters import Clusters
+from clusterspec.repository.reading.clusters import ClusterBuilder
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.helm_template import Charts
-from clusterspec.repository.reading.kubernetes import parse_objects, scopes
-from clusterspec.repository.reading.kustomizations import DATA, Index
+from clusterspec.repository.reading.helm_template import ChartRenderer
+from clusterspec.repository.reading.kubernetes import parse_objects, read_crd_scopes
+from clusterspec.repository.reading.kustomizations import DATA_ENTRY, KustomizationIndex
 from clusterspec.repository.reading.kustomize import Renderer
 from clusterspec.repository.reading.others import NonFluxReader
-from clusterspec.repository.reading.paths import NOT_APPLIED, join
-from clusterspec.repository.reading.rendering import Rendering
-from clusterspec.repository.reading.sources import Sources, path_of
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, join_path
+from clusterspec.repository.reading.rendering import RenderTracker
+from clusterspec.repository.reading.sources import FluxSources, get_source_path
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import KINDS, Object, Place, Unread, get
+from clusterspec.repository.values import KINDS, FileLocation, RenderedObject, UnreadFile, get
 
 
 def read(
@@ -49,41 +49,41 @@ def read(
     )
     parsed_at = time.perf_counter()
     objects = tuple(obj for obj in parse_objects(documents) if obj.group != "kustomize.config.k8s.io")
-    known_scopes = scopes(objects)
+    known_scopes = read_crd_scopes(objects)
     objects = tuple(map(known_scopes.normalize_namespace, objects))
-    index = Index(repo_files, documents, unparsed_yaml)
-    sources = Sources(objects, repo_files.folders)
-    local_charts = charts.charts(documents)
+    index = KustomizationIndex(repo_files, documents, unparsed_yaml)
+    sources = FluxSources(objects, repo_files.folders)
+    local_charts = charts.read_charts(documents)
     with Renderer(repo_files, index, temporary) as renderer:
-        rendering = Rendering(renderer, index, objects, known_scopes)
-        cluster_builder = Clusters(rendering, objects, sources)
+        rendering = RenderTracker(renderer, index, objects, known_scopes)
+        cluster_builder = ClusterBuilder(rendering, objects, sources)
         clusters = tuple(
             map(
                 cluster_builder.cluster,
                 roots.locate_roots(objects, documents, terraform.blocks, index, sources),
             )
         )
-        helm = Charts(rendering, {chart.folder: chart for chart in local_charts})
+        helm = ChartRenderer(rendering, {chart.folder: chart for chart in local_charts})
         flux_objects = [obj for cluster in clusters for obj in cluster.objects]
         releases = [
             release
             for cluster in clusters
-            for release in charts.releases(cluster.objects, local_charts, index.by_file)
+            for release in charts.read_releases(cluster.objects, local_charts, index.by_file)
         ]
         releases = list(helm.render_releases(releases))
         rendering.unread += _find_missing_charts(releases, sources)
         non_flux_reader = NonFluxReader(rendering, helm, objects, sources.own)
         non_flux_reader.read(flux_objects, tell=not clusters)
-        unused = [obj for obj in non_flux_reader.unused if not NOT_APPLIED.search(obj.file)]
+        unused = [obj for obj in non_flux_reader.unused if not NOT_APPLIED_PATH.search(obj.file)]
         releases += (
             *non_flux_reader.releases,
             *helm.render_releases(
-                list(charts.releases(non_flux_reader.applied, local_charts, index.by_file))
+                list(charts.read_releases(non_flux_reader.applied, local_charts, index.by_file))
             ),
         )
         unused_releases = [
             *non_flux_reader.unused_releases,
-            *helm.render_releases(list(charts.releases(unused, local_charts, index.by_file))),
+            *helm.render_releases(list(charts.read_releases(unused, local_charts, index.by_file))),
         ]
     deployed = [*flux_objects, *non_flux_reader.applied]
     if not flux_objects:
@@ -120,7 +120,7 @@ def read(
     unread = [
         unreadable
         for unreadable in unparsed_yaml
-        if rendering.used.get(unreadable.place.file) != DATA or _may_be_helm_values(unreadable)
+        if rendering.used.get(unreadable.place.file) != DATA_ENTRY or _may_be_helm_values(unreadable)
     ]
     unread += (
         *repo_files.refused.values(),
@@ -132,7 +132,7 @@ def read(
     unread += shapes.find_type_errors(repository.manifests)
     if not (unread or objects or repository.manifests or repository.releases or terraform.blocks):
         reason = "there is nothing to check: no manifests, Helm charts or Terraform files"
-        unread.append(Unread(Place("."), "yaml", reason))
+        unread.append(UnreadFile(FileLocation("."), "yaml", reason))
     applied_names = {
         "/".join(kustomization.key) for cluster in clusters for kustomization in cluster.kustomizations
     }
@@ -149,36 +149,36 @@ def read(
     return repository
 
 
-def _may_be_helm_values(unread: Unread) -> bool:
+def _may_be_helm_values(unread: UnreadFile) -> bool:
     return unread.text is None or "values" in unread.place.file.rpartition("/")[2]
 
 
-def _find_missing_charts(releases: Iterable[HelmRelease], sources: Sources) -> Iterator[Unread]:
+def _find_missing_charts(releases: Iterable[HelmRelease], sources: FluxSources) -> Iterator[UnreadFile]:
     for release in releases:
         reference = release.object.get("spec", "chart", "spec", "sourceRef")
         is_local = get(reference, "kind") == "GitRepository" and not sources.is_foreign(
             reference, release.object
         )
         if is_local and release.local is None:
-            reason = f"the chart {join('', release.chart)} of {release} is not in the repository"
-            yield Unread(release.place, "rendered", reason, renderer=release.object.renderer)
+            reason = f"the chart {join_path('', release.chart)} of {release} is not in the repository"
+            yield UnreadFile(release.place, "rendered", reason, renderer=release.object.renderer)
 
 
-def _with_dependencies(releases: Iterable[HelmRelease], index: Index) -> Iterator[HelmRelease]:
+def _with_dependencies(releases: Iterable[HelmRelease], index: KustomizationIndex) -> Iterator[HelmRelease]:
     for release in releases:
         yield release
-        yield from charts.dependencies(release, index.by_file)
+        yield from charts.list_remote_dependencies(release, index.by_file)
 
 
 def _list_kustomizations(
-    clusters: Iterable[Cluster], objects: Iterable[Object]
+    clusters: Iterable[Cluster], objects: Iterable[RenderedObject]
 ) -> Iterator[FluxKustomization]:
     """Yield the Kustomizations that a cluster applies, then the ones that no cluster applies."""
-    applied_locations: set[Place] = set()
+    applied_locations: set[FileLocation] = set()
     for cluster in clusters:
         yield from cluster.kustomizations
         applied = (cluster.root.object, *filter(flux.is_kustomization, cluster.objects))
         applied_locations.update(obj.at() for obj in applied)
     for obj in filter(flux.is_kustomization, objects):
         if obj.at() not in applied_locations:
-            yield flux.kustomization(obj, path_of(obj), rooted=False)
+            yield flux.parse_kustomization(obj, get_source_path(obj), rooted=False)

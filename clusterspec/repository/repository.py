@@ -9,15 +9,15 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 from clusterspec.repository.reading.argo import Source, SourceOutput
-from clusterspec.repository.reading.deliveries import Supply
-from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.deliveries import ClusterSources
+from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomize import Render
-from clusterspec.repository.reading.markdown import Text
+from clusterspec.repository.reading.markdown import MarkdownFile
 from clusterspec.repository.reading.shell import Script
-from clusterspec.repository.values import Document, Object, Unread
+from clusterspec.repository.values import Document, RenderedObject, UnreadFile
 
 T = TypeVar("T")
 
@@ -47,24 +47,24 @@ class Repository:
     """
 
     root: Path
-    files: Files
+    files: CheckoutFiles
     documents: tuple[Document, ...] = ()
-    written: tuple[Object, ...] = ()
+    written: tuple[RenderedObject, ...] = ()
     renders: tuple[Render, ...] = ()
     clusters: tuple[Cluster, ...] = ()
-    objects: tuple[Object, ...] = ()
+    objects: tuple[RenderedObject, ...] = ()
     kustomizations: tuple[FluxKustomization, ...] = ()
     releases: tuple[HelmRelease, ...] = ()
     blocks: tuple[Block, ...] = ()
     scripts: tuple[Script, ...] = ()
-    texts: tuple[Text, ...] = ()
-    unread: tuple[Unread, ...] = ()
-    unused: tuple[Object, ...] = field(default=(), kw_only=True)
+    texts: tuple[MarkdownFile, ...] = ()
+    unread: tuple[UnreadFile, ...] = ()
+    unused: tuple[RenderedObject, ...] = field(default=(), kw_only=True)
     unused_releases: tuple[HelmRelease, ...] = field(default=(), kw_only=True)
     foreign: tuple[Source, ...] = field(default=(), kw_only=True)
     addresses: frozenset[str] = field(default=frozenset(), kw_only=True)
     synced: tuple[SourceOutput, ...] = field(default=(), kw_only=True, compare=False, repr=False)
-    supplies: tuple[Supply, ...] = field(default=(), kw_only=True, compare=False, repr=False)
+    supplies: tuple[ClusterSources, ...] = field(default=(), kw_only=True, compare=False, repr=False)
     earlier: Repository | None = field(default=None, kw_only=True, compare=False, repr=False)
     provided: tuple[str, ...] = field(default=(), kw_only=True)
     seconds: dict[str, float] = field(default_factory=dict[str, float], compare=False)
@@ -78,12 +78,12 @@ class Repository:
         return self._once[name]
 
     @property
-    def charted(self) -> tuple[Object, ...]:
+    def charted(self) -> tuple[RenderedObject, ...]:
         """The objects rendered from the repository's local Helm charts."""
         return tuple(obj for release in self.releases for obj in release.rendered or ())
 
     @property
-    def manifests(self) -> tuple[Object, ...]:
+    def manifests(self) -> tuple[RenderedObject, ...]:
         """All objects, whether anything applies them or not: rendered where they can be, else as written."""
         unused_chart_objects = (obj for release in self.unused_releases for obj in release.rendered or ())
         return self.once(
@@ -99,6 +99,6 @@ class Repository:
         applied = {id(obj) for obj in cluster.kinds("HelmRelease")}
         return (release for release in self.releases if id(release.object) in applied)
 
-    def kinds(self, *kinds: str) -> tuple[Object, ...]:
+    def kinds(self, *kinds: str) -> tuple[RenderedObject, ...]:
         """Return the rendered objects that have one of these kinds."""
         return tuple(obj for obj in self.objects if obj.kind in kinds)

@@ -21,15 +21,15 @@ from clusterspec.repository.decision import Decision
 from clusterspec.repository.repository import Repository
 from clusterspec.state.formats import Format
 
-NAME = "clusterspec-decisions.toml"
+FILE_NAME = "clusterspec-decisions.toml"
 FORMAT = Format("file of settings")
 ALL = "all"
 _LISTS = ("enable", "disable", "exclude", "provided")
 
 
-def switched_off(_: Repository) -> str:
+def disabled_reason(_: Repository) -> str:
     """Return the skip reason of a disabled rule."""
-    return f"the rule is switched off; {NAME} in the repository can enable it"
+    return f"the rule is switched off; {FILE_NAME} in the repository can enable it"
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,14 +53,14 @@ class Settings:
     def _configure_rule(self, rule: Decision) -> Decision:
         """Apply the settings to one rule. An explicitly enabled rule fails on any violation, even a minor one."""
         if not self.is_on(rule):
-            return replace(rule, reads=(), applies=switched_off)
+            return replace(rule, reads=(), applies=disabled_reason)
         by_default = {rule.slug, ALL}.isdisjoint(self.enable)
         return replace(rule, lenient=by_default, warns=rule.warns and by_default)
 
 
 def load(path: Path, rules: Collection[str]) -> Settings:
     """Read the settings. Raises ``stored.BadFile``."""
-    document = stored.toml(path, NAME, FORMAT)[0]
+    document = stored.read_versioned_toml(path, FILE_NAME, FORMAT)[0]
     errors = [
         f"the key {key!r} is not known; valid keys are {', '.join(_LISTS)}{stored.suggest_key(key, _LISTS)}"
         for key in document
@@ -81,7 +81,7 @@ def load(path: Path, rules: Collection[str]) -> Settings:
                 [entry for entry in entries if (key, entry) != ("enable", ALL)], rules
             )
     if errors:
-        raise stored.BadFile("\n".join(f"{NAME}: {error}" for error in errors))
+        raise stored.BadFile("\n".join(f"{FILE_NAME}: {error}" for error in errors))
     return Settings(**{key: tuple(value) for key, value in document.items()})
 
 

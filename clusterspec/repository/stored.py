@@ -13,7 +13,7 @@ from typing import Any
 from clusterspec import userfiles
 from clusterspec.state.formats import Format, Unreadable
 
-LARGEST = 8 * 2**20
+MAX_FILE_BYTES = 8 * 2**20
 """Maximum file size in bytes, enough for a baseline of about 40,000 findings."""
 
 
@@ -21,7 +21,7 @@ class BadFile(ValueError):
     """A settings, waivers or baseline file is invalid. The message has one line per error."""
 
 
-def toml(
+def read_versioned_toml(
     path: Path, shown: str, schema: Format, limit: int = userfiles.MAX_FILE_BYTES
 ) -> tuple[dict[str, Any], str]:
     """Read a TOML file. Return its content without the ``schema`` key, and its raw text. Raises ``BadFile``.
@@ -33,7 +33,10 @@ def toml(
         limit: The maximum file size in bytes.
     """
     try:
-        document, text = schema.current(userfiles.toml(path, limit=limit)), userfiles.text(path, limit=limit)
+        document, text = (
+            schema.current(userfiles.read_toml(path, limit=limit)),
+            userfiles.read_text(path, limit=limit),
+        )
     except Unreadable as error:
         raise BadFile(f"{shown} cannot be read: {error}") from None
     except userfiles.Unreadable as error:

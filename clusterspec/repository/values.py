@@ -12,7 +12,7 @@ from typing import Any
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Place:
+class FileLocation:
     """A line of a file."""
 
     file: str
@@ -23,7 +23,7 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class Unread:
+class UnreadFile:
     """A file that could not be read or rendered.
 
     Attributes:
@@ -38,7 +38,7 @@ class Unread:
         broken: The files themselves are invalid, so a controller would fail too.
     """
 
-    place: Place
+    place: FileLocation
     kind: str
     why: str
     text: str | None = field(default=None, compare=False, repr=False)
@@ -113,7 +113,7 @@ def get(value: Any, *path: str | int, default: Any = None) -> Any:
     return default if value is None else value
 
 
-def line(value: Any, *path: str | int) -> int:
+def find_line(value: Any, *path: str | int) -> int:
     """The line of the value at a path, or of its nearest existing parent."""
     number = getattr(value, "line", 1)
     for step in path:
@@ -125,14 +125,14 @@ def line(value: Any, *path: str | int) -> int:
     return number
 
 
-def maps(value: Any) -> Iterator[dict[str, Any]]:
+def iter_mappings(value: Any) -> Iterator[dict[str, Any]]:
     """Yield the items of a list that are mappings. Yield nothing for any other type."""
     return (
         (element for element in value if isinstance(element, dict)) if isinstance(value, list) else iter(())
     )
 
 
-def walk(value: Any, path: tuple[str | int, ...] = ()) -> Iterator[tuple[tuple[str | int, ...], Any]]:
+def walk_values(value: Any, path: tuple[str | int, ...] = ()) -> Iterator[tuple[tuple[str | int, ...], Any]]:
     """Yield every nested value with its path, depth-first and in file order."""
     # A stack is faster than nested generators, and rules walk through everything.
     stack: list[tuple[tuple[str | int, ...], Any]] = [(path, value)]
@@ -153,13 +153,13 @@ class Document:
     line: int
     body: Any = field(compare=False)
 
-    def at(self, *path: str | int) -> Place:
+    def at(self, *path: str | int) -> FileLocation:
         """Return the file and line of the value at a path."""
-        return Place(self.file, line(self.body, *path))
+        return FileLocation(self.file, find_line(self.body, *path))
 
 
 @dataclass(frozen=True, slots=True)
-class Object:
+class RenderedObject:
     """A Kubernetes object after rendering and variable substitution, with its origin.
 
     Attributes:
@@ -202,10 +202,10 @@ class Object:
         """The value at a path."""
         return get(self.body, *path, default=default)
 
-    def at(self, *path: str | int) -> Place:
+    def at(self, *path: str | int) -> FileLocation:
         """Return the file and line of the value at a path, or of its nearest existing parent."""
         if self.source is None:
-            return Place(self.generated_in, self._line_in_template(path))
+            return FileLocation(self.generated_in, self._line_in_template(path))
         return self.source.at(*path)
 
     def _line_in_template(self, path: tuple[str | int, ...]) -> int:

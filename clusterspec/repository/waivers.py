@@ -26,12 +26,12 @@ from typing import Any
 
 from clusterspec.repository import stored
 from clusterspec.repository.baseline import Entry
-from clusterspec.repository.values import Place, Unread
+from clusterspec.repository.values import FileLocation, UnreadFile
 from clusterspec.state.formats import Format
 
-NAME = "clusterspec-waivers.toml"
+WAIVERS_FILE_NAME = "clusterspec-waivers.toml"
 FORMAT = Format("file of waivers")
-UNREAD = "unread"
+UNREAD_RULE = "unread"
 CHANGE_RULES = ("data-is-kept", "fields-can-change")
 """The rules that compare two commits (``--against``).
 
@@ -45,7 +45,7 @@ _HEADER = re.compile(r"^\s*\[\[\s*[\"']?waiver[\"']?\s*\]\]")
 class Waiver:
     """One waiver. ``place`` is its location in the waivers file."""
 
-    place: Place
+    place: FileLocation
     rule: str
     object: str
     reason: str
@@ -56,7 +56,7 @@ class Waiver:
 class WaiverProblem:
     """A waiver that must be changed, and why."""
 
-    place: Place
+    place: FileLocation
     object: str
     why: str
 
@@ -84,9 +84,9 @@ class Waivers:
         """Return the waiver that covers a rule's violation by the named object, if any."""
         return self._find(rule, name)
 
-    def of_unread(self, unread: Unread) -> Waiver | None:
+    def of_unread(self, unread: UnreadFile) -> Waiver | None:
         """Return the waiver that covers an unreadable file, if any."""
-        return self._find(UNREAD, unread.object)
+        return self._find(UNREAD_RULE, unread.object)
 
     def _find(self, rule: str, name: str) -> Waiver | None:
         matching = (waiver for waiver in self.waivers if waiver.rule == rule)
@@ -103,7 +103,7 @@ class Waivers:
     ) -> Iterator[WaiverProblem]:
         for waiver in self.waivers:
             name = f"{waiver.rule} for {waiver.object}"
-            if waiver.rule not in (UNREAD, *CHANGE_RULES, *known):
+            if waiver.rule not in (UNREAD_RULE, *CHANGE_RULES, *known):
                 yield WaiverProblem(waiver.place, name, "names a rule that does not exist")
             elif waiver.expires < today:
                 yield WaiverProblem(
@@ -117,7 +117,7 @@ class Waivers:
 
 def load(path: Path, shown: str) -> Waivers:
     """Read a file of waivers; ``shown`` is its name in messages. Raises ``stored.BadFile``."""
-    document, text = stored.toml(path, shown, FORMAT)
+    document, text = stored.read_versioned_toml(path, shown, FORMAT)
     lines = [number for number, line in enumerate(text.split("\n"), 1) if _HEADER.match(line)]
     errors = [
         f"{shown}: the key {key!r} is not known{stored.suggest_key(key, ['waiver'])}"
@@ -136,7 +136,7 @@ def load(path: Path, shown: str) -> Waivers:
         if table_errors := list(_validate_waiver(table)):
             errors += [f"{shown}:{line_number}: {error}" for error in table_errors]
         else:
-            waivers.append(Waiver(Place(shown, line_number), **table))
+            waivers.append(Waiver(FileLocation(shown, line_number), **table))
     if errors:
         raise stored.BadFile("\n".join(errors))
     return Waivers(tuple(waivers))

@@ -11,10 +11,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec.applications.application import Administration, Application
+from clusterspec.applications.application import AdminClient, Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory import Inventory, LeftOut, RelyingParty
-from clusterspec.jsonobjects import ANY, Shape, require_shape
+from clusterspec.jsonobjects import ANY_SHAPE, JsonShape, require_shape
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve
@@ -24,9 +24,9 @@ from clusterspec.resources import web
 
 _TIMEOUT_SECONDS = 8.0
 _OK = range(200, 300)
-UNEXPECTED = (KeyError, TypeError, ValueError)
+MALFORMED_RESPONSE_ERRORS = (KeyError, TypeError, ValueError)
 """Exceptions that an application's `remove` raises when a response has an unexpected structure."""
-MAIL = "example.org"
+EMAIL_DOMAIN = "example.org"
 """The email domain of test users. RFC 2606 reserves it, so no mail is delivered."""
 _NO_HEADERS: Mapping[str, str] = {}
 
@@ -58,7 +58,7 @@ class _Administration:
         headers: Mapping[str, str] = _NO_HEADERS,
         *,
         expected: Collection[int] = _OK,
-        shape: Shape = ANY,
+        shape: JsonShape = ANY_SHAPE,
     ) -> tuple[int, Any]:
         url = f"https://{self.host}{path}"
         status, document = web.request_json(
@@ -98,15 +98,15 @@ class Accounts:
         for party, party_config in self._inventory.relying_parties.items():
             application = APPLICATIONS[party]
             for name in names:
-                username = f"{name}@{MAIL}" if party_config.username_claim == "email" else name
+                username = f"{name}@{EMAIL_DOMAIN}" if party_config.username_claim == "email" else name
                 try:
                     application.api.remove(self._build_admin_client(application, party_config), username)
-                except (CannotObserve, LeftOut, OSError, *UNEXPECTED) as error:
+                except (CannotObserve, LeftOut, OSError, *MALFORMED_RESPONSE_ERRORS) as error:
                     failures.append(f"the account of {name} at {party}: {error}")
                     break  # the remaining users would hit the same error or timeout
         return failures
 
-    def administration(self, party: str) -> Administration:
+    def administration(self, party: str) -> AdminClient:
         """Return the API of a relying party, with the credential of its administrator."""
         return self._build_admin_client(APPLICATIONS[party], self._inventory.relying_parties[party])
 

@@ -7,12 +7,12 @@ from datetime import UTC, datetime
 from http import HTTPStatus
 from typing import Any
 
-from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.resources import web
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 
 class Buckets(NamedResourceFactory[tuple[str, Page | NetworkFailure]]):
@@ -25,11 +25,11 @@ class Buckets(NamedResourceFactory[tuple[str, Page | NetworkFailure]]):
     gone = "ActivityWatch has deleted the scenario's bucket"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, place: Callable[[], tuple[Vantage, int]], run: Run) -> None:
+    def __init__(self, place: Callable[[], tuple[Vantage, int]], run: RunIdentity) -> None:
         super().__init__(run)
         self._locate_api = place
 
-    def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
+    def make(self, user: LoginSession, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
         """Store an event in a new bucket. Return the URL of the bucket's events and the last response.
 
         `user` is the HTTP session of a signed-in user.

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-from clusterspec.jsonobjects import parts
+from clusterspec.jsonobjects import get_list
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import cron_jobs
-from clusterspec.resources.drills import Drill
-from clusterspec.resources.run import Run
+from clusterspec.resources.drills import SnapshotRestoreTest
+from clusterspec.resources.run import RunIdentity
 
 
-class BackupRuns(Drill):
+class BackupRuns(SnapshotRestoreTest):
     """Creates Jobs from one backup CronJob. The backups that they write are not removed.
 
-    The base class, `Drill`, provides the Job handling that is shared with restore tests.
+    The base class, `SnapshotRestoreTest`, provides the Job handling that is shared with restore tests.
     """
 
-    def __init__(self, target: Target, api: Api, namespace: str, cron_job: str, run: Run) -> None:
+    def __init__(self, target: Target, api: Api, namespace: str, cron_job: str, run: RunIdentity) -> None:
         super().__init__(target, api, namespace, run)
         self.cron_job = cron_job
 
@@ -32,8 +32,8 @@ class BackupRuns(Drill):
 
     def variable(self, name: str) -> str:
         """Return the value of an environment variable in the CronJob's containers. Raises CannotObserve."""
-        for container in parts(self._job(), "template", "spec", "containers"):
-            for variable in parts(container, "env"):
+        for container in get_list(self._job(), "template", "spec", "containers"):
+            for variable in get_list(container, "env"):
                 if variable["name"] == name and "value" in variable:
                     return str(variable["value"])
         raise CannotObserve(

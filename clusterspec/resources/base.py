@@ -11,14 +11,14 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Generic, TypeVar
 
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SILENT, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import NO_PROGRESS, Progress, Timeouts, eventually
 from clusterspec.resources.objects import Denied
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 T = TypeVar("T")
 REMOVED = Timeouts(within=90.0, every=1.0)
 """The default cleanup timeouts: retry every second for up to 90 seconds."""
-ONCE = Timeouts(within=0.0)
+SINGLE_ATTEMPT = Timeouts(within=0.0)
 """Timeouts that allow a single attempt."""
 
 
@@ -30,7 +30,7 @@ class ResourceFactory(ABC, Generic[T]):
         """Create a resource. Raises CannotObserve; `remove` also cleans up a partially created resource."""
 
     @abstractmethod
-    def remove(self, progress: Progress = SILENT) -> None:
+    def remove(self, progress: Progress = NO_PROGRESS) -> None:
         """Remove everything that this object created. Idempotent.
 
         Raises:
@@ -59,11 +59,11 @@ class NamedResourceFactory(ResourceFactory[T]):
     gone: str
     """Describes the state that cleanup waits for, in progress and error messages."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: RunIdentity) -> None:
         self.run = run
         self.made: list[str] = []
 
-    def remove(self, progress: Progress = SILENT, timeouts: Timeouts | None = None) -> None:
+    def remove(self, progress: Progress = NO_PROGRESS, timeouts: Timeouts | None = None) -> None:
         """Remove everything that this object created; retry, since a scenario may leave the cluster unhealthy.
 
         If `timeouts` is None, the default for this kind of resource applies.
@@ -119,7 +119,7 @@ class NamedResourceFactory(ResourceFactory[T]):
 
 
 def retry_cleanup(
-    work: Callable[[], object], expected: str, progress: Progress = SILENT, timeouts: Timeouts = REMOVED
+    work: Callable[[], object], expected: str, progress: Progress = NO_PROGRESS, timeouts: Timeouts = REMOVED
 ) -> None:
     """Retry ``work`` until it stops raising CannotObserve. Re-raise on timeout, or at once if access is denied.
 

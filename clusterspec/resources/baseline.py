@@ -19,16 +19,16 @@ from clusterspec.inventory import LeftOut
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.settings.holdings import HOLDINGS
+from clusterspec.probes.settings.holdings import TRACKED_OBJECTS_KEY
 from clusterspec.probes.settings.recorded import Settings
 from clusterspec.provisioning.secret import notify_of_secrets
 from clusterspec.provisioning.target import Target
-from clusterspec.resources.products import SOURCES, Products
+from clusterspec.resources.products import SOURCES, ProductAdminAccess
 from clusterspec.state.formats import Format
 
 SUFFIX = ".settings.json"
 FORMAT = Format("file of accepted settings", indented=True)
-_ALL_SOURCES = (*SOURCES, HOLDINGS)
+_ALL_SOURCES = (*SOURCES, TRACKED_OBJECTS_KEY)
 _MIN_SECRET_LENGTH = 8
 _MAX_FILE_BYTES = 16 * 2**20
 
@@ -46,7 +46,7 @@ class CurrentSettings:
     unread: dict[str, str] = field(default_factory=dict[str, str])
 
 
-def file_of(inventory: Path) -> Path:
+def locate_baseline(inventory: Path) -> Path:
     """Return the path of the baseline file for an inventory."""
     return inventory.with_suffix(SUFFIX)
 
@@ -56,7 +56,9 @@ def read(file: Path) -> dict[str, Settings]:
     if not file.exists():
         return {}
     try:
-        document = TypeAdapter(dict[str, object]).validate_json(userfiles.text(file, limit=_MAX_FILE_BYTES))
+        document = TypeAdapter(dict[str, object]).validate_json(
+            userfiles.read_text(file, limit=_MAX_FILE_BYTES)
+        )
         stored = FORMAT.current(document).get("settings")
         return dict(TypeAdapter(dict[str, dict[str, dict[str, str]]]).validate_python(stored))
     except (OSError, ValueError, userfiles.Unreadable) as error:
@@ -86,7 +88,7 @@ def read_current_settings(target: Target, sources: Iterable[str] = _ALL_SOURCES)
     """Read the current settings of all accessible sources. A source that contains a known secret is not recorded."""
     current, secrets = CurrentSettings(), dict[str, str]()
     with ExitStack() as stack, notify_of_secrets(lambda name, value: secrets.update({value: name})):
-        products = Products(
+        products = ProductAdminAccess(
             target, Api(target.kubeconfig, target.vantages["workstation"], recorded=False), stack
         )
         for source in sources:
@@ -109,7 +111,7 @@ def read_current_settings(target: Target, sources: Iterable[str] = _ALL_SOURCES)
 
 def accept_first(target: Target, inventory: Path) -> None:
     """Record the settings of a newly built lab cluster as the baseline, for each source that has no baseline yet."""
-    accepted = read(file := file_of(inventory))
+    accepted = read(file := locate_baseline(inventory))
     if new := read_current_settings(
         target, (source for source in _ALL_SOURCES if source not in accepted)
     ).settings:

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.probes.oidc.relying_party import Access, basic
+from clusterspec.probes.oidc.relying_party import Access, basic_auth_header
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
@@ -54,7 +54,7 @@ class Cache:
             stranger: Whether to upload anonymously, without credentials.
         """
         entries = Entries(f"clusterspec {secrets.token_hex(16)}".encode())
-        headers = {} if stranger else basic(self.access)
+        headers = {} if stranger else basic_auth_header(self.access)
         return entries, tuple(
             http.request(
                 client, "PUT", f"https://{self.host}/{path}", verify=self.roots, headers=headers, body=body
@@ -65,6 +65,11 @@ class Cache:
     def fetch(self, client: Vantage, entries: Entries) -> tuple[http.Response | NetworkFailure, ...]:
         """Download each entry with credentials, and return the responses."""
         return tuple(
-            http.get(client, f"https://{self.host}/{path}", verify=self.roots, headers=basic(self.access))
+            http.get(
+                client,
+                f"https://{self.host}/{path}",
+                verify=self.roots,
+                headers=basic_auth_header(self.access),
+            )
             for path in entries.by_path
         )

@@ -10,7 +10,7 @@ from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import git_repository
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import PREFIX, Run
+from clusterspec.resources.run import PREFIX, RunIdentity
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class Branches(NamedResourceFactory[Branch]):
     gone = "the scenarios' branches are removed from the Git server"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, vantage: Vantage, remote: Remote, run: Run) -> None:
+    def __init__(self, vantage: Vantage, remote: Remote, run: RunIdentity) -> None:
         """`vantage` is where git runs; it must share this machine's file system."""
         super().__init__(run)
         self._vantage, self._remote = vantage, remote
@@ -49,7 +49,7 @@ class Branches(NamedResourceFactory[Branch]):
 
     def _found(self) -> list[str]:
         """List the test branches of all runs on the server."""
-        return [*git.branches(self._vantage, self._remote, f"{PREFIX}*")]
+        return [*git.read_branch_heads(self._vantage, self._remote, f"{PREFIX}*")]
 
     def _take_away(self, name: str) -> None:
         """Delete a branch from the server."""

@@ -9,10 +9,10 @@ from pathlib import Path
 
 from clusterspec.probes.browser.session import Browser
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SILENT, NeverHappened, Progress
+from clusterspec.probes.waiting import NO_PROGRESS, NeverHappened, Progress
 from clusterspec.resources import process_locks
 from clusterspec.resources.base import ResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 KIND = "browsers"
 """The category name of the locked temporary directories that hold the browsers' files."""
@@ -21,7 +21,7 @@ KIND = "browsers"
 class Browsers(ResourceFactory[Browser]):
     """Keeps one browser running, and restarts it when different root CAs must be trusted."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: RunIdentity) -> None:
         self._run = run
         self._stack = ExitStack()
         self._browser: Browser | None = None
@@ -32,12 +32,12 @@ class Browsers(ResourceFactory[Browser]):
         roots_digest = hashlib.sha256(roots.read_bytes()).hexdigest() if roots else "public"
         if self._browser is None or roots_digest != self._roots_digest:
             self.remove()
-            folder = self._stack.enter_context(process_locks.folder(KIND, self._run.nonce))
+            folder = self._stack.enter_context(process_locks.create_locked_folder(KIND, self._run.nonce))
             self._browser = self._stack.enter_context(Browser(folder, roots))
             self._roots_digest = roots_digest
         return self._browser
 
-    def remove(self, progress: Progress = SILENT) -> None:
+    def remove(self, progress: Progress = NO_PROGRESS) -> None:
         """Close the browser and remove its files."""
         del progress  # closing the browser is too quick to need progress messages
         self._browser = None

@@ -13,7 +13,7 @@ from http import HTTPStatus
 from typing import Any
 from urllib.parse import quote
 
-from clusterspec.applications.application import Administration
+from clusterspec.applications.application import AdminClient
 from clusterspec.applications.matrix.api import open_temporary_admin
 from clusterspec.applications.session import Session
 from clusterspec.findings.finding import Found
@@ -27,7 +27,7 @@ from clusterspec.provisioning.canaries import format_data_name
 from clusterspec.provisioning.identity import administration as identity
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import kv
-from clusterspec.resources.accounts import MAIL
+from clusterspec.resources.accounts import EMAIL_DOMAIN
 from clusterspec.resources.images import Images
 from clusterspec.resources.vault import VaultServers
 from clusterspec.resources.zones import Zones
@@ -112,7 +112,7 @@ class IdentityUser(CanaryData):
 
     def _write(self) -> None:
         password = Secret(f"the password of {self._name}", secrets.token_urlsafe(24))
-        person = identity.Person(self._name, f"{self._name}@{MAIL}", "Canary", "Example", password)
+        person = identity.Person(self._name, f"{self._name}@{EMAIL_DOMAIN}", "Canary", "Example", password)
         self.provider.create_person(person, (), enabled=False)
 
     def _describe_loss(self) -> str | None:
@@ -123,7 +123,7 @@ class IdentityUser(CanaryData):
 class MatrixUpload(CanaryData):
     """An uploaded file. Downloading it needs both the database and the media store."""
 
-    administration: Administration
+    administration: AdminClient
     anonymous_session: Session
 
     def _write(self) -> None:
@@ -276,6 +276,6 @@ class LogLine(CanaryData):
     def _describe_loss(self) -> str | None:
         now, labels = time.time(), {"clusterspec_canary": self._name}
         query = logs.Question(labels, now - self.retention_seconds, now + _CLOCK_TOLERANCE_SECONDS, most=1)
-        if logs.store(self.kind, self.backend()).lines(query):
+        if logs.make_log_store(self.kind, self.backend()).lines(query):
             return None
         return f"there is no log line {self._name} within the retention period"

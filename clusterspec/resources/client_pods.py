@@ -20,7 +20,7 @@ from clusterspec.provisioning import vantages
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import objects
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 _DEFAULT_IMAGE = "docker.io/library/busybox:1.37"
 _CONTAINER = "client"
@@ -32,7 +32,7 @@ class ClientPods(NamedResourceFactory[Vantage]):
 
     gone = "the API accepts the deletion of the client pods"
 
-    def __init__(self, target: Target, api: Api, run: Run) -> None:
+    def __init__(self, target: Target, api: Api, run: RunIdentity) -> None:
         super().__init__(run)
         self._target, self._api = target, api
 
@@ -42,7 +42,7 @@ class ClientPods(NamedResourceFactory[Vantage]):
         image = image_of(self._api, probe.namespace, probe.daemonset) if probe else _DEFAULT_IMAGE
         description = f"a pod in the namespace {namespace}"
         self._note(f"{namespace}/{name}")
-        job = build_job(name, image, objects.labels(self.run), labels)
+        job = build_job(name, image, objects.make_run_labels(self.run), labels)
         objects.send(self._api, "POST", f"/apis/batch/v1/namespaces/{namespace}/jobs", description, job)
         try:
             pods = eventually(

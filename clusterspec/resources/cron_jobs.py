@@ -13,11 +13,11 @@ from typing import Literal, cast
 from urllib.parse import quote
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import contacts
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import NO_PROGRESS, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.resources import objects
 
 _GENERATION = "clusterspec/cronjob-generation"
@@ -47,7 +47,7 @@ def run_cron_job_once(
     timeouts: Timeouts,
     *,
     allow_suspended: bool = False,
-    progress: Progress = SILENT,
+    progress: Progress = NO_PROGRESS,
 ) -> JobResult | None:
     """Create one Job from a CronJob and wait for it. Return None if the CronJob does not exist.
 
@@ -63,10 +63,10 @@ def run_cron_job_once(
     cron_job = api.get(str(ref), _build_path(namespace, "cronjobs", name), optional=True)
     if cron_job is None:
         return None
-    if part(cron_job, "spec").get("suspend") and not allow_suspended:
+    if get_mapping(cron_job, "spec").get("suspend") and not allow_suspended:
         raise CannotObserve(f"a run of {ref}", api.vantage.name, "the CronJob is suspended")
     _remove_outdated_jobs(api, cron_job)
-    if part(cron_job, "spec").get("concurrencyPolicy", "Allow") != "Allow":
+    if get_mapping(cron_job, "spec").get("concurrencyPolicy", "Allow") != "Allow":
         try:
             eventually(
                 lambda: [job["metadata"]["name"] for job in _list_unfinished_jobs(api, cron_job)],
@@ -98,12 +98,14 @@ def start_job(api: Api, cron_job: JsonObject, deadline_seconds: int | None = Non
 
     `deadline_seconds` applies if the template has no `activeDeadlineSeconds`.
     """
-    source, template = cron_job["metadata"], part(cron_job, "spec", "jobTemplate")
+    source, template = cron_job["metadata"], get_mapping(cron_job, "spec", "jobTemplate")
     name = f"{source['name']}-{secrets.token_hex(3)}"
-    spec: JsonObject = {"activeDeadlineSeconds": deadline_seconds, **part(template, "spec")}
+    spec: JsonObject = {"activeDeadlineSeconds": deadline_seconds, **get_mapping(template, "spec")}
     if "ttlSecondsAfterFinished" in spec:
         spec["ttlSecondsAfterFinished"] = max(spec["ttlSecondsAfterFinished"], _MIN_TTL_SECONDS)
-    limits = (part(cron_job, "spec").get(f"{state}JobsHistoryLimit") for state in ("successful", "failed"))
+    limits = (
+        get_mapping(cron_job, "spec").get(f"{state}JobsHistoryLimit") for state in ("successful", "failed")
+    )
     keeps_history = 0 not in limits
     if not keeps_history:
         # The CronJob would delete a finished Job at once if it controlled it.
@@ -111,9 +113,9 @@ def start_job(api: Api, cron_job: JsonObject, deadline_seconds: int | None = Non
     owner = {"apiVersion": "batch/v1", "kind": "CronJob", "name": source["name"], "uid": source["uid"]}
     metadata = {
         "name": name,
-        "labels": part(template, "metadata", "labels"),
+        "labels": get_mapping(template, "metadata", "labels"),
         "annotations": {
-            **part(template, "metadata", "annotations"),
+            **get_mapping(template, "metadata", "annotations"),
             "cronjob.kubernetes.io/instantiate": "manual",
             _GENERATION: str(source.get("generation")),
         },
@@ -136,8 +138,8 @@ def _remove_outdated_jobs(api: Api, cron_job: JsonObject) -> None:
     """
     generation = str(cron_job["metadata"].get("generation"))
     for job in _list_unfinished_jobs(api, cron_job):
-        is_outdated = part(job, "metadata", "annotations").get(_GENERATION, generation) != generation
-        if is_outdated and not part(job, "status").get("ready"):
+        is_outdated = get_mapping(job, "metadata", "annotations").get(_GENERATION, generation) != generation
+        if is_outdated and not get_mapping(job, "status").get("ready"):
             ref = _parse_result(job).job
             objects.delete(api, _build_path(ref.namespace, "jobs", ref.name), f"the removal of {ref}")
 
@@ -148,14 +150,19 @@ def _list_unfinished_jobs(api: Api, cron_job: JsonObject) -> list[JsonObject]:
     return [
         job
         for job in api.list(f"the Jobs of {namespace}", _build_path(namespace, "jobs"))
-        if any(owner.get("uid") == uid for owner in parts(job, "metadata", "ownerReferences"))
+        if any(owner.get("uid") == uid for owner in get_list(job, "metadata", "ownerReferences"))
         and _parse_result(job).state == "Unfinished"
     ]
 
 
 def _parse_result(job: JsonObject) -> JobResult:
-    ref, status = Ref("Job", job["metadata"]["namespace"], job["metadata"]["name"]), part(job, "status")
-    conditions = {entry["type"]: entry for entry in parts(status, "conditions") if entry["status"] == "True"}
+    ref, status = (
+        Ref("Job", job["metadata"]["namespace"], job["metadata"]["name"]),
+        get_mapping(job, "status"),
+    )
+    conditions = {
+        entry["type"]: entry for entry in get_list(status, "conditions") if entry["status"] == "True"
+    }
     if failure := conditions.get("Failed"):
         detail = ": ".join(filter(None, (failure.get("reason"), failure.get("message"))))
         return JobResult(ref, "Failed", detail)

@@ -16,7 +16,7 @@ from typing import Any, cast
 
 from clusterspec.inventory import LeftOut
 from clusterspec.inventory.services import ASSUMED_BACKUPS
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import NotRestored, Snapshot
 from clusterspec.probes.cluster.kubeapi import Api
@@ -29,7 +29,7 @@ from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import objects
 from clusterspec.resources.base import NamedResourceFactory, retry_cleanup
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from clusterspec.resources.vault import VaultServers
 
 _JOB_DEADLINE_SECONDS = 1200
@@ -43,7 +43,8 @@ _ETCD_RESTORE_SCRIPT = f"""
 etcdutl snapshot restore "$1" --data-dir={_SCRATCH}/etcd --name=drill \\
   --initial-cluster=drill={_PEER} --initial-advertise-peer-urls={_PEER}
 etcd --data-dir={_SCRATCH}/etcd --name=drill --listen-peer-urls={_PEER} --initial-advertise-peer-urls={_PEER} \\
-  --initial-cluster=drill={_PEER} --listen-client-urls={backups.ENDPOINT} --advertise-client-urls={backups.ENDPOINT} \\
+  --initial-cluster=drill={_PEER} --listen-client-urls={backups.RESTORED_ETCD_URL} \\
+  --advertise-client-urls={backups.RESTORED_ETCD_URL} \\
   </dev/null >{_SCRATCH}/etcd.log 2>&1 &
 """
 _VAULT_RESTORE_SCRIPT = """
@@ -64,14 +65,14 @@ _UNSEAL_COMMAND, _AUTO = ["bank-vaults", "unseal"], "--auto"
 _SHAMIR = "shamir"
 
 
-class Drill(NamedResourceFactory[str]):
+class SnapshotRestoreTest(NamedResourceFactory[str]):
     """Creates Jobs from the platform's CronJobs. Their snapshots are not removed."""
 
     gone = "the API accepts the deletion of the restore test Jobs"
     """The state that cleanup waits for, as shown in progress and error messages."""
     cron_job: str
 
-    def __init__(self, target: Target, api: Api, namespace: str, run: Run) -> None:
+    def __init__(self, target: Target, api: Api, namespace: str, run: RunIdentity) -> None:
         super().__init__(run)
         self.namespace = namespace
         self._target, self._api = target, api
@@ -79,7 +80,7 @@ class Drill(NamedResourceFactory[str]):
 
     def make(self, spec: JsonObject) -> str:
         """Start a Job; return its name. Raises CannotObserve."""
-        name, labels = self._note(self.run.new_name()), objects.labels(self.run)
+        name, labels = self._note(self.run.new_name()), objects.make_run_labels(self.run)
         template = copy.deepcopy(spec["template"])
         template["metadata"] = {"labels": labels}
         template["spec"]["restartPolicy"] = "Never"
@@ -97,14 +98,14 @@ class Drill(NamedResourceFactory[str]):
 
     def place(self, job: str) -> Vantage | None:
         """Return a `Vantage` that runs commands in a Job's pod, or None if the pod is not running yet."""
-        name = part(self._pod(job), "metadata").get("name")
+        name = get_mapping(self._pod(job), "metadata").get("name")
         return vantages.in_pod(self._target, self.namespace, name) if name else None
 
     def _pod(self, job: str) -> JsonObject:
         """Return the running pod of a Job; empty if there is none."""
         path = f"/api/v1/namespaces/{self.namespace}/pods"
         pods = self._api.list(f"the pods of {job}", path, labelSelector=f"job-name={job}")
-        running = [pod for pod in pods if part(pod, "status").get("phase") == "Running"]
+        running = [pod for pod in pods if get_mapping(pod, "status").get("phase") == "Running"]
         return running[0] if running else {}
 
     def _job(self) -> JsonObject:
@@ -113,7 +114,7 @@ class Drill(NamedResourceFactory[str]):
         cron_job = self._api.get(f"the CronJob {self.namespace}/{self.cron_job}", path) or {}
         if not cron_job and self._target.inventory.backups is ASSUMED_BACKUPS:
             raise LeftOut("[backups]")
-        return part(cron_job, "spec", "jobTemplate", "spec")
+        return get_mapping(cron_job, "spec", "jobTemplate", "spec")
 
     def _found(self) -> Iterator[str]:
         """List the Jobs that any run has created in the namespace."""
@@ -148,17 +149,17 @@ def build_standalone_pod_spec(
     The pod gets empty data volumes, the backup Job's snapshot volume and the given environment variables. Only the
     sidecar that unseals the server is kept.
     """
-    spec = copy.deepcopy(part(stateful_set, "spec", "template", "spec"))
+    spec = copy.deepcopy(get_mapping(stateful_set, "spec", "template", "spec"))
     mount = next(
         volume_mount
         for job_container in job["containers"]
         for volume_mount in job_container["volumeMounts"]
-        if volume_mount["mountPath"] == backups.FOLDER
+        if volume_mount["mountPath"] == backups.SNAPSHOT_DIR
     )
     volumes = [volume for volume in job["volumes"] if volume["name"] == mount["name"]]
     volumes += [
-        {"name": part(pvc_template, "metadata")["name"], "emptyDir": {}}
-        for pvc_template in parts(stateful_set, "spec", "volumeClaimTemplates")
+        {"name": get_mapping(pvc_template, "metadata")["name"], "emptyDir": {}}
+        for pvc_template in get_list(stateful_set, "spec", "volumeClaimTemplates")
     ]
     spec["volumes"] = [*(spec.get("volumes") or []), *volumes]
     spec["terminationGracePeriodSeconds"] = 0
@@ -169,7 +170,9 @@ def build_standalone_pod_spec(
         *(_isolate_unsealer(sidecar) for sidecar in sidecars if _is_unsealer(sidecar)),
     ]
     container.setdefault("volumeMounts", []).append({**mount, "readOnly": True})
-    kept_variables = [variable for variable in parts(container, "env") if variable["name"] not in environment]
+    kept_variables = [
+        variable for variable in get_list(container, "env") if variable["name"] not in environment
+    ]
     container["env"] = [
         *kept_variables,
         *({"name": name, "value": value} for name, value in environment.items()),
@@ -198,16 +201,18 @@ def _prefix_variables(settings: Mapping[str, str]) -> dict[str, str]:
     return {f"{product}_{name}": value for product in _ENV_PREFIXES for name, value in settings.items()}
 
 
-class EtcdDrill(Drill):
+class EtcdRestoreTest(SnapshotRestoreTest):
     """Restores etcd's snapshots into a separate etcd."""
 
-    def __init__(self, target: Target, api: Api, run: Run) -> None:
+    def __init__(self, target: Target, api: Api, run: RunIdentity) -> None:
         namespace, self.cron_job = target.inventory.backups.job("etcd")
         super().__init__(target, api, namespace, run)
 
     def begin(self) -> str:
         """Start an idle pod that mounts the snapshots; return the name of its Job."""
-        return self.make({"template": {"spec": build_idle_pod_spec(part(self._job(), "template", "spec"))}})
+        return self.make(
+            {"template": {"spec": build_idle_pod_spec(get_mapping(self._job(), "template", "spec"))}}
+        )
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
         """Restore a snapshot into a single-member etcd in the idle pod, and start it. Raises CannotObserve."""
@@ -216,10 +221,10 @@ class EtcdDrill(Drill):
             raise NotRestored("a restored etcd", place.name, str(process))
 
 
-class VaultDrill(Drill):
+class VaultRestoreTest(SnapshotRestoreTest):
     """Restores Vault's snapshots into a separate server with an empty volume."""
 
-    def __init__(self, target: Target, servers: VaultServers, run: Run) -> None:
+    def __init__(self, target: Target, servers: VaultServers, run: RunIdentity) -> None:
         super().__init__(target, servers.api, servers.namespace, run)
         self._servers = servers
         _, self.cron_job = target.inventory.backups.job("vault")
@@ -230,13 +235,13 @@ class VaultDrill(Drill):
         path = f"/apis/apps/v1/namespaces/{self.namespace}/statefulsets/{self._servers.workload}"
         stateful_set = self._api.get(f"the StatefulSet {self.namespace}/{self._servers.workload}", path) or {}
         pod = build_standalone_pod_spec(
-            stateful_set, part(self._job(), "template", "spec"), _prefix_variables(settings)
+            stateful_set, get_mapping(self._job(), "template", "spec"), _prefix_variables(settings)
         )
         return self.make({"template": {"spec": pod}})
 
     def client(self, job: str, *, anonymous: bool = False) -> VaultClient:
         """Return a client for the test server, using its pod IP and Vault's hostname. Raises CannotObserve."""
-        address = part(self._pod(job), "status").get("podIP")
+        address = get_mapping(self._pod(job), "status").get("podIP")
         if not address:
             reason = f"{job} has no address yet"
             raise CannotObserve("the restore test server", self._servers.place.name, reason)
@@ -261,7 +266,7 @@ class VaultDrill(Drill):
 
     def _require_active(self, job: str) -> None:
         """Raise CannotObserve unless the server is active. It responds before then, but rejects snapshots."""
-        member = vault.member(self.client(job, anonymous=True), job)
+        member = vault.read_server_state(self.client(job, anonymous=True), job)
         if not isinstance(member, vault.Member) or member.state is not vault.State.ACTIVE:
             raise CannotObserve("a new Vault", self._servers.place.name, str(member))
 
@@ -287,7 +292,7 @@ def initialize_vault(client: VaultClient, place: Vantage, seal: JsonObject) -> S
 
 
 def _call_vault(client: VaultClient, place: Vantage, call: Callable[[Any], Any]) -> JsonObject:
-    response = vault.ask(client, call)
+    response = vault.try_call(client, call)
     if isinstance(response, NetworkFailure):
         raise CannotObserve("a new Vault", place.name, str(response))
     return cast("JsonObject", response)

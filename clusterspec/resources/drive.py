@@ -4,22 +4,22 @@ from __future__ import annotations
 
 import re
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning.target import Target
-from clusterspec.resources.drills import Drill, build_idle_pod_spec
-from clusterspec.resources.run import Run
+from clusterspec.resources.drills import SnapshotRestoreTest, build_idle_pod_spec
+from clusterspec.resources.run import RunIdentity
 
 _SOURCE = re.compile(r"\b(?:sync|copy)\s+(?:-\S+\s+)*[\"']?([\w.-]+:[^\s\"']*)")
 _TIMEOUT_SECONDS = 120.0
 
 
-def source(cron_job: JsonObject) -> str:
+def find_remote_folder(cron_job: JsonObject) -> str:
     """Return the remote folder that rclone copies to a volume, such as "drive:"; "" if the CronJob does not."""
-    pod = part(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
-    for container in parts(pod, "containers")[:1]:
+    pod = get_mapping(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
+    for container in get_list(pod, "containers")[:1]:
         command_line = " ".join((*(container.get("command") or ()), *(container.get("args") or ())))
         if (
             "rclone" in f"{container.get('image')} {command_line}"
@@ -36,42 +36,45 @@ def find(api: Api) -> JsonObject | None:
     candidates = (
         cron_job
         for cron_job in cron_jobs
-        if (remote := source(cron_job)) and "drive" in f"{cron_job['metadata']['name']} {remote}".lower()
+        if (remote := find_remote_folder(cron_job))
+        and "drive" in f"{cron_job['metadata']['name']} {remote}".lower()
     )
     return next(candidates, None)
 
 
 def _list_persistent_mounts(pod: JsonObject) -> list[str]:
     persistent_volumes = {
-        volume["name"] for volume in parts(pod, "volumes") if {"persistentVolumeClaim", "nfs"} & volume.keys()
+        volume["name"]
+        for volume in get_list(pod, "volumes")
+        if {"persistentVolumeClaim", "nfs"} & volume.keys()
     }
     return [
         mount["mountPath"]
-        for mount in parts(parts(pod, "containers")[0], "volumeMounts")
+        for mount in get_list(get_list(pod, "containers")[0], "volumeMounts")
         if mount["name"] in persistent_volumes
     ]
 
 
-class DriveBackup(Drill):
+class DriveBackup(SnapshotRestoreTest):
     """Uploads a test file to Google Drive, runs the backup, and reads the backed-up file.
 
     The file is named after the idle pod's Job. Cleanup deletes the file from the Drive and from the backup volume.
-    The base class, `Drill`, provides the Job handling that is shared with restore tests.
+    The base class, `SnapshotRestoreTest`, provides the Job handling that is shared with restore tests.
     """
 
-    def __init__(self, target: Target, api: Api, cron_job: JsonObject, run: Run) -> None:
+    def __init__(self, target: Target, api: Api, cron_job: JsonObject, run: RunIdentity) -> None:
         super().__init__(target, api, cron_job["metadata"]["namespace"], run)
         self.cron_job = cron_job["metadata"]["name"]
-        self._spec = part(cron_job, "spec", "jobTemplate", "spec")
-        remote = source(cron_job)
+        self._spec = get_mapping(cron_job, "spec", "jobTemplate", "spec")
+        remote = find_remote_folder(cron_job)
         self._remote = remote if remote.endswith((":", "/")) else f"{remote}/"
-        self._folders = _list_persistent_mounts(part(self._spec, "template", "spec"))
+        self._folders = _list_persistent_mounts(get_mapping(self._spec, "template", "spec"))
         self._idle_job = ""
 
     def put(self, text: str) -> None:
         """Start the idle pod, and upload the test file to the Drive. Raises CannotObserve."""
         self._idle_job = self.make(
-            {"template": {"spec": build_idle_pod_spec(part(self._spec, "template", "spec"))}}
+            {"template": {"spec": build_idle_pod_spec(get_mapping(self._spec, "template", "spec"))}}
         )
         eventually(
             lambda: self._run_in_pod(self._idle_job, "echo"),
@@ -88,8 +91,8 @@ class DriveBackup(Drill):
     def take(self) -> str:
         """Start the backup on the node where its volume is currently mounted; return the name of the Job."""
         pod = {
-            **part(self._spec, "template", "spec"),
-            "nodeName": part(self._pod(self._idle_job), "spec").get("nodeName"),
+            **get_mapping(self._spec, "template", "spec"),
+            "nodeName": get_mapping(self._pod(self._idle_job), "spec").get("nodeName"),
         }
         return self.make({"template": {"spec": pod}})
 
@@ -98,7 +101,7 @@ class DriveBackup(Drill):
         job_object = self._api.get(f"the Job {job}", f"{self._jobs}/{job}") or {}
         true_conditions = {
             condition["type"]
-            for condition in parts(job_object, "status", "conditions")
+            for condition in get_list(job_object, "status", "conditions")
             if condition["status"] == "True"
         }
         return next(iter(true_conditions & {"Complete", "Failed"}), "running")

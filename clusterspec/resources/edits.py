@@ -5,12 +5,12 @@ The label does not affect the object's behavior, and Flux restores it at the nex
 
 from __future__ import annotations
 
-from clusterspec.kube.flux import OWNER
+from clusterspec.kube.flux import OWNER_NAME_LABEL
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import ownership
 from clusterspec.resources import objects
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 _MERGE_PATCH = "application/merge-patch+json"
 
@@ -21,7 +21,7 @@ class OwnerEdits(NamedResourceFactory[None]):
     gone = "the edited labels have their original value"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, api: Api, run: Run) -> None:
+    def __init__(self, api: Api, run: RunIdentity) -> None:
         super().__init__(run)
         self._api = api
         self._original: dict[str, str] = {}
@@ -31,17 +31,17 @@ class OwnerEdits(NamedResourceFactory[None]):
 
         `key` identifies the object, in the format that `probes.gitops.flux.object_key` returns.
         """
-        self._original[key] = ownership.owner(self._api, key).rpartition("/")[2]
+        self._original[key] = ownership.get_owning_kustomization(self._api, key).rpartition("/")[2]
         self._set_label(self._note(key), self.run.new_name())
 
     def _take_away(self, name: str) -> None:
         """Restore an object's original label, unless Flux has already done so."""
-        if ownership.owner(self._api, name).rpartition("/")[2] != self._original[name]:
+        if ownership.get_owning_kustomization(self._api, name).rpartition("/")[2] != self._original[name]:
             self._set_label(name, self._original[name])
 
     def _set_label(self, key: str, value: str) -> None:
-        subject, path = f"the label {OWNER} of {key}", ownership.get_api_path(self._api, key)
-        patch = {"metadata": {"labels": {OWNER: value}}}
+        subject, path = f"the label {OWNER_NAME_LABEL} of {key}", ownership.get_api_path(self._api, key)
+        patch = {"metadata": {"labels": {OWNER_NAME_LABEL: value}}}
         objects.require_success(
             self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
         )

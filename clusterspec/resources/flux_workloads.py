@@ -6,8 +6,8 @@ import contextlib
 from collections.abc import Generator
 from datetime import UTC, datetime
 
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.flux import GROUP, OWNER, OWNER_NAMESPACE_LABEL
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.flux import FLUX_GROUP, OWNER_NAME_LABEL, OWNER_NAMESPACE_LABEL
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -24,7 +24,7 @@ def scale_down_temporarily(api: Api, namespace: str, name: str, timeouts: Timeou
     """
     path = f"/apis/apps/v1/namespaces/{namespace}/deployments/{name}"
     deployment = api.get(f"Deployment {namespace}/{name}", path) or {}
-    labels = part(deployment, "spec", "selector", "matchLabels")
+    labels = get_mapping(deployment, "spec", "selector", "matchLabels")
     selector = ",".join(f"{key}={value}" for key, value in labels.items())
     pods = f"/api/v1/namespaces/{namespace}/pods"
     try:
@@ -48,10 +48,12 @@ def scale_down_temporarily(api: Api, namespace: str, name: str, timeouts: Timeou
 
 def _reconcile(api: Api, resource: JsonObject) -> None:
     """Trigger an immediate reconciliation of the Flux Kustomization that the object's labels name as its owner."""
-    labels = part(resource, "metadata", "labels")
-    kustomizations = f"/apis/kustomize.{GROUP}/v1/namespaces/{labels[OWNER_NAMESPACE_LABEL]}/kustomizations"
+    labels = get_mapping(resource, "metadata", "labels")
+    kustomizations = (
+        f"/apis/kustomize.{FLUX_GROUP}/v1/namespaces/{labels[OWNER_NAMESPACE_LABEL]}/kustomizations"
+    )
     annotations = {"reconcile.fluxcd.io/requestedAt": datetime.now(UTC).isoformat()}
-    _patch(api, f"{kustomizations}/{labels[OWNER]}", {"metadata": {"annotations": annotations}})
+    _patch(api, f"{kustomizations}/{labels[OWNER_NAME_LABEL]}", {"metadata": {"annotations": annotations}})
 
 
 def _patch(api: Api, path: str, patch: JsonObject) -> None:

@@ -13,7 +13,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 _PARENT_DIRECTORY = "/tmp"  # noqa: S108 - mkdir fails if the name exists
 _MAX_RUNTIME_SECONDS = 1800
@@ -29,7 +29,7 @@ _STOP = f'if {_IS_RUNNING}; then kill "$(cat pid)"; fi; while {_IS_RUNNING}; do 
 
 
 @dataclass(frozen=True, slots=True)
-class Guest:
+class RemoteProgram:
     """One helper program and its working directory. Every method can raise CannotObserve.
 
     Attributes:
@@ -81,19 +81,19 @@ class Guest:
         return process.stdout
 
 
-class Guests(NamedResourceFactory[Guest]):
+class RemotePrograms(NamedResourceFactory[RemoteProgram]):
     """Creates and removes the working directories of helper programs on one machine."""
 
     gone = "the scenario's programs have exited"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, machine: Vantage, run: Run) -> None:
+    def __init__(self, machine: Vantage, run: RunIdentity) -> None:
         super().__init__(run)
         self.machine = machine
 
-    def make(self, program: str) -> Guest:
+    def make(self, program: str) -> RemoteProgram:
         """Create a directory for a program in PATH or ~/.local/bin. Raises CannotObserve if it is not installed."""
-        guest = Guest(self.machine, self._note(self.run.new_name()), program)
+        guest = RemoteProgram(self.machine, self._note(self.run.new_name()), program)
         if (process := self.machine.run(["mkdir", "-m", "711", guest.folder])).returncode:
             raise CannotObserve(program, self.machine.name, str(process))
         guest.shell('command -v "$1" || { echo "it is not installed there" >&2; exit 1; }', program)
@@ -105,6 +105,6 @@ class Guests(NamedResourceFactory[Guest]):
 
     def _take_away(self, name: str) -> None:
         """Stop a helper program and delete its working directory."""
-        guest = Guest(self.machine, name, name)
+        guest = RemoteProgram(self.machine, name, name)
         if self.machine.run(["test", "-d", guest.folder]).returncode == 0:
             guest.shell(f'{_STOP}; rm -r "$0"')

@@ -21,14 +21,14 @@ from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import parse_json_object, require_object_list
-from clusterspec.probes.oidc.relying_party import Access, basic
+from clusterspec.probes.oidc.relying_party import Access, basic_auth_header
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.objects import Denied
-from clusterspec.resources.run import PREFIX, Run
+from clusterspec.resources.run import PREFIX, RunIdentity
 
 PUSH_REFUSED = Rule(
     "PushRefused",
@@ -81,7 +81,12 @@ class Images(NamedResourceFactory[str]):
     """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(
-        self, run: Run, vantage: Vantage, origin: str, roots: Path | None, administrator: Callable[[], Access]
+        self,
+        run: RunIdentity,
+        vantage: Vantage,
+        origin: str,
+        roots: Path | None,
+        administrator: Callable[[], Access],
     ) -> None:
         """Create a factory for one registry.
 
@@ -206,7 +211,7 @@ class Images(NamedResourceFactory[str]):
     def _send(
         self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]
     ) -> Response | NetworkFailure:
-        all_headers = {**headers, **(basic(self._administrator()) if self._is_harbor else {})}
+        all_headers = {**headers, **(basic_auth_header(self._administrator()) if self._is_harbor else {})}
         url, verify = self._origin + path, self._roots
         return http.request(
             self._vantage,

@@ -8,7 +8,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import VaultRefused
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from clusterspec.resources.vault import VaultServers
 
 ROOT = "clusterspec"
@@ -60,7 +60,7 @@ class KvFolders(NamedResourceFactory[ScratchKv]):
     gone = "the scenarios' secrets are removed from Vault"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, servers: VaultServers, run: Run) -> None:
+    def __init__(self, servers: VaultServers, run: RunIdentity) -> None:
         super().__init__(run)
         self._servers = servers
 
@@ -98,7 +98,7 @@ class KvFolders(NamedResourceFactory[ScratchKv]):
 
 def call_kv_api(servers: VaultServers, method: str, *arguments: object, **options: object) -> Any:
     """Call a method of hvac's KV version 2 client, and return its response or a `NetworkFailure`."""
-    return vault.ask(
+    return vault.try_call(
         servers.client(),
         lambda client: getattr(client.secrets.kv.v2, method)(
             *arguments, mount_point=servers.engine, **options

@@ -11,17 +11,17 @@ import threading
 from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.rights import Right
 from clusterspec.resources import objects
-from clusterspec.resources.run import ABANDONED_AFTER_SECONDS, PREFIX, Run
+from clusterspec.resources.run import ABANDONED_AFTER_SECONDS, PREFIX, RunIdentity
 
 RENEWAL_SECONDS, DURATION_SECONDS = 60.0, 600
 """The renewal interval and the duration of the Lease, in seconds."""
 _PATH = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 _SUBJECT = "the Leases of runs"
-RIGHTS = tuple(
+LEASE_PERMISSIONS = tuple(
     Right(verb, "leases.coordination.k8s.io", "default") for verb in ("create", "delete", "list", "patch")
 )
 """RBAC permissions needed by any run that creates resources, because such a run holds a Lease."""
@@ -30,7 +30,7 @@ RIGHTS = tuple(
 class RunLease:
     """The Lease of this process. It exists from the first object that the process creates until `end`."""
 
-    def __init__(self, run: Run, api: Callable[[], Api]) -> None:
+    def __init__(self, run: RunIdentity, api: Callable[[], Api]) -> None:
         """Prepare the Lease. `api` returns a Kubernetes API client for the cluster that is currently under test."""
         self._run, self._api = run, api
         self._path = f"{_PATH}/{PREFIX}{run.nonce}-{run.worker or 'gw'}"
@@ -53,7 +53,7 @@ class RunLease:
     def is_renewed(self, nonce: str) -> bool:
         """Tell whether a process of another run renews its Lease. Raises CannotObserve."""
         return any(
-            part(lease, "metadata", "labels")[objects.RUN].endswith(f"-{nonce}")
+            get_mapping(lease, "metadata", "labels")[objects.RUN_ID_LABEL].endswith(f"-{nonce}")
             and _get_age_seconds(lease) < DURATION_SECONDS
             for lease in self._list_leases()
         )
@@ -82,12 +82,12 @@ class RunLease:
             "leaseDurationSeconds": DURATION_SECONDS,
             "renewTime": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%S.%fZ}",
         }
-        metadata = {"name": self._path.rpartition("/")[2], "labels": objects.labels(self._run)}
+        metadata = {"name": self._path.rpartition("/")[2], "labels": objects.make_run_labels(self._run)}
         lease = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata, "spec": spec}
         objects.apply(self._api(), self._path, "the run's Lease", lease)
 
 
 def _get_age_seconds(lease: JsonObject) -> float:
     """Return the number of seconds since the Lease was last renewed."""
-    renewed = datetime.fromisoformat(part(lease, "spec")["renewTime"])
+    renewed = datetime.fromisoformat(get_mapping(lease, "spec")["renewTime"])
     return (datetime.now(UTC) - renewed) / timedelta(seconds=1)

@@ -16,10 +16,10 @@ from urllib3 import BaseHTTPResponse
 
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SILENT, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import NO_PROGRESS, Progress, Timeouts, eventually
 from clusterspec.resources import objects, volumes
 from clusterspec.resources.base import NamedResourceFactory, retry_cleanup
-from clusterspec.resources.run import Run, host_label
+from clusterspec.resources.run import RunIdentity, host_label
 
 SETTLED = Timeouts(within=60.0, every=0.1)
 """The default timeouts for a new namespace to get its default ServiceAccount."""
@@ -41,7 +41,7 @@ class Scratch:
     namespace: str
     _labels: Mapping[str, str]
     _templates: jinja2.Environment
-    _progress: Progress = SILENT
+    _progress: Progress = NO_PROGRESS
     _plurals: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
     _made: dict[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
     _marks: dict[str, str] = field(default_factory=dict[str, str])
@@ -95,7 +95,7 @@ class Scratch:
 
     def discard_volumes(self) -> None:
         """Set the reclaim policy of this namespace's PersistentVolumes to Delete. Raises CannotObserve."""
-        volumes.discard(self._api, lambda namespace: namespace == self.namespace, self._marks)
+        volumes.mark_for_deletion(self._api, lambda namespace: namespace == self.namespace, self._marks)
 
     def _render_template(self, manifest: str, values: Mapping[str, object]) -> Iterator[dict[str, Any]]:
         return filter(None, yaml.safe_load_all(self._templates.get_template(manifest).render(values)))
@@ -159,9 +159,9 @@ class Namespaces(NamedResourceFactory[Scratch]):
     def __init__(
         self,
         api: Api,
-        run: Run,
+        run: RunIdentity,
         templates: Path,
-        progress: Progress = SILENT,
+        progress: Progress = NO_PROGRESS,
         settles: Timeouts | None = None,
     ) -> None:
         """`templates` is the manifest directory. `settles` limits the wait for a new namespace to accept pods."""
@@ -183,7 +183,7 @@ class Namespaces(NamedResourceFactory[Scratch]):
 
         """
         name = self._note(self.run.new_name())
-        scratch = Scratch(self._api, name, objects.labels(self.run), self._templates, self._progress)
+        scratch = Scratch(self._api, name, objects.make_run_labels(self.run), self._templates, self._progress)
         # The baseline pod security standard forbids the sysctls that some scenarios set.
         metadata = {"name": name, "labels": {"pod-security.kubernetes.io/enforce": "privileged"}}
         scratch.create({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})

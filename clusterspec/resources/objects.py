@@ -11,18 +11,18 @@ from typing import Any
 
 from urllib3 import BaseHTTPResponse
 
-from clusterspec.probes.cluster.kubeapi import RUN, Api, refusal
+from clusterspec.probes.cluster.kubeapi import RUN_ID_LABEL, Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 MANAGER = "clusterspec"
 _MANAGED_BY = "app.kubernetes.io/managed-by"
-SELECTOR = f"{_MANAGED_BY}={MANAGER},{RUN}"
+SELECTOR = f"{_MANAGED_BY}={MANAGER},{RUN_ID_LABEL}"
 """The label selector for objects that test runs created.
 
 It requires the run label, because the platform's own objects may have the same managed-by label.
 """
-JSON = "application/json"
+JSON_CONTENT_TYPE = "application/json"
 _NOT_FOUND = 404
 _DENIALS = (401, 403)
 _OK = range(200, 300)
@@ -34,20 +34,25 @@ class Denied(CannotObserve):
     """The request was denied for lack of permission, so retrying will not help."""
 
 
-def labels(run: Run) -> dict[str, str]:
+def make_run_labels(run: RunIdentity) -> dict[str, str]:
     """Return the labels of a run's objects."""
-    return {_MANAGED_BY: MANAGER, RUN: run.id}
+    return {_MANAGED_BY: MANAGER, RUN_ID_LABEL: run.id}
 
 
 def send_request(
-    api: Api, method: str, path: str, what: str, body: Mapping[str, Any] | None, content: str = JSON
+    api: Api,
+    method: str,
+    path: str,
+    what: str,
+    body: Mapping[str, Any] | None,
+    content: str = JSON_CONTENT_TYPE,
 ) -> BaseHTTPResponse:
     """Send a request, and return the response. Raises CannotObserve for a network failure or a server error."""
     reply = api.request(method, path, what=what, body=body, kind=content)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, str(reply))
     if reply.status in _SERVER_ERRORS:
-        raise CannotObserve(what, api.vantage.name, refusal(reply))
+        raise CannotObserve(what, api.vantage.name, format_api_error(reply))
     return reply
 
 
@@ -55,7 +60,7 @@ def require_success(api: Api, reply: BaseHTTPResponse, what: str, *allowed_statu
     """Raise CannotObserve or ``Denied`` unless the response is a success or has one of the allowed statuses."""
     if reply.status not in {*_OK, *allowed_statuses}:
         error_type = Denied if reply.status in _DENIALS else CannotObserve
-        raise error_type(what, api.vantage.name, refusal(reply))
+        raise error_type(what, api.vantage.name, format_api_error(reply))
 
 
 def send(

@@ -16,7 +16,7 @@ from clusterspec.probes.secret_stores import external_secrets, vault
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import objects
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from clusterspec.resources.vault import VaultServers
 
 _OLD_VALUE_PREFIX = "clusterspec_former_"
@@ -53,7 +53,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
     gone = "the original password is restored in Vault"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, servers: VaultServers, stored: PasswordLocation, run: Run) -> None:
+    def __init__(self, servers: VaultServers, stored: PasswordLocation, run: RunIdentity) -> None:
         super().__init__(run)
         self._servers, self.stored, self._old_value_key = servers, stored, _OLD_VALUE_PREFIX + stored.property
 
@@ -101,7 +101,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
                 "the Vault secret has no string value under this key",
             )
         for key in {self.stored.property, self._old_value_key} & secret["data"].keys():
-            sent.announce(str(self.stored), secret["data"][key])
+            sent.announce_secret(str(self.stored), secret["data"][key])
         return secret["data"], int(secret["metadata"]["version"])
 
     def _write(self, values: dict[str, Any], version: int) -> None:
@@ -109,7 +109,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
 
     def _call_kv_api(self, method: str, **options: object) -> Any:
         location = {"mount_point": self.stored.mount, "path": self.stored.path}
-        reply = vault.ask(
+        reply = vault.try_call(
             self._servers.client(),
             lambda client: getattr(client.secrets.kv.v2, method)(**location, **options),
         )
@@ -120,7 +120,7 @@ class PasswordChange(NamedResourceFactory[Secret]):
     def _refresh(self, annotation_value: str | None) -> None:
         """Trigger an ExternalSecret refresh by setting an annotation. None removes the annotation."""
         api, namespace, name = self._servers.api, self.stored.namespace, self.stored.name
-        path = f"/apis/{external_secrets.version(api)}/namespaces/{namespace}/externalsecrets/{name}"
+        path = f"/apis/{external_secrets.get_api_version(api)}/namespaces/{namespace}/externalsecrets/{name}"
         subject, patch = (
             f"a refresh of {namespace}/{name}",
             {"metadata": {"annotations": {_REFRESH_ANNOTATION: annotation_value}}},

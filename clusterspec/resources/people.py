@@ -11,12 +11,12 @@ from clusterspec.inventory import Inventory
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.provisioning.identity.administration import Administration, Person, administration
+from clusterspec.provisioning.identity.administration import Administration, Person, make_admin_client
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
-from clusterspec.resources.accounts import MAIL, Accounts
+from clusterspec.resources.accounts import EMAIL_DOMAIN, Accounts
 from clusterspec.resources.base import REMOVED, NamedResourceFactory
-from clusterspec.resources.run import PREFIX, Run
+from clusterspec.resources.run import PREFIX, RunIdentity
 
 T = TypeVar("T")
 CREDENTIAL = "identity-admin"
@@ -24,7 +24,7 @@ _TRIES = 3
 """Maximum attempts after a connection reset. Only setup requests are retried this way, never observations."""
 
 
-class People(NamedResourceFactory[Person]):
+class TemporaryUsers(NamedResourceFactory[Person]):
     """Creates users and changes their groups. Raises CannotObserve where the identity provider fails."""
 
     gone = "the users of this run are removed"
@@ -36,7 +36,7 @@ class People(NamedResourceFactory[Person]):
         vantage: Vantage,
         allowed: str | None,
         accounts: Accounts,
-        run: Run,
+        run: RunIdentity,
         say: Callable[[str], None],
     ) -> None:
         """Create a user factory.
@@ -86,7 +86,7 @@ class People(NamedResourceFactory[Person]):
     def adopt(self, username: str, password: str) -> Person:
         """Track a test user for cleanup without creating it, such as a user that a restore brings back."""
         secret = Secret(f"the password of {username}", password)
-        return Person(self._note(username), f"{username}@{MAIL}", "Ada", "Example", secret)
+        return Person(self._note(username), f"{username}@{EMAIL_DOMAIN}", "Ada", "Example", secret)
 
     def subject(self, person: Person) -> str:
         """Return a user's OIDC `sub` claim. This is supported only for Keycloak."""
@@ -158,9 +158,9 @@ def create_user_factory(
     inventory: Inventory,
     vantage: Vantage,
     credential: Callable[[str], Path],
-    run: Run,
+    run: RunIdentity,
     say: Callable[[str], None],
-) -> People:
+) -> TemporaryUsers:
     """Return a user factory for the inventory's identity provider, reached at its public hostname.
 
     `credential` returns the path of the file that holds a named credential, and `say` logs a message. Raises
@@ -170,6 +170,6 @@ def create_user_factory(
     if identity is None:
         raise ValueError("this inventory has no [identity] section")
     secret = Secret(CREDENTIAL, credential(CREDENTIAL).read_text(encoding="utf-8").strip())
-    provider = administration(inventory, vantage, secret, roots)
+    provider = make_admin_client(inventory, vantage, secret, roots)
     accounts = Accounts(inventory, vantage, roots, credential)
-    return People(provider, vantage, identity.allowed_group, accounts, run, say)
+    return TemporaryUsers(provider, vantage, identity.allowed_group, accounts, run, say)

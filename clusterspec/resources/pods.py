@@ -13,14 +13,14 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import NO_PROGRESS, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.probes.workloads.workload_images import image_of
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import objects
 from clusterspec.resources.namespaces import Scratch
 
-READY = "pod_ready"
+READY_TIMEOUT_KEY = "pod_ready"
 """The `[timeouts]` key for waiting until a pod is ready."""
 _DEFAULT_READY_TIMEOUTS = Timeouts(within=60.0)
 _IDLE = "idle"
@@ -37,7 +37,7 @@ class IdlePods:
     """Idle pods in the pod network, at most one on each node; removed with their namespace."""
 
     def __init__(
-        self, target: Target, probe: Probe, api: Api, scratch: Scratch, progress: Progress = SILENT
+        self, target: Target, probe: Probe, api: Api, scratch: Scratch, progress: Progress = NO_PROGRESS
     ) -> None:
         """Prepare to create pods in the temporary namespace `scratch`. Raises CannotObserve.
 
@@ -62,7 +62,7 @@ class IdlePods:
                 describe_unready_pod,
                 lambda unready: not unready,
                 expected=f"the pod {pod} is ready",
-                timeouts=self._target.inventory.patience.get(READY, _DEFAULT_READY_TIMEOUTS),
+                timeouts=self._target.inventory.patience.get(READY_TIMEOUT_KEY, _DEFAULT_READY_TIMEOUTS),
                 progress=self._progress,
             )
         except NeverHappened as timeout:

@@ -9,9 +9,9 @@ from clusterspec.probes.cluster import stale_status
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.provisioning.target import Power
+from clusterspec.provisioning.target import PowerControl
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 _ROUTER = "gateway"
 
@@ -25,7 +25,7 @@ class RestoringPower(NamedResourceFactory[None]):
     gone = "the API server no longer reports stale statuses from before the power cut"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, power: Power, api: Api, timeouts: Timeouts, run: Run) -> None:
+    def __init__(self, power: PowerControl, api: Api, timeouts: Timeouts, run: RunIdentity) -> None:
         """`timeouts` limits the wait for a machine's status to be updated after it is powered on."""
         super().__init__(run)
         self._power, self._api, self._recovery_timeouts = power, api, timeouts
@@ -74,7 +74,7 @@ class RestoringPower(NamedResourceFactory[None]):
 class Router:
     """The router of the local test lab. Without it, the cluster reaches neither the internet nor the VPS."""
 
-    power: Power
+    power: PowerControl
 
     def off(self) -> None:
         """Power the router off."""

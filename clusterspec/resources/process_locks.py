@@ -22,7 +22,7 @@ import tempfile
 from collections.abc import Generator, Iterator
 from pathlib import Path
 
-ALIVE = "alive"
+LOCK_FILE_NAME = "alive"
 _HIDDEN_PREFIX = "."
 _PROC = Path("/proc")
 _PS = ("ps", "xeww", "-o", "pid=", "-o", "command=")
@@ -44,7 +44,7 @@ def _is_owned_directory(parent: Path) -> bool:
 
 
 @contextlib.contextmanager
-def folder(kind: str, nonce: str) -> Generator[Path]:
+def create_locked_folder(kind: str, nonce: str) -> Generator[Path]:
     """Create a private folder for this process, and remove it when the context exits.
 
     `kind` names the folder's purpose, such as "browsers". `nonce` is the unique part of the test run's ID.
@@ -60,7 +60,7 @@ def folder(kind: str, nonce: str) -> Generator[Path]:
         return
     own_folder = get_parent_directory(kind) / name
     hidden_folder = Path(tempfile.mkdtemp(prefix=f"{_HIDDEN_PREFIX}{name}-", dir=get_parent_directory(kind)))
-    with (hidden_folder / ALIVE).open("w") as file:
+    with (hidden_folder / LOCK_FILE_NAME).open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         shutil.rmtree(own_folder, ignore_errors=True)  # left over from an earlier failed cleanup
         hidden_folder.rename(own_folder)
@@ -97,7 +97,7 @@ def remove(directory: Path) -> None:
 
 def _is_locked(directory: Path) -> bool:
     try:
-        with (directory / ALIVE).open() as file:
+        with (directory / LOCK_FILE_NAME).open() as file:
             fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
     except BlockingIOError:
         return True

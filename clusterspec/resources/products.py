@@ -19,20 +19,20 @@ from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.secret_stores.vault_reader import Reader, open_reader
+from clusterspec.probes.secret_stores.vault_reader import VaultReader, open_reader
 from clusterspec.probes.settings import platform, providers
-from clusterspec.probes.settings.holdings import HOLDINGS
+from clusterspec.probes.settings.holdings import TRACKED_OBJECTS_KEY
 from clusterspec.probes.settings.recorded import Settings, exclude_scenario_objects
 from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning import credential_files, vantages
-from clusterspec.provisioning.identity.administration import administration
+from clusterspec.provisioning.identity.administration import make_admin_client
 from clusterspec.provisioning.identity.authentik import Authentik
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import people, vault
-from clusterspec.resources.accounts import UNEXPECTED, Accounts
-from clusterspec.websites.baseline import held
+from clusterspec.resources.accounts import MALFORMED_RESPONSE_ERRORS, Accounts
+from clusterspec.websites.baseline import read_current_settings
 
 VAULT, IDENTITY, APPLICATION, ZONE, RBAC = SOURCES = (
     "Vault",
@@ -43,7 +43,7 @@ VAULT, IDENTITY, APPLICATION, ZONE, RBAC = SOURCES = (
 )
 
 
-class Products:
+class ProductAdminAccess:
     """Administrator access to Vault, the identity provider, the applications, the DNS zone and RBAC.
 
     Methods raise ``LeftOut`` if the inventory lacks the product or its credential, and ``CannotObserve`` on failure.
@@ -54,10 +54,10 @@ class Products:
         self._target, self._api, self._stack = target, api, stack
         self._inventory = Planned.of(target.inventory)
         self._credential: Callable[[str], Path] = partial(
-            credential_files.file, target.inventory, api, stack=stack
+            credential_files.provide_file, target.inventory, api, stack=stack
         )
 
-    def vault(self) -> Reader:
+    def vault(self) -> VaultReader:
         """Return a Vault reader that uses the administrator's token and connects from the first worker node."""
         token, node = self._credential(vault.CREDENTIAL), self._inventory.workers[0].name
         pod = vantages.probe_pods(self._api, self._inventory.probe).get(node)
@@ -72,14 +72,14 @@ class Products:
         return self._stack.enter_context(open_reader(servers.client()))
 
     def settings(self, source: str) -> Settings:
-        """Return the settings of one of `SOURCES`, or of `HOLDINGS` (objects such as PVCs and workloads)."""
+        """Return the settings of one of `SOURCES`, or of `TRACKED_OBJECTS_KEY` (objects such as PVCs and workloads)."""
         read = {
             VAULT: lambda: platform.read_vault_settings(self.vault()),
             IDENTITY: self._read_identity_settings,
             APPLICATION: self._read_application_settings,
             ZONE: self._read_zone_settings,
-            RBAC: lambda: platform.of_rbac(self._api),
-            HOLDINGS: lambda: held(self._api),
+            RBAC: lambda: platform.read_rbac(self._api),
+            TRACKED_OBJECTS_KEY: lambda: read_current_settings(self._api),
         }[source]
         with self._translate_errors(f"the settings of {source}"):
             return exclude_scenario_objects(read())
@@ -99,7 +99,7 @@ class Products:
                 ]
             provider = self._connect_provider()
             if isinstance(provider, Keycloak):
-                return list(providers.ends_in_keycloak(provider.call_path, provider.realm_name))
+                return list(providers.list_keycloak_expiries(provider.call_path, provider.realm_name))
             return list(providers.list_authentik_expiries(provider.listed))
 
     def enrollments(self) -> list[str]:
@@ -134,7 +134,7 @@ class Products:
             return ""
         try:
             # The credential is optional, so reading it is not recorded as a permission that the scenario needs.
-            file = credential_files.file(inventory, self._api.unrecorded(), name, self._stack)
+            file = credential_files.provide_file(inventory, self._api.unrecorded(), name, self._stack)
         except CannotObserve:
             return ""
         return file.read_text("utf-8").strip()
@@ -143,7 +143,7 @@ class Products:
     def _translate_errors(self, subject: str) -> Generator[None]:
         try:
             yield
-        except (OSError, *UNEXPECTED) as error:
+        except (OSError, *MALFORMED_RESPONSE_ERRORS) as error:
             raise CannotObserve(subject, self._api.vantage.name, f"{type(error).__name__}: {error}") from None
 
     @property
@@ -155,7 +155,7 @@ class Products:
         _ = self._inventory.identity
         secret = Secret(people.CREDENTIAL, self._credential(people.CREDENTIAL).read_text("utf-8").strip())
         inventory = self._target.inventory
-        provider = administration(inventory, self._external_vantage, secret, inventory.public_roots)
+        provider = make_admin_client(inventory, self._external_vantage, secret, inventory.public_roots)
         if not isinstance(provider, Keycloak | Authentik):
             raise TypeError("the identity provider is of an unknown kind")
         return provider
@@ -163,7 +163,7 @@ class Products:
     def _read_identity_settings(self) -> Settings:
         provider = self._connect_provider()
         if isinstance(provider, Keycloak):
-            return providers.of_keycloak(provider.call_path, provider.realm_name)
+            return providers.read_keycloak(provider.call_path, provider.realm_name)
         return providers.read_authentik_settings(provider.listed)
 
     def _accounts(self) -> Accounts:
@@ -189,7 +189,9 @@ class Products:
 
     def _read_zone_settings(self) -> Settings:
         inventory = self._inventory
-        pod = powerdns.pod(self._api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
+        pod = powerdns.find_ready_pod(
+            self._api, inventory.services["powerdns"].namespace, str(inventory.vips.dns)
+        )
         return platform.read_zone_settings(
             vantages.in_pod(self._target, pod.namespace, pod.name), inventory.cluster.domain
         )

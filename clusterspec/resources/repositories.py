@@ -19,17 +19,17 @@ from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes import deadlines, memory
-from clusterspec.probes.browser.socks import Relay
+from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.gitops import git
-from clusterspec.probes.oidc.pages import elements, extract_text
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.pages import extract_text, parse_elements
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage, Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
 from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.images import PUSH_REFUSED
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 CLONE_FAILED = Rule(
     "CloneFailed",
@@ -131,7 +131,7 @@ class Repository:
     def _transfer(self, rule: Rule, *arguments: str) -> None:
         """Run git on this machine, proxied through `vantage`. Report a failure under the given rule."""
         with (
-            contextlib.closing(Relay(self.vantage)) as relay,
+            contextlib.closing(SocksRelay(self.vantage)) as relay,
             contextlib.closing(memory.File("gitea-token", self.token.reveal().encode())) as token,
         ):
             proxy = f"http.proxy={relay.server.replace('socks5', 'socks5h')}"
@@ -167,13 +167,13 @@ class Repositories(NamedResourceFactory[Repository]):
     gone = "Gitea has removed the scenario's repository"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, run: Run, roots: Path | None, folder: Path) -> None:
+    def __init__(self, run: RunIdentity, roots: Path | None, folder: Path) -> None:
         """`roots` is the trusted CA bundle (None for the system's), and `folder` holds the local checkouts."""
         super().__init__(run)
         self._roots, self._folder = roots, folder
         self._by_name: dict[str, tuple[str, Repository]] = {}
 
-    def make(self, visitor: Walker, host: str) -> Repository:
+    def make(self, visitor: LoginSession, host: str) -> Repository:
         """Create an access token in the visitor's session, and with it a repository. Raises Found, CannotObserve."""
         name = self.run.new_name()
         token = _create_token(visitor, host, name)
@@ -208,18 +208,18 @@ class Repositories(NamedResourceFactory[Repository]):
 
 
 def open_existing_repository(
-    visitor: Walker, url: str, token_name: str, roots: Path | None, folder: Path
+    visitor: LoginSession, url: str, token_name: str, roots: Path | None, folder: Path
 ) -> Repository:
     """Return a client for one of the user's existing repositories, with a new token. Raises Found or CannotObserve."""
     return Repository(url, _create_token(visitor, host_of(url), token_name), visitor.vantage, roots, folder)
 
 
-def _create_token(visitor: Walker, host: str, name: str) -> Secret:
+def _create_token(visitor: LoginSession, host: str, name: str) -> Secret:
     """Create an access token through Gitea's web form, and read it from the resulting page."""
     url = f"https://{host}{_APPLICATION_SETTINGS_PATH}"
     page = visitor.get(url)
     if isinstance(page, Page) and page.status == HTTPStatus.OK:
-        inputs = (element.attributes for element in elements(page.text))
+        inputs = (element.attributes for element in parse_elements(page.text))
         csrf_fields = {
             field["name"]: field.get("value", "") for field in inputs if field.get("name") == "_csrf"
         }

@@ -24,7 +24,7 @@ def host_label(name: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Run:
+class RunIdentity:
     """The identity of one process in a run.
 
     Attributes:

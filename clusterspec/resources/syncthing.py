@@ -14,7 +14,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.guests import Guest, Guests
+from clusterspec.resources.guests import RemoteProgram, RemotePrograms
 
 CREDENTIAL = "syncthing-api"
 PORT = 22099
@@ -76,7 +76,7 @@ class Laptop:
     `guest` is the Syncthing process and its working directory on another machine.
     """
 
-    guest: Guest
+    guest: RemoteProgram
 
     def text(self) -> str:
         """Return the text of the folder's file; "" if it is not there. Raises CannotObserve."""
@@ -94,7 +94,9 @@ class Folders(NamedResourceFactory[str]):
     gone = "Syncthing has removed the scenario's folder"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, cluster: Client, shell: Callable[[], Vantage], guests: Guests, address: str) -> None:
+    def __init__(
+        self, cluster: Client, shell: Callable[[], Vantage], guests: RemotePrograms, address: str
+    ) -> None:
         """Create a folder factory.
 
         Args:

@@ -17,12 +17,12 @@ from urllib.parse import quote
 
 from urllib3 import encode_multipart_formdata
 
-from clusterspec.jsonobjects import JsonObject, part, require_object_list
+from clusterspec.jsonobjects import JsonObject, get_mapping, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.guests import Guests
+from clusterspec.resources.guests import RemotePrograms
 
 TRACKER, PEER = 6969, 6899
 """The TCP ports that must be open on that machine."""
@@ -112,7 +112,7 @@ class Swarm:
     def at_seed(self) -> frozenset[str]:
         """Return the addresses of the peers that the seed is connected with."""
         response = self.seed.ask(f"sync/torrentPeers?hash={self.hash.hex()}").json()
-        return frozenset(peer["ip"] for peer in part(response, "peers").values()) - {self.address}
+        return frozenset(peer["ip"] for peer in get_mapping(response, "peers").values()) - {self.address}
 
     def speed_up(self) -> None:
         """Let the seed send as fast as it can."""
@@ -149,7 +149,7 @@ class Torrents(NamedResourceFactory[Swarm]):
     gone = "qBittorrent has deleted the scenario's torrent"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, cluster: Client, guests: Guests, address: str) -> None:
+    def __init__(self, cluster: Client, guests: RemotePrograms, address: str) -> None:
         """`guests` starts the tracker and the seed on the machine whose IP address is `address`."""
         super().__init__(guests.run)
         self._cluster, self._guests, self._address = cluster, guests, address

@@ -10,7 +10,7 @@ from clusterspec.provisioning import vantages
 from clusterspec.provisioning.target import Target
 from clusterspec.resources import objects
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 
 class TunnelOutages(NamedResourceFactory[str]):
@@ -19,7 +19,7 @@ class TunnelOutages(NamedResourceFactory[str]):
     gone = "the pod whose tunnel was interrupted is deleted"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, target: Target, api: Api, run: Run) -> None:
+    def __init__(self, target: Target, api: Api, run: RunIdentity) -> None:
         super().__init__(run)
         self._target, self._api = target, api
 
@@ -30,7 +30,7 @@ class TunnelOutages(NamedResourceFactory[str]):
         if vpn_container is None:
             raise CannotObserve(subject, self._api.vantage.name, "no container has the capability NET_ADMIN")
         container_shell = vantages.in_pod(self._target, pod.namespace, pod.name, container=vpn_container.name)
-        route = routes.hops(container_shell, [address])[address]
+        route = routes.get_first_hops(container_shell, [address])[address]
         if not isinstance(route, routes.Hop):
             raise CannotObserve(subject, container_shell.name, str(route))
         self._note(f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}")

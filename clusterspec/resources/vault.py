@@ -20,7 +20,7 @@ from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.vantage import Vantage
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 CREDENTIAL = "vault-root"
 _HEADLESS_CLUSTER_IP = "None"
@@ -93,20 +93,20 @@ def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, fo
             "Vault", api.vantage.name, f"there is no StatefulSet {namespace}/{vault_config.workload}"
         )
     roots = folder / "internal-ca.pem"
-    roots.write_bytes(internal_ca.roots(api, ca_namespace, inventory.internal_ca.issuer))
+    roots.write_bytes(internal_ca.read_ca_pem(api, ca_namespace, inventory.internal_ca.issuer))
     names = tuple(f"{vault_config.workload}-{number}" for number in range(workload.desired))
     return VaultServers(
         api, place, namespace, vault_config.workload, vault_config.engine, names, roots, token
     )
 
 
-class Seals(NamedResourceFactory[None]):
+class VaultSealer(NamedResourceFactory[None]):
     """Seals servers. Afterwards, a server that is still sealed is restarted and unseals itself."""
 
     gone = "sealed servers are restarted"
     """The state that cleanup waits for, as shown in progress and error messages."""
 
-    def __init__(self, servers: VaultServers, kill: Callable[[str, str], None], run: Run) -> None:
+    def __init__(self, servers: VaultServers, kill: Callable[[str, str], None], run: RunIdentity) -> None:
         """`kill` is a function that deletes a pod, given its namespace and name."""
         super().__init__(run)
         self._servers, self._kill = servers, kill
@@ -114,12 +114,12 @@ class Seals(NamedResourceFactory[None]):
     def make(self, name: str) -> None:
         """Seal a server. Raises CannotObserve."""
         self._note(name)
-        response = vault.ask(self._servers.client(name), lambda client: client.sys.seal())
+        response = vault.try_call(self._servers.client(name), lambda client: client.sys.seal())
         if isinstance(response, NetworkFailure):
             raise CannotObserve(f"the sealing of {name}", self._servers.place.name, str(response))
 
     def _take_away(self, name: str) -> None:
         """Restart a server's pod unless the server reports that it is unsealed."""
-        member = vault.member(self._servers.client(name), name)
+        member = vault.read_server_state(self._servers.client(name), name)
         if not isinstance(member, vault.Member) or not member.unsealed:
             self._kill(self._servers.namespace, name)

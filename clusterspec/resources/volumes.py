@@ -8,25 +8,25 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.resources import objects
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 _VOLUMES = "/api/v1/persistentvolumes"
 _MANAGED_BY = "app.kubernetes.io/managed-by"
 
 
-def sweep(api: Api, run: Run) -> Iterator[str]:
+def delete_leftover_volumes(api: Api, run: RunIdentity) -> Iterator[str]:
     """Have the provisioner delete the volumes and disks that finished runs left behind; yield their names."""
-    yield from discard(api, run.is_left)
+    yield from mark_for_deletion(api, run.is_left)
 
 
-def list_pending_deletions(api: Api, run: Run) -> Iterator[str]:
+def list_pending_deletions(api: Api, run: RunIdentity) -> Iterator[str]:
     """Yield this run's volumes whose PVCs are gone, but that the provisioner has not deleted yet."""
     for volume in api.list("the volumes of scenarios", _VOLUMES):
-        belongs_to_this_run = run.has_named(part(volume, "spec", "claimRef").get("namespace", ""))
-        is_released = part(volume, "status").get("phase") == "Released"
+        belongs_to_this_run = run.has_named(get_mapping(volume, "spec", "claimRef").get("namespace", ""))
+        is_released = get_mapping(volume, "status").get("phase") == "Released"
         if (
             belongs_to_this_run
             and is_released
@@ -35,7 +35,9 @@ def list_pending_deletions(api: Api, run: Run) -> Iterator[str]:
             yield volume["metadata"]["name"]
 
 
-def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str] | None = None) -> list[str]:
+def mark_for_deletion(
+    api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str] | None = None
+) -> list[str]:
     """Mark the volumes of some namespaces for deletion, and return the names of the changed volumes.
 
     Only volumes named after their PVC's UID are changed, because those were provisioned for the scenario. Any other
@@ -55,9 +57,9 @@ def discard(api: Api, is_chosen: Callable[[str], bool], labels: Mapping[str, str
         "spec": {"persistentVolumeReclaimPolicy": "Delete"},
     }
     for volume in api.list("the volumes of scenarios", _VOLUMES):
-        name, claim_ref = volume["metadata"]["name"], part(volume, "spec", "claimRef")
+        name, claim_ref = volume["metadata"]["name"], get_mapping(volume, "spec", "claimRef")
         retained = volume["spec"].get("persistentVolumeReclaimPolicy") == "Retain"
-        lacks_labels = not extra_labels.items() <= part(volume, "metadata", "labels").items()
+        lacks_labels = not extra_labels.items() <= get_mapping(volume, "metadata", "labels").items()
         if (
             (retained or lacks_labels)
             and name == f"pvc-{claim_ref.get('uid')}"

@@ -8,7 +8,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import vantage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -27,11 +27,13 @@ def restart(api: Api, workload: Ref) -> None:
     """
     what = f"a restart of {workload}"
     path = f"/apis/apps/v1/namespaces/{workload.namespace}/{workload.kind.lower()}s/{workload.name}"
-    spec = part(api.get(str(workload), path) or {}, "spec")
+    spec = get_mapping(api.get(str(workload), path) or {}, "spec")
     obstacles = {
         "its rollout is paused": spec.get("paused"),
-        "its update strategy is OnDelete": part(spec, "updateStrategy").get("type") == "OnDelete",
-        "its update strategy has a partition": part(spec, "updateStrategy", "rollingUpdate").get("partition"),
+        "its update strategy is OnDelete": get_mapping(spec, "updateStrategy").get("type") == "OnDelete",
+        "its update strategy has a partition": get_mapping(spec, "updateStrategy", "rollingUpdate").get(
+            "partition"
+        ),
     }
     if reason := next(filter(obstacles.get, obstacles), None):
         raise CannotObserve(what, api.vantage.name, reason)

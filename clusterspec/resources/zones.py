@@ -15,7 +15,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import web
 from clusterspec.resources.base import NamedResourceFactory
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 CREDENTIAL = "powerdns-api"
 SUFFIX = ".invalid."
@@ -53,7 +53,7 @@ class Zones(NamedResourceFactory[ScratchZone]):
 
     gone = "the scenarios' zones are removed"
 
-    def __init__(self, vantage: Vantage, server: str, key: Secret, run: Run) -> None:
+    def __init__(self, vantage: Vantage, server: str, key: Secret, run: RunIdentity) -> None:
         """Configure access to the PowerDNS API.
 
         Args:
@@ -105,7 +105,7 @@ class Zones(NamedResourceFactory[ScratchZone]):
         return response
 
 
-def create_zone_factory(inventory: Planned, api: Api, node: Vantage, key: Secret, run: Run) -> Zones:
+def create_zone_factory(inventory: Planned, api: Api, node: Vantage, key: Secret, run: RunIdentity) -> Zones:
     """Return a zone factory that calls PowerDNS from a node, because its API is internal. Raises CannotObserve."""
     namespace = inventory.services["powerdns"].namespace
     service = kubernetes.service(api, namespace, inventory.dns.api_service)

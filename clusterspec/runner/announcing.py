@@ -17,13 +17,13 @@ from clusterspec.reports.model import Cause
 from clusterspec.runner import check_mode
 from clusterspec.runner.progress import print_progress
 from clusterspec.runner.shared import SharedRunState
-from clusterspec.text import clean, join_with_and
+from clusterspec.text import join_with_and, sanitize_text
 
 _TOPIC = "causes"
 _MAX_ANNOUNCEMENTS = 10
 
 
-def announce(config: pytest.Config, shared_state: SharedRunState, causes: Iterable[Cause]) -> None:
+def print_new_causes(config: pytest.Config, shared_state: SharedRunState, causes: Iterable[Cause]) -> None:
     """Print newly confirmed root causes, except in `clusterspec check`, which has its own output."""
     for cause in () if check_mode.is_check(config) else causes:
         # Store only a hash, because secrets are not redacted from the shared file.
@@ -39,7 +39,7 @@ def announce(config: pytest.Config, shared_state: SharedRunState, causes: Iterab
         with contextlib.suppress(OSError):  # progress is optional
             shared_state.add_record(_TOPIC, {"key": key, "at": time.time()})
         outage_prefix = f"{join_with_and(list(cause.affects))} down: " if cause.affects else ""
-        print_progress(config, clean(f"CAUSE {outage_prefix}{cause.headline}"))
+        print_progress(config, sanitize_text(f"CAUSE {outage_prefix}{cause.headline}"))
 
 
 def get_first_cause_time(shared_state: SharedRunState) -> float:

@@ -22,7 +22,7 @@ _OPERATOR_PHRASES = {
 }
 LIMIT = 8000
 """Maximum length of a formatted value, in characters."""
-COMPARED = pytest.StashKey[tuple[str, str]]()
+COMPARED_VALUES = pytest.StashKey[tuple[str, str]]()
 """The last comparison that failed: what was observed, and what was expected."""
 
 
@@ -31,7 +31,7 @@ def pytest_assertrepr_compare(config: pytest.Config, op: str, left: object, righ
     """Store the operands of a failed assertion. Booleans are skipped: "False, expected True" explains nothing."""
     operands = cast("tuple[object, ...]", left) if isinstance(left, tuple) else (left,)
     if not any(isinstance(operand, bool) for operand in operands):
-        config.stash[COMPARED] = format_comparison(op, left, right)
+        config.stash[COMPARED_VALUES] = format_comparison(op, left, right)
 
 
 def format_comparison(op: str, left: object, right: object) -> tuple[str, str]:

@@ -11,18 +11,18 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, Wait
+from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.terminal import units
 from clusterspec.reports.model import Phase
 from clusterspec.runner import options
-from clusterspec.runner.progress import note, print_progress, report_wait
-from clusterspec.text import timestamp
+from clusterspec.runner.progress import log_detail, print_progress, report_wait
+from clusterspec.text import format_timestamp
 
-SINK = pytest.StashKey[Callable[[Phase], None]]()
+PHASE_SINK = pytest.StashKey[Callable[[Phase], None]]()
 """Stash key of the callback that records a phase immediately. It is set only in the xdist controller."""
-WATCH = pytest.StashKey[Listener]()
+DISPLAY_LISTENER = pytest.StashKey[Listener]()
 """Stash key of the listener that displays the run's initial build. It is set only during that build."""
-PENDING = pytest.StashKey[list[Phase]]()
+PENDING_PHASES = pytest.StashKey[list[Phase]]()
 """Phases of a build that a scenario started in a worker; sent with the scenario's report."""
 
 
@@ -32,31 +32,33 @@ class BuildListener(NullListener):
     def __init__(self, config: pytest.Config) -> None:
         self._config = config
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         """Show the readiness condition that a provisioning unit is waiting for."""
-        if WATCH in self._config.stash:
-            self._config.stash[WATCH].waiting(wait)
+        if DISPLAY_LISTENER in self._config.stash:
+            self._config.stash[DISPLAY_LISTENER].waiting(wait)
         else:
             report_wait(self._config, wait.unit, wait.expected, wait.observed, wait.elapsed, wait.within)
 
     def finished(self, event: PhaseEvent) -> None:
         """Show and record the outcome of a unit."""
-        if WATCH in self._config.stash:
-            self._config.stash[WATCH].finished(event)
-        elif event.outcome is Outcome.READY and options.inventory(self._config).cluster.provider == "lab":
-            note(self._config, units.line(event))  # only log it: the initial build displayed it already
+        if DISPLAY_LISTENER in self._config.stash:
+            self._config.stash[DISPLAY_LISTENER].finished(event)
+        elif event.outcome is Outcome.READY and options.get_inventory(self._config).cluster.provider == "lab":
+            log_detail(
+                self._config, units.format_outcome(event)
+            )  # only log it: the initial build displayed it already
         else:
-            print_progress(self._config, units.line(event))
-        sink = self._config.stash.get(SINK, pending(self._config).append)
-        sink(phase(event))
+            print_progress(self._config, units.format_outcome(event))
+        sink = self._config.stash.get(PHASE_SINK, get_pending_phases(self._config).append)
+        sink(to_phase_record(event))
 
 
-def phase(event: PhaseEvent) -> Phase:
+def to_phase_record(event: PhaseEvent) -> Phase:
     """Convert a provisioning event to a phase record."""
     return Phase(
         layer=event.layer,
         unit=event.unit,
-        started=timestamp(datetime.fromtimestamp(event.started, UTC)),
+        started=format_timestamp(datetime.fromtimestamp(event.started, UTC)),
         seconds=event.seconds,
         outcome=str(event.outcome),
         detail=event.detail,
@@ -64,13 +66,13 @@ def phase(event: PhaseEvent) -> Phase:
     )
 
 
-def pending(config: pytest.Config) -> list[Phase]:
+def get_pending_phases(config: pytest.Config) -> list[Phase]:
     """Phases that have not been sent yet."""
-    return config.stash.setdefault(PENDING, [])
+    return config.stash.setdefault(PENDING_PHASES, [])
 
 
 def take_pending(config: pytest.Config) -> tuple[Phase, ...]:
     """Return the phases that have not been sent yet, and clear the list."""
-    phases = tuple(pending(config))
-    pending(config).clear()
+    phases = tuple(get_pending_phases(config))
+    get_pending_phases(config).clear()
     return phases

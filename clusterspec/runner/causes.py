@@ -14,19 +14,19 @@ from clusterspec.diagnosis.causes import RootCauseMatcher, discover
 from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings.slugs import RULE_NAMES
 from clusterspec.reports import attachments
-from clusterspec.reports.causes import finding_of
+from clusterspec.reports.causes import cause_to_finding
 from clusterspec.reports.model import Attachment, Cause, Incident, Run, Scenario
 from clusterspec.tracing.arbitration import assign_causes
 
 
-def with_causes(run: Run, folder: Path) -> Run:
+def reanalyze_causes(run: Run, folder: Path) -> Run:
     """Return the run with new root causes for its failed scenarios, analysed in the order they started.
 
     ``folder`` is the directory of the saved run, from which attachments are read.
     """
 
     def read(attachment: Attachment) -> str:
-        return (attachments.content(folder, attachment) or b"").decode("utf-8", "replace")
+        return (attachments.read_content(folder, attachment) or b"").decode("utf-8", "replace")
 
     matcher = RootCauseMatcher(map_causes_to_scenarios(), read)
     failed = [scenario for scenario in run.scenarios if scenario.verdict.red]
@@ -55,7 +55,7 @@ def _with_safe_advice(cause: Cause, settings: Mapping[str, str]) -> Cause:
     issue = discover().get(cause.slug)
     if issue is None or not cause.suspect:
         return cause
-    return replace(cause, remediation=issue.as_suspect(finding_of(cause), settings).remediation)
+    return replace(cause, remediation=issue.as_suspect(cause_to_finding(cause), settings).remediation)
 
 
 def known_causes() -> tuple[Incident, ...]:

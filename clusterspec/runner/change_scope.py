@@ -11,8 +11,8 @@ from functools import cached_property
 from pathlib import PurePosixPath
 
 from clusterspec.changes import paths
-from clusterspec.changes.model import Fingerprint, State
-from clusterspec.changes.paths import Start
+from clusterspec.changes.model import DesiredState, Fingerprint
+from clusterspec.changes.paths import PathStart
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Scenario
 
@@ -51,15 +51,17 @@ class ChangeScope:
     def _find_path(self, start: Ref) -> set[Ref]:
         if start not in self._paths:
             self._paths[start] = {
-                ref for version in self._fingerprints for ref in paths.distances(version, [Start(start)])
+                ref
+                for version in self._fingerprints
+                for ref in paths.measure_distances(version, [PathStart(start)])
             }
         return self._paths[start]
 
-    def _iter_states(self) -> Iterator[tuple[Ref, State]]:
+    def _iter_states(self) -> Iterator[tuple[Ref, DesiredState]]:
         return (entry for version in self._fingerprints for entry in version.objects.items())
 
     @cached_property
-    def _routes(self) -> list[tuple[Ref, State]]:
+    def _routes(self) -> list[tuple[Ref, DesiredState]]:
         return [(ref, state) for ref, state in self._iter_states() if state.hosts and ref.kind != "Service"]
 
     @cached_property

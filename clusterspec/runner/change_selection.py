@@ -23,9 +23,9 @@ from clusterspec.runner import durations, options, scenarios
 from clusterspec.runner.scenario_dependencies import ScenarioDependencies, is_journey, is_restore_test
 from clusterspec.runner.scenario_links import make_linked_record, recall_contacts
 from clusterspec.state import atomic
-from clusterspec.websites.promises import ANSWER, CERTIFICATES, LOGINS, RESOLVE
+from clusterspec.websites.promises import CERTIFICATES, HOSTS_RESOLVE, HOSTS_RESPOND, LOGINS
 
-_WEBSITE_SCENARIOS = (RESOLVE, ANSWER, CERTIFICATES, LOGINS, "logins-reach-provider")
+_WEBSITE_SCENARIOS = (HOSTS_RESOLVE, HOSTS_RESPOND, CERTIFICATES, LOGINS, "logins-reach-provider")
 """Scenarios that check all websites. A website can break through a dependency that cannot be inferred."""
 
 
@@ -57,7 +57,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         ]
         selected = [item for item in selected if item not in slow]
         if file := config.getoption("slow_ones"):
-            atomic.write(file, "".join(f"{scenarios.name(item)}\n" for item in slow).encode())
+            atomic.write(file, "".join(f"{scenarios.get_name(item)}\n" for item in slow).encode())
     if len(selected) < len(items):
         config.hook.pytest_deselected(items=[item for item in items if item not in selected])
         items[:] = selected
@@ -88,12 +88,12 @@ def _select_affected(
         before, after = map(changes.load, files)
     except changes.Unreadable as error:
         raise pytest.UsageError(str(error)) from None
-    inventory = options.inventory(config)
+    inventory = options.get_inventory(config)
     custom_ids = {scenario.id for scenario in records.values() if scenario.is_custom}
-    contacts = recall_contacts(options.settings(config).out, inventory.cluster.name, custom_ids)
+    contacts = recall_contacts(options.get_settings(config).out, inventory.cluster.name, custom_ids)
     linked = (replace(scenario, contacted=contacts.get(scenario.id, ())) for scenario in records.values())
     dependencies = ScenarioDependencies(after, flatten_inventory(inventory), before)
-    changed = (difference.object for difference in changes.differences(before, after))
+    changed = (difference.object for difference in changes.list_differences(before, after))
     affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),

@@ -12,8 +12,8 @@ from typing import Any, get_args
 
 import pytest
 
-from clusterspec.health.snapshots.live import Secrets
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.health.snapshots.live import SecretDetail
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
@@ -38,7 +38,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
     parser.getgroup("clusterspec").addoption(
         "--read-secrets",
-        choices=get_args(Secrets),
+        choices=get_args(SecretDetail),
         help="how much of each Secret the cluster snapshot reads (default: keys, or names with --as-check)",
     )
     parser.getgroup("clusterspec").addoption(
@@ -46,9 +46,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
-def get_snapshot_scope(config: pytest.Config) -> tuple[str, Secrets, bool]:
+def get_snapshot_scope(config: pytest.Config) -> tuple[str, SecretDetail, bool]:
     """Return the snapshot's namespace, its level of access to Secrets, and whether it reads logs."""
-    secrets: Secrets = config.getoption("read_secrets") or ("names" if is_check(config) else "keys")
+    secrets: SecretDetail = config.getoption("read_secrets") or ("names" if is_check(config) else "keys")
     return config.getoption("as_check") or "", secrets, not config.getoption("without_logs")
 
 
@@ -99,5 +99,5 @@ class NamespaceLimitedApi(Api):
     def _is_namespaced(self, group: str, plural: str) -> bool:
         if plural in _ESSENTIAL:
             return True
-        kinds = parts(self.get(f"the kinds of {group}", group) or {}, "resources")
+        kinds = get_list(self.get(f"the kinds of {group}", group) or {}, "resources")
         return any(resource.get("name") == plural and resource.get("namespaced") for resource in kinds)

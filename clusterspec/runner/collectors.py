@@ -20,7 +20,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import Record, Transferred
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import map_concurrently
-from clusterspec.probes.waiting import SYSTEM
+from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
@@ -56,13 +56,13 @@ def _collect_failed_programs(target: Target) -> str:
     """List crashed or stopped programs on lab machines with their log tails. Works without the API server."""
     lab = target_access.find_lab(target)
     if lab is None:
-        return f"not collected: {target_access.NO_MACHINES}"
+        return f"not collected: {target_access.NOT_A_LAB_MESSAGE}"
     lines: list[str] = []
     for host in lab.machines:
         root = lab.root(host.name)
-        for state in supervisor.states(root):
+        for state in supervisor.list_program_states(root):
             if not state.up or state.deaths:
-                log = supervisor.log_of(root, state.name)
+                log = supervisor.log_path(root, state.name)
                 text = log.read_text(errors="replace") if log.exists() else "no log"
                 lines += [f"{host.name}: {state}", *(f"  {line}" for line in excerpt_log(text))]
     return _join_lines(lines) or "all processes are running, and none has crashed"
@@ -125,12 +125,12 @@ def _compare_records(records: frozenset[Record], query: Callable[[str, str], Ans
     for record in records:
         record_sets.setdefault((record.name, record.rdtype), set()).add(record)
     deadline, expected_records, served_records = (
-        SYSTEM.now() + _ZONE_COMPARISON_SECONDS,
+        SYSTEM_CLOCK.now() + _ZONE_COMPARISON_SECONDS,
         set[Record](),
         set[Record](),
     )
     for (name, rdtype), record_set in sorted(record_sets.items()):
-        if SYSTEM.now() > deadline:
+        if SYSTEM_CLOCK.now() > deadline:
             return f"of the first {len(expected_records)}: {zone.compare(expected_records, served_records)}"
         answer = query(name, rdtype)
         expected_records |= record_set
@@ -143,7 +143,7 @@ def _join_lines(entries: Iterable[object]) -> str:
     return "\n".join(map(str, entries))
 
 
-COLLECT: Mapping[str, Collector] = {
+COLLECTORS_BY_NAME: Mapping[str, Collector] = {
     "events": _collect_events,
     "programs of the machines": _collect_failed_programs,
     "the zone at the VPS": _collect_zone_diff,

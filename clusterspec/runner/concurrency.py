@@ -113,7 +113,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     """Decide the number of workers, before xdist starts them."""
     config = session.config
     if config.stash.get(_AUTOMATIC, False) and config.option.tx and options.is_specification_run(config):
-        lab = options.inventory(config).cluster.provider == "lab"
+        lab = options.get_inventory(config).cluster.provider == "lab"
         uses_forks = forks.is_enabled(config) and config.getvalue("dist") == "load"
         config.stash[_BASE_CONCURRENCY], workers = compute_worker_limits(
             count_cpus(), lab=lab, forked=uses_forks

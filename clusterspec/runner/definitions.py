@@ -28,7 +28,7 @@ _RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
 
 
 @dataclass(frozen=True, slots=True)
-class Definition:
+class StepDefinition:
     """One step definition and its location."""
 
     context: StepFunctionContext
@@ -65,17 +65,17 @@ class Definition:
         return body is not None and can_fail(body)
 
 
-class Definitions:
+class StepDefinitions:
     """The step definitions that are visible to the tests of a session."""
 
     def __init__(self, session: pytest.Session) -> None:
         self._manager = session._fixturemanager  # noqa: SLF001 - pytest has no public list of fixtures
         prefix = StepNamePrefix.step_def.value
         self._names = [name for name in get_fixture_names(self._manager) if name.startswith(prefix)]
-        self._reachable: dict[pytest.Item | pytest.Collector | None, tuple[Definition, ...]] = {}
-        self._matching: dict[tuple[object, str, str], tuple[Definition, ...]] = {}
+        self._reachable: dict[pytest.Item | pytest.Collector | None, tuple[StepDefinition, ...]] = {}
+        self._matching: dict[tuple[object, str, str], tuple[StepDefinition, ...]] = {}
 
-    def find_matching(self, item: pytest.Item, step: Step) -> tuple[Definition, ...]:
+    def find_matching(self, item: pytest.Item, step: Step) -> tuple[StepDefinition, ...]:
         """Every visible definition that matches this step; there should be exactly one."""
         key = (item.parent, step.type, step.name)
         if key not in self._matching:
@@ -91,7 +91,7 @@ class Definitions:
         """Every definition that the steps of a test can use."""
         return [definition.context for definition in self._get_visible(item)]
 
-    def missing(self, item: pytest.Item, steps: Iterable[Step]) -> Iterator[tuple[Step, str, Definition]]:
+    def missing(self, item: pytest.Item, steps: Iterable[Step]) -> Iterator[tuple[Step, str, StepDefinition]]:
         """Parameters of step functions that no fixture, step text or earlier step provides."""
         provided: set[str] = set(_RESERVED)
         for step in steps:
@@ -138,17 +138,17 @@ class Definitions:
     def _is_fixture(self, item: pytest.Item, name: str) -> bool:
         return name == "request" or bool(getfixturedefs(self._manager, name, item))
 
-    def _get_visible(self, item: pytest.Item) -> tuple[Definition, ...]:
+    def _get_visible(self, item: pytest.Item) -> tuple[StepDefinition, ...]:
         # All tests of a module see the same definitions.
         if item.parent not in self._reachable:
             self._reachable[item.parent] = tuple(self._find_visible(item))
         return self._reachable[item.parent]
 
-    def _find_visible(self, item: pytest.Item) -> Iterator[Definition]:
+    def _find_visible(self, item: pytest.Item) -> Iterator[StepDefinition]:
         for name in self._names:
             for fixture in getfixturedefs(self._manager, name, item) or ():
                 if (context := step_function_context_registry.get(fixture.func)) is not None:
-                    yield Definition(context, context.step_func)
+                    yield StepDefinition(context, context.step_func)
 
     def _depends_on(self, item: pytest.Item, name: str, wanted: str, seen: frozenset[str]) -> bool:
         if name == wanted:

@@ -28,7 +28,7 @@ _SHORTEST_PREFIX = 4
 
 
 @dataclass(frozen=True, slots=True)
-class Dropped:
+class IgnoredLine:
     """A description line that looks like a step or a heading.
 
     Attributes:
@@ -62,7 +62,7 @@ def normalize_text(text: str) -> str:
 
 def find_dropped_lines(
     document: GherkinDocument, source: str, is_step: Callable[[str], bool]
-) -> Iterator[Dropped]:
+) -> Iterator[IgnoredLine]:
     """Yield the description lines that look like steps or headings.
 
     ``source`` is the text of the file. ``is_step`` tells whether a text has a step definition.
@@ -91,7 +91,7 @@ def find_dropped_lines(
                 texts, index, keywords, takes_steps=takes_steps
             )
             if intended or any(map(is_step, _iter_step_candidates(text))):
-                yield Dropped(number, text, intended, outside=not takes_steps)
+                yield IgnoredLine(number, text, intended, outside=not takes_steps)
 
 
 def guess_keyword(text: str) -> str:

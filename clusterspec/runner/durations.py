@@ -22,7 +22,7 @@ from urllib.parse import quote
 
 import pytest
 
-from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
+from clusterspec.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
 from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import compute_slowdown
@@ -40,7 +40,7 @@ _IDLE_FRACTION = 0.4
 """The rough share of a scenario that is waiting, which a faster machine does not shorten."""
 SNAPSHOT = "snapshot"
 """The group of scenarios that evaluate the same cluster snapshot."""
-_SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in (*SCENARIOS.values(), *FURTHER.values()))
+_SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values()))
 _SECOND_BOOTSTRAP = "requires:second-bootstrap"
 _NON_MUTATING_TAGS = frozenset({"readonly", scenarios.BROWSER})
 """Tags of scenarios that do not modify the objects that the second bootstrap compares."""
@@ -94,14 +94,16 @@ class Task:
                 yield other
 
 
-def task_of(config: pytest.Config, selected: SelectedScenario) -> Task:
+def make_selected_task(config: pytest.Config, selected: SelectedScenario) -> Task:
     """Create the task for a selected scenario."""
-    return task(config, selected.scenario.node, selected.scenario.id, selected.phase, selected.scenario.tags)
+    return make_task(
+        config, selected.scenario.node, selected.scenario.id, selected.phase, selected.scenario.tags
+    )
 
 
-def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: Collection[str]) -> Task:
+def make_task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: Collection[str]) -> Task:
     """Create the task for a scenario. ``node`` is its pytest node id."""
-    touches, is_conformance = scenarios.footprint(phase, tags), phase == "conformance"
+    touches, is_conformance = scenarios.get_exclusive_resources(phase, tags), phase == "conformance"
     group = scenarios.BROWSER if touches == {scenarios.BROWSER} else ""
     if is_conformance and scenario_id.partition("[")[0] in _SNAPSHOT_SCENARIOS:
         group = SNAPSHOT
@@ -113,12 +115,12 @@ def task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: C
         group,
         is_urgent=is_conformance and "smoke" in tags,
         # Provisioning a user's real cluster again may disrupt its nodes, so only the lab allows an overlap.
-        is_watched=_SECOND_BOOTSTRAP in tags and options.inventory(config).cluster.provider == "lab",
+        is_watched=_SECOND_BOOTSTRAP in tags and options.get_inventory(config).cluster.provider == "lab",
         only_watches=is_conformance and not _NON_MUTATING_TAGS.isdisjoint(tags),
     )
 
 
-def plan(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...], float]:
+def plan_schedule(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...], float]:
     """Return the order in which the tasks start on ``workers`` workers, and the total duration in seconds.
 
     Phases run in sequence. Within a phase, urgent tasks start first, then the tasks that block the most other work.
@@ -212,7 +214,7 @@ class Forecast:
             for task in self.tasks.values()
             if task.id in self._left
         ]
-        return self.build + plan(remaining_tasks, self.workers)[1]
+        return self.build + plan_schedule(remaining_tasks, self.workers)[1]
 
     def __str__(self) -> str:
         minutes = round(self.left() / 60)
@@ -237,7 +239,7 @@ def estimate_seconds(config: pytest.Config, scenario_id: str) -> float:
     return load_durations(config).get(scenario_id, _DEFAULT_SECONDS)
 
 
-def workers(config: pytest.Config) -> int:
+def get_concurrency(config: pytest.Config) -> int:
     """Return the number of scenarios that run concurrently under normal load."""
     return concurrency.get_base_concurrency(config)
 
@@ -247,7 +249,7 @@ def save_durations(config: pytest.Config, run: Run, build: float) -> None:
 
     ``build`` is the duration of the initial lab build in seconds, or 0 if there was none.
     """
-    if options.settings(config).faults:
+    if options.get_settings(config).faults:
         return
     measured = {
         scenario.id: scenario.seconds
@@ -274,7 +276,7 @@ def pytest_configure_node(node: Any) -> None:
 
 def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return the reference durations, scaled to the speed of this machine."""
-    timings, factor = reference.load(), compute_slowdown(_IDLE_FRACTION, reference.slowness())
+    timings, factor = reference.load(), compute_slowdown(_IDLE_FRACTION, reference.estimate_slowness())
     if subset := lab_subset.find_subset(config):
         factor *= subset.relative_duration
     return {name: seconds * factor for name, seconds in {BUILD: timings.build, **timings.scenarios}.items()}
@@ -282,7 +284,9 @@ def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
 
 def _get_cache_file(config: pytest.Config) -> Path:
     return (
-        cache.default_root() / "durations" / f"{quote(options.inventory(config).cluster.name, safe='')}.json"
+        cache.default_root()
+        / "durations"
+        / f"{quote(options.get_inventory(config).cluster.name, safe='')}.json"
     )
 
 

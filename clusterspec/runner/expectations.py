@@ -41,7 +41,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
 
 def get_expectations(config: pytest.Config) -> Expectations:
     """Return the inventory's expectations with the command-line options applied."""
-    configured = expectations_of(options.inventory(config).cluster)
+    configured = expectations_of(options.get_inventory(config).cluster)
     return replace(
         configured,
         disabled=configured.disabled | {*(config.getoption("disable_rule", None) or ())},

@@ -89,7 +89,7 @@ def pytest_configure(config: pytest.Config) -> None:
     if bundle := worker_input.get(_CA_BUNDLE_KEY):
         stack = contextlib.ExitStack()
         config.add_cleanup(stack.close)
-        stack.enter_context(authorities.trusting(Path(bundle)))
+        stack.enter_context(authorities.use_ca_file(Path(bundle)))
 
 
 def is_enabled(config: pytest.Config) -> bool:
@@ -357,12 +357,12 @@ def _become_a_worker(session: pytest.Session, read_fd: int, write_fd: int) -> No
     os.set_inheritable(write_fd, False)  # noqa: FBT003
     _PROCESS.gateway = threading.Thread(target=_serve, args=(read_fd, write_fd), daemon=True, name="gateway")
     _PROCESS.gateway.start()
-    worker = interactor(config)
+    worker = get_worker_interactor(config)
     worker.channel = _PROCESS.channels.get()
     worker_input, _arguments, worker_options, _path = worker.channel.receive()
     config.workerinput.update(worker_input)
     worker.workerid = os.environ["PYTEST_XDIST_WORKER"] = worker_input["workerid"]
-    config.stash[options.SETTINGS] = replace(options.settings(config), worker=worker.workerid)
+    config.stash[options.SETTINGS] = replace(options.get_settings(config), worker=worker.workerid)
     if folder := worker_options.get("basetemp"):
         config.option.basetemp = folder
         vars(config._tmp_path_factory).update(_given_basetemp=Path(folder), _basetemp=None)  # noqa: SLF001
@@ -370,7 +370,7 @@ def _become_a_worker(session: pytest.Session, read_fd: int, write_fd: int) -> No
     worker.pytest_collection_finish(session)
 
 
-def interactor(config: pytest.Config) -> Any:
+def get_worker_interactor(config: pytest.Config) -> Any:
     """Xdist's plugin in a worker. Its class cannot be imported, since execnet sends its source."""
     return next(
         plugin for plugin in config.pluginmanager.get_plugins() if type(plugin).__name__ == "WorkerInteractor"

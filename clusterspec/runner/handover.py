@@ -20,7 +20,7 @@ _KEY = pytest.StashKey["Handover"]()
 
 
 @dataclass(frozen=True, eq=False)
-class Handover:
+class SnapshotHandover:
     """A pytest plugin that carries the data that the command has already read.
 
     Attributes:
@@ -44,11 +44,13 @@ class Handover:
         """Remove the scenarios that already have a verdict."""
         evaluated_ids = {scenario.id for scenario in self.decided}
         evaluated_items = {
-            item for item in scenarios.filter_scenarios(items) if str(scenarios.name(item)) in evaluated_ids
+            item
+            for item in scenarios.filter_scenarios(items)
+            if str(scenarios.get_name(item)) in evaluated_ids
         }
         items[:] = [item for item in items if item not in evaluated_items]
 
 
-def get_handover(config: pytest.Config) -> Handover | None:
+def get_handover(config: pytest.Config) -> SnapshotHandover | None:
     """Return the data passed by ``clusterspec check --network``, or None in any other run."""
     return config.stash.get(_KEY, None)

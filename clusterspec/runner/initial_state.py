@@ -10,7 +10,7 @@ from functools import partial
 
 from clusterspec import changes
 from clusterspec.diagnosis.snapshot import try_observe, value_or
-from clusterspec.health.snapshots.live import Secrets
+from clusterspec.health.snapshots.live import SecretDetail
 from clusterspec.probes.cluster import edits, request_timeout
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -34,13 +34,13 @@ def read_images_and_objects(
         f"image {name}": version
         for name, version in _run_probe(workload_images.list_running_images, target).items()
     }
-    last_changes = _run_probe(partial(edits.edits, secrets=secrets), target) if objects else {}
+    last_changes = _run_probe(partial(edits.read_last_edits, secrets=secrets), target) if objects else {}
     return images, dict.fromkeys(
         last_changes, ""
     ) if target.inventory.cluster.provider == "lab" else last_changes
 
 
-def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fingerprint | None:
+def read_fingerprint(target: Target, namespace: str, secrets: SecretDetail) -> changes.Fingerprint | None:
     """Return a summary of the desired state of the cluster's objects, or None if it cannot be read.
 
     ``namespace`` limits the summary to one namespace ("" for all). ``secrets`` sets how much of each Secret is read.
@@ -49,7 +49,7 @@ def fingerprint(target: Target, namespace: str, secrets: Secrets) -> changes.Fin
     def take() -> changes.Fingerprint:
         timeout = request_timeout.unless_overridden(_LIST_SECONDS)
         api = Api(target.kubeconfig, target.vantages["workstation"], timeout=timeout, recorded=False)
-        return changes.take(api, namespace, secrets=secrets)[1]
+        return changes.take_with_snapshot(api, namespace, secrets=secrets)[1]
 
     return value_or(try_observe(take), None)
 

@@ -14,14 +14,14 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import variants
 from clusterspec.reports.model import Pin
 from clusterspec.reports.pins import RUN
-from clusterspec.reports.run_evaluation import profiles
+from clusterspec.reports.run_evaluation import profiles_for_tags
 from clusterspec.runner import layout, options, scenarios
 
 
 def find_subset(config: pytest.Config) -> variants.Subset | None:
     """Return the description of the run's smaller lab, or None for any other target."""
     try:
-        return variants.find_subset(options.inventory(config).cluster.variants)
+        return variants.find_subset(options.get_inventory(config).cluster.variants)
     except UserError as problem:
         raise pytest.UsageError(str(problem)) from None
 
@@ -34,10 +34,10 @@ def derive_pins(config: pytest.Config) -> dict[str, Pin]:
     if (subset := find_subset(config)) is None:
         return {}
     return {
-        str(name): Pin(next(iter(profiles(tags)), ""), "" if suite.own else RUN)
+        str(name): Pin(next(iter(profiles_for_tags(tags)), ""), "" if suite.own else RUN)
         for suite in layout.get_suites(config)
         for name, tags in scenarios.load_tags_by_name(
-            suite.features, lambda: options.inventory(config)
+            suite.features, lambda: options.get_inventory(config)
         ).items()
         if suite.own or any(map(name.matches, subset.scenarios))
     }
@@ -54,7 +54,7 @@ def deselect_unsupported(
     if not (supported := derive_pins(config)):
         return
     unsupported = {
-        item for item in scenarios.filter_scenarios(items) if str(scenarios.name(item)) not in supported
+        item for item in scenarios.filter_scenarios(items) if str(scenarios.get_name(item)) not in supported
     }
     for name, matches in requested.items():
         if unsupported.issuperset(matches):

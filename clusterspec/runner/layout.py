@@ -114,7 +114,7 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
     """
     selectors: list[str] = config.getoption("scenario") or []
     files_per_name = [
-        [file for suite in get_suites(config) for file in suites.features_of(selector, suite)]
+        [file for suite in get_suites(config) for file in suites.find_feature_files(selector, suite)]
         for selector in selectors
     ]
     return (

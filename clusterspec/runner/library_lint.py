@@ -12,14 +12,14 @@ from pytest_bdd.parser import Step
 
 from clusterspec.inventory import Inventory, LeftOut, needs
 from clusterspec.runner import library_steps, options, scenarios, suggestions, verdicts
-from clusterspec.runner.definitions import Definitions
+from clusterspec.runner.definitions import StepDefinitions
 from clusterspec.runner.library_steps import LibraryCall
-from clusterspec.runner.specification import Complaint
+from clusterspec.runner.specification import LintProblem
 from clusterspec.steps.vocabulary import sentences
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import parse_comparison
 from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, Effect, LibraryParser
-from clusterspec.steps.vocabulary.library.http_responses import NOT_REPEATED
+from clusterspec.steps.vocabulary.library.http_responses import CANNOT_REPEAT_MESSAGE
 from clusterspec.steps.vocabulary.library.journey import get_credential_name
 
 _READ_ONLY_TAGS = frozenset({"readonly", "health", "decision", "next-node"})
@@ -28,22 +28,22 @@ _Mistakes = Iterator[tuple[Step, str]]
 
 
 def check_scenarios(
-    items: Iterable[pytest.Item], definitions: Definitions, *, is_own: bool
-) -> list[Complaint]:
+    items: Iterable[pytest.Item], definitions: StepDefinitions, *, is_own: bool
+) -> list[LintProblem]:
     """Report the mistakes in a suite. Only the user's own suite is compared with the inventory."""
-    complaints: dict[Complaint, None] = {}
+    complaints: dict[LintProblem, None] = {}
     for item in items:
         for step, message in _check_scenario(item, definitions, is_own=is_own):
-            complaint = Complaint(
-                f"{scenarios.file_of(item)}:{step.line_number}", f"“{step.name}”: {message}"
+            complaint = LintProblem(
+                f"{scenarios.get_feature_path(item)}:{step.line_number}", f"“{step.name}”: {message}"
             )
             complaints[complaint] = None
             item.stash[verdicts.NOT_RUN] = complaint.sentence  # for --continue-on-collection-errors
     return list(complaints)
 
 
-def _check_scenario(item: pytest.Item, definitions: Definitions, *, is_own: bool) -> _Mistakes:
-    steps, tags = scenarios.render_scenario(item).steps, scenarios.tags(item)
+def _check_scenario(item: pytest.Item, definitions: StepDefinitions, *, is_own: bool) -> _Mistakes:
+    steps, tags = scenarios.render_scenario(item).steps, scenarios.get_tags(item)
     defined = [
         (step, definition) for step in steps for definition in definitions.find_matching(item, step)[:1]
     ]
@@ -57,7 +57,7 @@ def _check_scenario(item: pytest.Item, definitions: Definitions, *, is_own: bool
             deferred = Step(
                 re.sub(f"^{AFTERWARDS}", "", step.name), step.type, 0, step.line_number, step.keyword
             )
-            yield step, f"`afterwards` needs a library step; {suggestions.advice(deferred, library)}"
+            yield step, f"`afterwards` needs a library step; {suggestions.suggest_step(deferred, library)}"
     yield from _check_effects(calls, tags)
     yield from check_arguments(calls)
     # An undefined step, or one written in Python, may be the one that sends a request or saves a value.
@@ -69,7 +69,7 @@ def _check_scenario(item: pytest.Item, definitions: Definitions, *, is_own: bool
         yield from _check_saved_values(calls)
         yield from _check_request_order(calls)
     yield from _check_outcome(steps, calls)
-    if is_own and _has_prerequisites(inventory := options.inventory(item.config), tags):
+    if is_own and _has_prerequisites(inventory := options.get_inventory(item.config), tags):
         yield from _check_inventory_names(calls, inventory)
         for step, definition in defined:
             if definition.is_shared_step and not definition.is_library_step:
@@ -81,7 +81,7 @@ def _check_effects(calls: Sequence[LibraryCall], tags: frozenset[str]) -> _Mista
     for call in calls:
         if call.effect > Effect.READS and (read_only := tags & _READ_ONLY_TAGS):
             yield call.step, f"this step can write, so its scenario cannot be @{min(read_only)}"
-        elif call.effect is Effect.DISRUPTS and tags.isdisjoint(scenarios.CHANGING):
+        elif call.effect is Effect.DISRUPTS and tags.isdisjoint(scenarios.MUTATING_PHASES):
             yield (
                 call.step,
                 "this step interrupts a service; tag its scenario @disruptive instead of @conformance",
@@ -128,7 +128,7 @@ def _check_request_order(calls: Sequence[LibraryCall]) -> _Mistakes:
             if last_request is None:
                 yield call.step, "no earlier step sends a request"
             elif call.arguments.get("within") and last_request.effect > Effect.READS:
-                yield call.step, NOT_REPEATED
+                yield call.step, CANNOT_REPEAT_MESSAGE
 
 
 def _check_outcome(steps: Sequence[Step], calls: Sequence[LibraryCall]) -> _Mistakes:
@@ -144,7 +144,7 @@ def _check_outcome(steps: Sequence[Step], calls: Sequence[LibraryCall]) -> _Mist
 
 def _has_prerequisites(inventory: Inventory, tags: Iterable[str]) -> bool:
     try:
-        required = [tag.removeprefix(needs.TAG) for tag in tags if tag.startswith(needs.TAG)]
+        required = [tag.removeprefix(needs.TAG_PREFIX) for tag in tags if tag.startswith(needs.TAG_PREFIX)]
         return not needs.explain_first_unmet(inventory, required)
     except needs.UnknownNeed:  # The lint of the tags reports this.
         return False
@@ -177,7 +177,7 @@ def _check_key(key: str, inventory: Inventory) -> Iterator[str]:
     except LeftOut:
         return
     except needs.UnknownNeed as error:
-        yield f"the inventory has no key {key}; {str(error).partition('; ')[2].replace(f'@{needs.TAG}', '')}"
+        yield f"the inventory has no key {key}; {str(error).partition('; ')[2].replace(f'@{needs.TAG_PREFIX}', '')}"
     except LookupError as error:
         yield str(error)
 

@@ -13,7 +13,7 @@ from pytest_bdd.parser import Step
 
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.runner import scenarios
 from clusterspec.steps.vocabulary.library.declaration import (
@@ -76,7 +76,7 @@ def get_effect(item: pytest.Item) -> Effect:
 def list_subjects(item: pytest.Item, inventory: Inventory) -> frozenset[Ref]:
     """Return the hosts (of the kind "Host") and the objects that a scenario's library steps name."""
     calls = list(find_calls(scenarios.render_scenario(item).steps))
-    values = flatten_inventory(as_written(inventory)) if calls else {}
+    values = flatten_inventory(to_plain_inventory(inventory)) if calls else {}
     subjects: set[Ref] = set()
     for call in calls:
         arguments = {

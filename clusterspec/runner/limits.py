@@ -13,7 +13,7 @@ from pathlib import Path
 from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.target import Target
 
-TESTED = Path(__file__).with_name("tested.toml")
+TESTED_VERSIONS_FILE = Path(__file__).with_name("tested.toml")
 _LAB_CAVEAT = (
     "All machines of the lab share this machine's kernel, clock and disk; Talos and real machines are not "
     "tested."
@@ -26,7 +26,7 @@ _EXTERNAL_CLIENT_NAME = "internet"
 def describe_provider_limits(provider: str, root: Path | None = None) -> tuple[str, ...]:
     """Return the caveats for a provider type, such as "lab" or "existing". ``root`` is ignored."""
     del root
-    tested = tomllib.loads(TESTED.read_text(encoding="utf-8"))
+    tested = tomllib.loads(TESTED_VERSIONS_FILE.read_text(encoding="utf-8"))
     products_by_sentence = {
         "The scenarios were validated by fault injection in the lab with {}. Other versions may behave "
         "differently.": _list_lab_products(),

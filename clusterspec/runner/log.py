@@ -22,22 +22,22 @@ from clusterspec import text
 from clusterspec.diagnosis import facts
 from clusterspec.findings.blame import get_attached_finding
 from clusterspec.findings.finding import Finding, Found
-from clusterspec.health.settings.acceptance import ACCEPTED, Sorted
+from clusterspec.health.settings.acceptance import ACCEPTED_LABEL, Sorted
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
-from clusterspec.reports.causes import cause_of
+from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.model import Attachment, NotJudged, Observation, Scenario, Step, Verdict, Violation
 from clusterspec.runner import assertion_values, overload, scenarios, verdicts
 from clusterspec.runner.verdicts import Outcome
 from clusterspec.suites import FEATURES
 
-Keep = Callable[[str, str, str | bytes, str], Attachment]
+StoreAttachment = Callable[[str, str, str | bytes, str], Attachment]
 """A function that stores an attachment, given the scenario id, name, content and media type."""
 _VERDICT_LABELS = {verdict: f"{verdict.value:>11}" for verdict in Verdict}
 _MAX_OBSERVED_LENGTH = 300
 
 
-class Log:
+class ScenarioLog:
     """The record of one scenario while it runs. Its steps are *not run* until they are reached.
 
     Attributes:
@@ -46,7 +46,7 @@ class Log:
 
     """
 
-    def __init__(self, scenario: Scenario, keep: Keep) -> None:
+    def __init__(self, scenario: Scenario, keep: StoreAttachment) -> None:
         self.scenario = scenario
         self.rights = set[str]()
         self.failing: object = None
@@ -68,7 +68,7 @@ class Log:
         within: float = 0.0,
     ) -> None:
         """Add an observation to the current step, as text and as data. `Observation` describes the fields."""
-        self._add(observation=Observation(what, value, vantage, now(), fact, waited, within))
+        self._add(observation=Observation(what, value, vantage, current_timestamp(), fact, waited, within))
 
     def attach(self, name: str, content: str | bytes, media_type: str = "text/plain") -> None:
         """Attach multi-line or binary evidence to the current step."""
@@ -90,12 +90,12 @@ class Log:
         scenario = self.scenario
         known = {(cause.object, cause.reason) for cause in (*scenario.warnings, *scenario.accepted)}
         warnings = [
-            cause_of(finding)
+            finding_to_cause(finding)
             for finding in findings.warnings
             if (finding.object, finding.reason) not in known
         ]
         accepted = [
-            cause_of(finding, justification)
+            finding_to_cause(finding, justification)
             for finding, justification in findings.accepted
             if (finding.object, finding.reason) not in known
         ]
@@ -108,7 +108,7 @@ class Log:
         for cause in accepted:
             # Store plain text, because a structured finding would be reported as a root cause.
             line = f"{cause.object}: {cause.reason} ({cause.accepted})"
-            self.observe(ACCEPTED, line, fact=line)
+            self.observe(ACCEPTED_LABEL, line, fact=line)
 
     def leave_out(self, *gaps: NotJudged) -> None:
         """Record the parts that the scenario could not check."""
@@ -152,7 +152,7 @@ class Log:
         message = verdicts.describe_error(error)
         if finding := overload.get_finding(error):
             self._update_step(verdict=Verdict.UNKNOWN, error=message)
-            self.scenario = replace(self.scenario, diagnosis=(cause_of(finding),))
+            self.scenario = replace(self.scenario, diagnosis=(finding_to_cause(finding),))
             return
         if isinstance(error, NeverHappened | NeverObserved):
             last = error.history[-1].value if error.history else "nothing"
@@ -166,10 +166,10 @@ class Log:
         elif isinstance(error, Found):
             details = {"observed": _format_truncated(error.findings), "fact": facts.encode(error.findings)}
         elif isinstance(error, AssertionError):
-            details, message = self._describe_assertion(verdicts.message_of(error), compared)
+            details, message = self._describe_assertion(verdicts.get_assertion_message(error), compared)
         self._update_step(verdict=verdicts.classify_error(error), error=message, **details)
         if finding := get_attached_finding(error):
-            cause = cause_of(replace(finding, message=_summarize_step(self.current)))
+            cause = finding_to_cause(replace(finding, message=_summarize_step(self.current)))
             self._update_step(blamed=replace(cause, blamed=True))
         if not isinstance(error, AssertionError) and verdicts.classify_error(error) is Verdict.UNKNOWN:
             # Only an error of the suite's own code needs its traceback.
@@ -243,10 +243,10 @@ class Log:
 
 INCIDENT = "incident"
 """The tag ``@incident:SLUG`` names a known issue that may fail the scenario, besides those of injected faults."""
-LOG = pytest.StashKey[Log]()
+LOG = pytest.StashKey[ScenarioLog]()
 
 
-def log_of(item: pytest.Item) -> Log:
+def get_scenario_log(item: pytest.Item) -> ScenarioLog:
     """The record of this scenario. Raises KeyError for any other test."""
     return item.stash[LOG]
 
@@ -254,13 +254,15 @@ def log_of(item: pytest.Item) -> Log:
 def make_initial_record(item: pytest.Item) -> Scenario:
     """The record of a scenario before it runs: the contents of its feature file."""
     scenario = scenarios.render_scenario(item)
-    file = scenarios.file_of(item)
-    tags = tuple(sorted(tag for tag in scenarios.tags(item) if not tag.startswith(scenarios.ID)))
+    file = scenarios.get_feature_path(item)
+    tags = tuple(
+        sorted(tag for tag in scenarios.get_tags(item) if not tag.startswith(scenarios.ID_TAG_PREFIX))
+    )
     return Scenario(
-        id=str(scenarios.name(item)),
+        id=str(scenarios.get_name(item)),
         node=item.nodeid,
         feature=scenario.feature.name,
-        name=scenarios.title(item),
+        name=scenarios.get_title(item),
         verdict=Verdict.NOT_RUN,
         chapter=Path(file).stem if Path(file).parent.name == FEATURES else Path(file).parent.name,
         feature_file=file,
@@ -302,6 +304,6 @@ def _make_step_record(step: BddStep) -> Step:
     )
 
 
-def now() -> str:
+def current_timestamp() -> str:
     """Return the current time in the timestamp format of run records."""
-    return text.timestamp(datetime.now(UTC))
+    return text.format_timestamp(datetime.now(UTC))

@@ -96,7 +96,7 @@ SETTINGS = pytest.StashKey[Settings]()
 INVENTORY = pytest.StashKey[Inventory]()
 
 
-def path(text: str) -> Path:
+def parse_path(text: str) -> Path:
     """The path of an option. The shell does not expand ``~`` in ``--option=~/file``."""
     return Path(os.path.expanduser(text))  # noqa: PTH111 - Path.expanduser fails for an unknown user
 
@@ -110,18 +110,21 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("clusterspec", "the cluster under test")
     group.addoption(
         "--inventory",
-        type=path,
+        type=parse_path,
         metavar="PATH",
         help="the inventory file (default: inventory.toml of your suite, or the lab's)",
     )
     group.addoption(
         "--suite",
-        type=path,
+        type=parse_path,
         metavar="PATH",
         help="the folder with your own scenarios (default: next to the inventory)",
     )
     group.addoption(
-        "--kubeconfig", type=path, metavar="PATH", help="the kubeconfig file (default: from the inventory)"
+        "--kubeconfig",
+        type=parse_path,
+        metavar="PATH",
+        help="the kubeconfig file (default: from the inventory)",
     )
     group.addoption("--context", metavar="NAME", help="the kubeconfig context (default: from the inventory)")
     group.addoption(
@@ -168,23 +171,23 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         help="name of the lab, to run several labs from one checkout (or set CLUSTERSPEC_LAB_NAME)",
     )
     group.addoption(
-        "--run-dir", type=path, metavar="PATH", help="the folder for saved runs (default: reports/out)"
+        "--run-dir", type=parse_path, metavar="PATH", help="the folder for saved runs (default: reports/out)"
     )
     group.addoption(
         "--repository",
-        type=path,
+        type=parse_path,
         metavar="PATH",
         help="the Git checkout for repository checks (-m decision)",
     )
     group.addoption(
         "--waivers",
-        type=path,
+        type=parse_path,
         metavar="PATH",
         help="the file of known violations (default: clusterspec-waivers.toml in the repository)",
     )
     group.addoption(
         "--sarif",
-        type=path,
+        type=parse_path,
         metavar="PATH",
         help="write the findings of repository checks as SARIF 2.1.0",
     )
@@ -214,7 +217,7 @@ def pytest_configure(config: pytest.Config) -> None:
         die_with_the_parent()
     inventory_file = _choose_inventory(config)
     keeps_report = bool(config.getoption("report"))
-    out = config.getoption("run_dir") or paths.runs(config.rootpath)
+    out = config.getoption("run_dir") or paths.default_runs_dir(config.rootpath)
     if not keeps_report:
         out = Path(worker_input.get("clusterspec_out") or tempfile.mkdtemp(prefix="clusterspec-run-"))
     config.stash[SETTINGS] = Settings(
@@ -242,7 +245,7 @@ def _choose_inventory(config: pytest.Config) -> Path:
             raise pytest.UsageError(
                 f"--variant applies only to the lab, but {file} describes another cluster"
             )
-        return composition.inventory(variants, file)
+        return composition.compose_inventory(variants, file)
     except (UserError, InventoryErrors) as error:
         raise pytest.UsageError(str(error)) from None
 
@@ -250,7 +253,7 @@ def _choose_inventory(config: pytest.Config) -> Path:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Send the run's id and folder to each worker."""
-    run_settings = settings(node.config)
+    run_settings = get_settings(node.config)
     node.workerinput["clusterspec_run"] = run_settings.run_id
     node.workerinput["clusterspec_out"] = str(run_settings.out)
 
@@ -260,9 +263,9 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     """Read the inventory before a worker starts, if the specification is to run."""
     config = session.config
     if is_specification_run(config):
-        inventory(config)
-        if settings(config).keeps_report and not config.option.collectonly:
-            gitignore.create_ignored_folder(settings(config).out)
+        get_inventory(config)
+        if get_settings(config).keeps_report and not config.option.collectonly:
+            gitignore.create_ignored_folder(get_settings(config).out)
         # --lf would collect only files with failures; it still deselects what passed.
         if config.pluginmanager.hasplugin(_LAST_FAILED_PLUGIN):
             config.pluginmanager.unregister(name=_LAST_FAILED_PLUGIN)
@@ -274,7 +277,7 @@ def _reject_unsafe_options(config: pytest.Config) -> None:
         raise pytest.UsageError(
             "--assert=plain removes the observed values from failure messages: omit this option"
         )
-    required_plugins = [alias for name in plugin.MACHINERY for alias in (name, former.stored(name))]
+    required_plugins = [alias for name in plugin.CORE_PLUGINS for alias in (name, former.stored(name))]
     if blocked := [name for name in required_plugins if config.pluginmanager.is_blocked(name)]:
         raise pytest.UsageError(
             f"clusterspec requires the plugin {', '.join(blocked)}: leave out -p no:{blocked[0]}"
@@ -313,14 +316,14 @@ def add_tools_to_path() -> None:
     lab_tools.offer()
 
 
-def settings(config: pytest.Config) -> Settings:
+def get_settings(config: pytest.Config) -> Settings:
     """The options of this run."""
     if SETTINGS not in config.stash:
         raise pytest.UsageError(f"clusterspec requires the plugin {__name__}: leave out -p no:{__name__}")
     return config.stash[SETTINGS]
 
 
-def inventory(config: pytest.Config) -> Inventory:
+def get_inventory(config: pytest.Config) -> Inventory:
     """The inventory, with the provider of the command line.
 
     Raises:
@@ -328,7 +331,7 @@ def inventory(config: pytest.Config) -> Inventory:
 
     """
     if INVENTORY not in config.stash:
-        run_settings = settings(config)
+        run_settings = get_settings(config)
         try:
             loaded = (
                 load(run_settings.inventory)
@@ -358,7 +361,7 @@ def _trust_inventory_ca(config: pytest.Config, loaded: Inventory) -> None:
 
 def may_write(config: pytest.Config) -> bool:
     """Return whether the run may change the cluster: the user must have chosen which cluster it is."""
-    return inventory(config).names_cluster and not config.getoption("implicit_context", default=False)
+    return get_inventory(config).names_cluster and not config.getoption("implicit_context", default=False)
 
 
 def _apply_kubeconfig_options(config: pytest.Config, loaded: Inventory) -> Inventory:
@@ -372,7 +375,7 @@ def _apply_kubeconfig_options(config: pytest.Config, loaded: Inventory) -> Inven
         )
     try:
         overridden = credentials.apply_kubeconfig_overrides(loaded, file, context)
-        credentials.access(overridden)
+        credentials.load_kube_context(overridden)
     except UserError as problem:
         raise pytest.UsageError(str(problem)) from None
     return overridden
@@ -433,7 +436,7 @@ def get_user_arguments(config: pytest.Config) -> list[str]:
     return words[len(start) :] if words[: len(start)] == start else words
 
 
-def command(config: pytest.Config) -> str:
+def format_command_line(config: pytest.Config) -> str:
     """The command line of the run."""
     is_clusterspec = Path(sys.argv[0]).name == "clusterspec" or Path(sys.argv[0]).parts[-2:] == (
         "clusterspec",
@@ -447,4 +450,4 @@ def command(config: pytest.Config) -> str:
 @pytest.fixture(scope="session")
 def nonce(pytestconfig: pytest.Config) -> str:
     """Six hexadecimal digits that are unique to this run: the end of its id."""
-    return settings(pytestconfig).run_id.rpartition("-")[2]
+    return get_settings(pytestconfig).run_id.rpartition("-")[2]

@@ -14,11 +14,11 @@ from typing import Any
 import pytest
 
 from clusterspec.runner.assertion_values import format_observation
-from clusterspec.runner.redactor import redactor
+from clusterspec.runner.redactor import get_redactor
 from clusterspec.runner.shared import SharedRunState
 
 TOPIC = "progress"
-SILENT = -2
+SILENT_VERBOSITY = -2
 """The verbosity without any progress: -q still has it, -qq does not."""
 _STDERR = 2
 _MAX_LINE_LENGTH = 200
@@ -47,7 +47,7 @@ def print_progress(config: pytest.Config, line: str) -> None:
     _send(config, Message(line))
 
 
-def note(config: pytest.Config, line: str) -> None:
+def log_detail(config: pytest.Config, line: str) -> None:
     """Add a line to the details of the run, which ``-v`` prints."""
     _send(config, Message(line, is_detail=True))
 
@@ -67,7 +67,7 @@ def report_wait(
 
     """
     # Redact before truncating, because a partial secret may not be recognised.
-    redact = redactor(config).text
+    redact = get_redactor(config).text
     expected, observed_text = redact(expected), " ".join(redact(format_observation(observed)).split())
     awaited = (
         f"{_truncate(expected)} (at most {within:.0f} s); now: {_truncate(observed_text, _MAX_LINE_LENGTH)}"
@@ -85,7 +85,7 @@ def send_to_the_controller(config: pytest.Config, shared_state: SharedRunState) 
     """Make this worker write its progress messages to the shared folder, where the controller reads them."""
 
     def write_message(message: Message) -> None:
-        redact = redactor(config).text
+        redact = get_redactor(config).text
         with contextlib.suppress(OSError):  # progress is optional
             shared_state.add_record(
                 TOPIC, asdict(replace(message, line=redact(message.line), what=redact(message.what)))
@@ -98,7 +98,7 @@ def _send(config: pytest.Config, message: Message) -> None:
     verbosity = getattr(config.option, "verbose", 0)
     if SINK in config.stash:
         config.stash[SINK](message)
-    elif verbosity > (0 if message.is_detail else SILENT):
+    elif verbosity > (0 if message.is_detail else SILENT_VERBOSITY):
         _print(config, message.line)
 
 
@@ -110,7 +110,7 @@ def _print(config: pytest.Config, line: str) -> None:
         if hasattr(config, "workerinput"):
             # pytest-xdist discards a worker's standard output, but not its standard error.
             with contextlib.suppress(OSError):
-                line = redactor(config).text(line)
+                line = get_redactor(config).text(line)
                 os.write(_STDERR, f"\n{line}\n".encode("utf-8", "backslashreplace"))
         elif reporter is not None:
             # Even if the pipe is closed, as with `| head`, the run must revert its faults and clean up.

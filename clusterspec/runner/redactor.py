@@ -10,7 +10,7 @@ from clusterspec.redaction.redactor import Redactor
 REDACTOR = pytest.StashKey[Redactor]()
 
 
-def redactor(config: pytest.Config) -> Redactor:
+def get_redactor(config: pytest.Config) -> Redactor:
     """Return this process's secret redactor. All written or printed text must pass through it."""
     if REDACTOR not in config.stash:
         cookies = [name for application in APPLICATIONS.values() for name in application.cookies]

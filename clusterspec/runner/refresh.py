@@ -13,11 +13,11 @@ import pytest
 from clusterspec.runner import options
 from clusterspec.runner.progress import print_progress
 from clusterspec.runner.shared import SelectedScenario
-from clusterspec.text import duration, pluralize
+from clusterspec.text import format_duration, pluralize
 
 FIXTURE = "within_refresh"
 """The fixture that provides the timeout for a zone refresh. Using it marks a scenario as waiting for a refresh."""
-WAITS = pytest.StashKey[bool]()
+WAITS_FOR_REFRESH = pytest.StashKey[bool]()
 """Whether a scenario waits; set at collection."""
 
 
@@ -33,17 +33,17 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """With ``--without-refresh``, deselect the scenarios that wait for a zone refresh."""
     if config.getoption("without_refresh"):
-        waiting = [item for item in items if item.stash.get(WAITS, False)]
+        waiting = [item for item in items if item.stash.get(WAITS_FOR_REFRESH, False)]
         items[:] = [item for item in items if item not in waiting]
         config.hook.pytest_deselected(items=waiting)
 
 
-def announce(config: pytest.Config, selected: Sequence[SelectedScenario]) -> None:
+def announce_refresh_waits(config: pytest.Config, selected: Sequence[SelectedScenario]) -> None:
     """Print how many scenarios wait, and how long, before the first one starts."""
-    dns, waiting = options.inventory(config).dns, sum(entry.refresh for entry in selected)
+    dns, waiting = options.get_inventory(config).dns, sum(entry.refresh for entry in selected)
     if dns is not None and waiting:
         number, pronoun = pluralize(waiting, "scenario"), "it" if waiting == 1 else "them"
-        wait = f"{duration(dns.refresh)} or more for a refresh of the zone"
+        wait = f"{format_duration(dns.refresh)} or more for a refresh of the zone"
         print_progress(
             config, f"{number} may wait {wait}; `clusterspec run --without-refresh` omits {pronoun}"
         )

@@ -25,7 +25,7 @@ from clusterspec.runner import layout, options, scenarios
 
 def build_record(config: pytest.Config) -> Roadmap | None:
     """The roadmap for the record of a run; None if the inventory names none."""
-    inventory = options.inventory(config)
+    inventory = options.get_inventory(config)
     if inventory.cluster.roadmap is None:
         return None
     resolved_roadmap = resolve_selectors(
@@ -95,7 +95,7 @@ def find_unknown_selectors(config: pytest.Config) -> Iterator[tuple[RoadmapLine,
     The shipped roadmap is exempt: a line that names an example row missing from this inventory is reported as not
     covered.
     """
-    if options.inventory(config).cluster.roadmap in {None, roadmap.SHIPPED}:
+    if options.get_inventory(config).cluster.roadmap in {None, roadmap.BUILTIN_ROADMAP}:
         return
     tags_by_scenario = _load_scenario_tags(config)
     declared = _read_roadmap(config)
@@ -113,7 +113,7 @@ def find_unknown_selectors(config: pytest.Config) -> Iterator[tuple[RoadmapLine,
 
 def _read_roadmap(config: pytest.Config) -> Roadmap:
     try:
-        return roadmap.read(options.inventory(config).cluster.roadmap or roadmap.SHIPPED)
+        return roadmap.read(options.get_inventory(config).cluster.roadmap or roadmap.BUILTIN_ROADMAP)
     except roadmap.Invalid as error:
         raise pytest.UsageError(str(error)) from None
 
@@ -121,7 +121,7 @@ def _read_roadmap(config: pytest.Config) -> Roadmap:
 def _load_scenario_tags(config: pytest.Config) -> dict[Name, frozenset[str]]:
     tags_by_name: dict[Name, frozenset[str]] = {}
     for suite in layout.get_suites(config):
-        tags_by_name |= scenarios.load_tags_by_name(suite.features, lambda: options.inventory(config))
+        tags_by_name |= scenarios.load_tags_by_name(suite.features, lambda: options.get_inventory(config))
     return tags_by_name
 
 
@@ -133,4 +133,4 @@ def _match_ids(selector: str, tags_by_scenario: Mapping[Name, frozenset[str]]) -
     candidates = (
         name for name in tags_by_scenario if name.id in prefixes or name.feature.startswith(prefixes)
     )
-    return [str(name) for name in candidates if suites.selects(selector, name)]
+    return [str(name) for name in candidates if suites.matches_selector(selector, name)]

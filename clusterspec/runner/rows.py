@@ -20,13 +20,13 @@ from clusterspec.inventory import Inventory
 from clusterspec.inventory.model import Node
 from clusterspec.inventory.ordinals import ordinal
 
-EACH = "each:"
+EACH_TAG_PREFIX = "each:"
 """Tag prefix of an Examples table whose rows come from the inventory."""
 Values = Mapping[str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class RowSource:
     """A source of generated rows.
 
     Attributes:
@@ -39,11 +39,11 @@ class Kind:
     values: Callable[[Inventory], list[Values]]
 
 
-def _make_application_kind(predicate: Callable[[Application], bool]) -> Kind:
+def _make_application_kind(predicate: Callable[[Application], bool]) -> RowSource:
     row_values: list[Values] = [
         {"party": application.name} for application in APPLICATIONS.values() if predicate(application)
     ]
-    return Kind(frozenset({"party"}), lambda _inventory: row_values)
+    return RowSource(frozenset({"party"}), lambda _inventory: row_values)
 
 
 def _list_pool_rows(inventory: Inventory) -> list[Values]:
@@ -60,20 +60,20 @@ def _list_ordinal_rows(nodes: Sequence[Node]) -> list[Values]:
     return [{"nth": ordinal(index)} for index in range(len(nodes) or 1)]
 
 
-KINDS: Mapping[str, Kind] = {
+ROW_SOURCES: Mapping[str, RowSource] = {
     "relying-party": _make_application_kind(lambda _application: True),
     "audience-checking-party": _make_application_kind(lambda application: application.checks_audience),
-    "pool": Kind(frozenset({"pool", "when"}), _list_pool_rows),
-    "control-plane-node": Kind(
+    "pool": RowSource(frozenset({"pool", "when"}), _list_pool_rows),
+    "control-plane-node": RowSource(
         frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.controlplanes)
     ),
-    "worker": Kind(frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.workers)),
+    "worker": RowSource(frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.workers)),
     # All workers but the first, and the second control plane node. Both fall back to the first node.
-    "other-worker": Kind(
+    "other-worker": RowSource(
         frozenset({"nth"}),
         lambda inventory: _list_ordinal_rows(inventory.workers)[1:] or _list_ordinal_rows(inventory.workers),
     ),
-    "another-control-plane-node": Kind(
+    "another-control-plane-node": RowSource(
         frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.controlplanes[:2])[-1:]
     ),
 }
@@ -82,14 +82,14 @@ KINDS: Mapping[str, Kind] = {
 def kind_of(tags: Iterable[str]) -> str | None:
     """Return the kind that a table's tags name, known or not; None for an ordinary table."""
     bare = (tag.removeprefix("@") for tag in tags)
-    return next((tag.removeprefix(EACH) for tag in bare if tag.startswith(EACH)), None)
+    return next((tag.removeprefix(EACH_TAG_PREFIX) for tag in bare if tag.startswith(EACH_TAG_PREFIX)), None)
 
 
 def expand(
     tags: Iterable[str], rows: Sequence[Sequence[str]], inventory: Callable[[], Inventory]
 ) -> list[tuple[str, ...]]:
     """Expand an ``@each:`` table. Rows of other tables, or of an unknown kind, are returned unchanged."""
-    kind = KINDS.get(kind_of(tags) or "")
+    kind = ROW_SOURCES.get(kind_of(tags) or "")
     if kind is None:
         return [tuple(row) for row in rows]
     return [
@@ -104,14 +104,17 @@ def validate_table(tags: Iterable[str], rows: Sequence[Sequence[str]]) -> str:
     kind = kind_of(tags)
     if kind is None:
         return ""
-    if kind not in KINDS:
-        return f"@{EACH}{kind} is not known; there are {', '.join(f'@{EACH}{name}' for name in KINDS)}"
-    known = KINDS[kind].names
+    if kind not in ROW_SOURCES:
+        return (
+            f"@{EACH_TAG_PREFIX}{kind} is not known; there are "
+            f"{', '.join(f'@{EACH_TAG_PREFIX}{name}' for name in ROW_SOURCES)}"
+        )
+    known = ROW_SOURCES[kind].names
     if any(not {name for cell in row for name in PARAM_RE.findall(cell)} & known for row in rows):
-        return f"a row of @{EACH}{kind} has none of {', '.join(f'<{name}>' for name in sorted(known))}"
+        return f"a row of @{EACH_TAG_PREFIX}{kind} has none of {', '.join(f'<{name}>' for name in sorted(known))}"
     unknown_names = sorted({name for row in rows for cell in row for name in PARAM_RE.findall(cell)} - known)
     return (
-        f"@{EACH}{kind} does not have {', '.join(f'<{name}>' for name in unknown_names)}"
+        f"@{EACH_TAG_PREFIX}{kind} does not have {', '.join(f'<{name}>' for name in unknown_names)}"
         if unknown_names
         else ""
     )

@@ -18,9 +18,9 @@ from functools import cache
 from pathlib import PurePosixPath
 
 from clusterspec import rbac
-from clusterspec.changes.dependencies import CONTROLLING
+from clusterspec.changes.dependencies import CONTROLLER_KINDS
 from clusterspec.changes.model import Fingerprint
-from clusterspec.changes.paths import Start
+from clusterspec.changes.paths import PathStart
 from clusterspec.diagnosis import causes
 from clusterspec.diagnosis.known_issue import fill_template
 from clusterspec.faults import catalogue, fault
@@ -64,7 +64,7 @@ class ScenarioDependencies:
         objects = {ref: state for version in self._fingerprints for ref, state in version.objects.items()}
         self._objects = {str(ref): ref for ref in objects}
         self._hosts = {host for state in objects.values() for host in state.hosts}
-        self._workloads = [ref for ref in objects if ref.kind in CONTROLLING]
+        self._workloads = [ref for ref in objects if ref.kind in CONTROLLER_KINDS]
         self._static_pods = [
             ref for ref, state in objects.items() if state.owner and state.owner.kind == "Node"
         ]
@@ -78,22 +78,22 @@ class ScenarioDependencies:
             self._by_namespaced_name.setdefault((ref.namespace, ref.name), []).append(ref)
         self._services = {key.split(".")[1] for key in settings if key.startswith("services.")}
 
-    def starts(self, scenario: Scenario) -> list[Start]:
+    def starts(self, scenario: Scenario) -> list[PathStart]:
         """Return a scenario's starting objects. Health scenarios have none: their findings name the objects."""
         if _HEALTH_TAG in scenario.tags:
             return []
         start_points = (
-            *(Start(read_contact(name), _NAMED, is_subject=True) for name in scenario.subjects),
+            *(PathStart(read_contact(name), _NAMED, is_subject=True) for name in scenario.subjects),
             *self._find_in_steps(scenario),
-            *(Start(read_contact(name), _NEEDED) for name in scenario.contacted if is_journey(scenario)),
-            *(Start(ref, _NAMED, is_subject=True) for ref in self._find_in_titles(scenario)),
-            *(Start(ref, _NEEDED, is_subject=True) for ref in self._find_by_needs(scenario)),
+            *(PathStart(read_contact(name), _NEEDED) for name in scenario.contacted if is_journey(scenario)),
+            *(PathStart(ref, _NAMED, is_subject=True) for ref in self._find_in_titles(scenario)),
+            *(PathStart(ref, _NEEDED, is_subject=True) for ref in self._find_by_needs(scenario)),
             *(
-                Start(ref, _REQUESTED)
+                PathStart(ref, _REQUESTED)
                 for ref in (*self._find_by_similar_name(scenario), *self._find_controllers(scenario))
             ),
-            *(Start(ref, _FAULT_TARGET) for ref in self._find_fault_targets(scenario)),
-            *(Start(ref, _INFRASTRUCTURE) for ref in self._find_infrastructure(scenario)),
+            *(PathStart(ref, _FAULT_TARGET) for ref in self._find_fault_targets(scenario)),
+            *(PathStart(ref, _INFRASTRUCTURE) for ref in self._find_infrastructure(scenario)),
         )
         return list(dict.fromkeys(start_points))
 
@@ -130,7 +130,7 @@ class ScenarioDependencies:
             refs.update(self._find_table_objects("identity"))
         return refs
 
-    def _find_in_steps(self, scenario: Scenario) -> Iterator[Start]:
+    def _find_in_steps(self, scenario: Scenario) -> Iterator[PathStart]:
         texts = [scenario.name]
         for step in scenario.steps:
             texts += (step.text, step.docstring, *(cell for row in step.table for cell in row))
@@ -139,9 +139,9 @@ class ScenarioDependencies:
         # A DNS failure does not depend on the backend behind the hostname, so `alone` stops tracing at its routes.
         is_dns_failure = failure is not None and failure.asked == "name"
         for ref in self._find_mentioned(" ".join(texts)):
-            yield Start(ref, _NAMED, alone=is_dns_failure, is_subject=True)
+            yield PathStart(ref, _NAMED, alone=is_dns_failure, is_subject=True)
         for ref in self._find_mentioned(failure.words if failure else "")[:_MAX_MENTIONED]:
-            yield Start(ref, _NAMED, alone=is_dns_failure)
+            yield PathStart(ref, _NAMED, alone=is_dns_failure)
 
     def _find_mentioned(self, text: str) -> list[Ref]:
         hosts = [Ref("Host", "", host) for host in _HOST.findall(text) if host in self._hosts]
@@ -191,7 +191,9 @@ class ScenarioDependencies:
 
     def _find_by_needs(self, scenario: Scenario) -> Iterator[Ref]:
         """Yield the objects behind the inventory keys that the scenario's ``@needs:`` tags name."""
-        for need in (tag.removeprefix(needs.TAG) for tag in scenario.tags if tag.startswith(needs.TAG)):
+        for need in (
+            tag.removeprefix(needs.TAG_PREFIX) for tag in scenario.tags if tag.startswith(needs.TAG_PREFIX)
+        ):
             path, _, argument = need.partition("=")
             table, _, key = path.partition(".")
             if table not in _OBSERVER_TABLES:
@@ -251,7 +253,7 @@ class ScenarioDependencies:
             yield from self._fingerprints[0].controllers.get(group, ())
 
     def _find_fault_targets(self, scenario: Scenario) -> Iterator[Ref]:
-        name = causes.name_of(scenario)
+        name = causes.get_scenario_name(scenario)
         patterns = {
             fill_template(pattern, self._settings)
             for outage, pattern in _list_fault_patterns()
@@ -275,7 +277,7 @@ def is_journey(scenario: Scenario) -> bool:
 
 def is_restore_test(scenario: Scenario) -> bool:
     """Whether a scenario restores a backup."""
-    return any(tag.startswith(f"{needs.TAG}drills") for tag in scenario.tags)
+    return any(tag.startswith(f"{needs.TAG_PREFIX}drills") for tag in scenario.tags)
 
 
 def _tests_only_provider(scenario: Scenario) -> bool:

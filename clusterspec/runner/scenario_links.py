@@ -20,7 +20,7 @@ _MAX_RUNS_SEARCHED = 30
 def make_linked_record(item: pytest.Item) -> Scenario:
     """Return a scenario's initial record, with its origin and the subjects of its library steps."""
     feature_file = Path(scenarios.render_scenario(item).feature.filename).resolve()
-    subjects = library_steps.list_subjects(item, options.inventory(item.config))
+    subjects = library_steps.list_subjects(item, options.get_inventory(item.config))
     return replace(
         log.make_initial_record(item),
         subjects=tuple(sorted(map(str, subjects))),
@@ -34,7 +34,7 @@ def recall_contacts(run_dir: Path, cluster: str, scenario_ids: Collection[str]) 
     This finds the hosts that no step names: those of Python steps, and the identity provider behind a login.
     """
     contacts: dict[str, tuple[str, ...]] = {}
-    for folder in store.folders(run_dir)[:_MAX_RUNS_SEARCHED]:
+    for folder in store.list_run_folders(run_dir)[:_MAX_RUNS_SEARCHED]:
         if len(contacts) == len(scenario_ids):
             break
         with suppress(store.UnreadableRun):

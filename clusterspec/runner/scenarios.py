@@ -20,18 +20,18 @@ from pytest_bdd.utils import registry_get_safe
 
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.inventory import Inventory, needs
-from clusterspec.reports.run_evaluation import BUILT, PLANNED, profiles
+from clusterspec.reports.run_evaluation import BUILT_TAG, PLANNED, profiles_for_tags
 from clusterspec.runner import feature_files, layout, rows
 from clusterspec.suites import list_files
 
 PHASES = ("decision", "bootstrap", "conformance", "disruptive")
 """The phases of a run, in order: each scenario belongs to exactly one."""
-ID = "id:"
+ID_TAG_PREFIX = "id:"
 """Prefix of the tag with a scenario's permanent id."""
-CHANGING = frozenset({"bootstrap", "disruptive"})
+MUTATING_PHASES = frozenset({"bootstrap", "disruptive"})
 """Phases whose scenarios change the target itself, not only objects of their own."""
 TOUCHES, BROWSER = "touches", "browser"
-FOOTPRINTS = frozenset(
+LOCKABLE_RESOURCES = frozenset(
     {"checkout", "etcd", "ingress", "powerdns", "registry", "services-pool", "tailnet", "vault"}
 )
 """The resources that a disruptive scenario can reserve for exclusive use with a ``@touches:`` tag."""
@@ -42,7 +42,7 @@ BUILT_HERE = pytest.StashKey[bool]()
 """Whether ``cluster.built`` but not ``cluster.planned`` names a scenario, which adds the tag ``built``."""
 
 
-def prepare(file: Path, inventory: Callable[[], Inventory]) -> None:
+def prepare_feature(file: Path, inventory: Callable[[], Inventory]) -> None:
     """Parse a feature before a module binds it, with the rows that the inventory generates.
 
     An outline without a row for this inventory is left out. pytest-bdd reports a file that is not valid Gherkin.
@@ -67,14 +67,15 @@ def load_tags_by_name(folder: Path, inventory: Callable[[], Inventory]) -> dict[
     tags_by_name: dict[Name, frozenset[str]] = {}
     for file in list_files(folder):
         if str(file) not in features:
-            prepare(file, inventory)
+            prepare_feature(file, inventory)
         feature, feature_path = features.get(str(file)), file.relative_to(folder).with_suffix("").as_posix()
         for scenario in feature.scenarios.values() if feature else ():
             tags = (
                 scenario.tags | scenario.feature.tags | (scenario.rule.tags if scenario.rule else set[str]())
             )
             scenario_id = min(
-                (tag.removeprefix(ID) for tag in scenario.tags if tag.startswith(ID)), default=""
+                (tag.removeprefix(ID_TAG_PREFIX) for tag in scenario.tags if tag.startswith(ID_TAG_PREFIX)),
+                default="",
             )
             for table in scenario.examples or (None,):
                 row_tags = frozenset(tags | (_tags_of(table) if table is not None else set[str]()))
@@ -88,8 +89,10 @@ def _expand(outline: ScenarioTemplate, inventory: Callable[[], Inventory]) -> No
     for table in outline.examples:
         unique_rows = dict.fromkeys(rows.expand(table.tags, table.examples, inventory))
         # pytest-bdd turns every table tag into a marker and offers no hook to prevent it, so store these elsewhere.
-        vars(table)[needs.TAG] = {tag for tag in table.tags if tag.startswith(needs.TAG)}
-        table.tags = {tag for tag in table.tags if not tag.startswith((rows.EACH, needs.TAG))}
+        vars(table)[needs.TAG_PREFIX] = {tag for tag in table.tags if tag.startswith(needs.TAG_PREFIX)}
+        table.tags = {
+            tag for tag in table.tags if not tag.startswith((rows.EACH_TAG_PREFIX, needs.TAG_PREFIX))
+        }
         table.examples = [
             row for row in unique_rows if tuple(zip(table.example_params, row, strict=True)) not in seen
         ]
@@ -97,7 +100,7 @@ def _expand(outline: ScenarioTemplate, inventory: Callable[[], Inventory]) -> No
 
 
 def _tags_of(table: Examples) -> set[str]:
-    return table.tags | vars(table).get(needs.TAG, set[str]())
+    return table.tags | vars(table).get(needs.TAG_PREFIX, set[str]())
 
 
 def template(item: pytest.Item) -> ScenarioTemplate | None:
@@ -110,7 +113,7 @@ def filter_scenarios(items: Iterable[pytest.Item]) -> list[pytest.Item]:
     return [item for item in items if template(item) is not None]
 
 
-def row(item: pytest.Item) -> Mapping[str, str]:
+def get_example_row(item: pytest.Item) -> Mapping[str, str]:
     """The test's row of a scenario outline; empty for a plain scenario."""
     callspec = getattr(item, "callspec", None)
     return callspec.params.get("_pytest_bdd_example", {}) if callspec else {}
@@ -121,28 +124,28 @@ def render_scenario(item: pytest.Item) -> Scenario:
     scenario = template(item)
     if scenario is None:
         raise LookupError(f"{item.nodeid} is not a scenario")
-    return scenario.render(row(item))
+    return scenario.render(get_example_row(item))
 
 
-def title(item: pytest.Item) -> str:
+def get_title(item: pytest.Item) -> str:
     """The scenario's name, with the values of its row that the name does not contain."""
     scenario = render_scenario(item)
-    values = [value for value in row(item).values() if value not in scenario.name]
+    values = [value for value in get_example_row(item).values() if value not in scenario.name]
     return f"{scenario.name} ({', '.join(values)})" if values else scenario.name
 
 
-def name(item: pytest.Item) -> Name:
+def get_name(item: pytest.Item) -> Name:
     """Return the stable name by which injected faults, known issues and expected results refer to a scenario.
 
     The name's id is empty if the scenario has no ``@id:…`` tag.
     """
     scenario = render_scenario(item)
-    feature = file_of(item).removeprefix("features/").removesuffix(".feature")
-    ids = [tag.removeprefix(ID) for tag in scenario.tags if tag.startswith(ID)]
-    return Name(feature, min(ids, default=""), ", ".join(row(item).values()))
+    feature = get_feature_path(item).removeprefix("features/").removesuffix(".feature")
+    ids = [tag.removeprefix(ID_TAG_PREFIX) for tag in scenario.tags if tag.startswith(ID_TAG_PREFIX)]
+    return Name(feature, min(ids, default=""), ", ".join(get_example_row(item).values()))
 
 
-def tags(item: pytest.Item) -> frozenset[str]:
+def get_tags(item: pytest.Item) -> frozenset[str]:
     """The tags of a scenario, its feature, its rule and its row's table, without the leading ``@``."""
     scenario = template(item)
     if scenario is None:
@@ -151,30 +154,30 @@ def tags(item: pytest.Item) -> frozenset[str]:
     table_tags = {
         tag
         for table in scenario.examples
-        if dict(row(item)) in table.as_contexts()
+        if dict(get_example_row(item)) in table.as_contexts()
         for tag in _tags_of(table)
     }
-    stash_keys = {PLANNED: PLANNED_HERE, BUILT: BUILT_HERE}
+    stash_keys = {PLANNED: PLANNED_HERE, BUILT_TAG: BUILT_HERE}
     inventory_tags = {tag for tag, key in stash_keys.items() if item.stash.get(key, False)}
     return frozenset(scenario.tags | scenario.feature.tags | rule_tags | table_tags | inventory_tags)
 
 
-def phase(item: pytest.Item) -> str:
+def get_phase(item: pytest.Item) -> str:
     """Return the phase of a scenario. A scenario without a phase marker belongs to "conformance"."""
     return next((phase_name for phase_name in PHASES if item.get_closest_marker(phase_name)), "conformance")
 
 
-def profile(item: pytest.Item) -> str:
+def get_profile(item: pytest.Item) -> str:
     """Return the profile under which the scenario's expected result is stored; "planned" takes precedence."""
-    return next(iter(profiles(mark.name for mark in item.iter_markers())), "")
+    return next(iter(profiles_for_tags(mark.name for mark in item.iter_markers())), "")
 
 
-def footprint(phase: str, tags: Iterable[str]) -> frozenset[str] | None:
+def get_exclusive_resources(phase: str, tags: Iterable[str]) -> frozenset[str] | None:
     """Return the resources that a scenario needs exclusively, or None for the whole cluster.
 
     A disruptive scenario without a ``@touches:`` tag needs the whole cluster.
     """
-    if phase not in CHANGING:
+    if phase not in MUTATING_PHASES:
         # A browser page uses a whole CPU. Concurrent pages load so slowly that OIDC authorization codes expire.
         return frozenset({BROWSER}).intersection(tags)
     touched = (tag.removeprefix(f"{TOUCHES}:") for tag in tags if tag.startswith(f"{TOUCHES}:"))
@@ -187,7 +190,7 @@ def is_planned(item: pytest.Item) -> bool:
     return by_its_tag or item.stash.get(PLANNED_HERE, False)
 
 
-def file_of(item: pytest.Item) -> str:
+def get_feature_path(item: pytest.Item) -> str:
     """The path of a scenario's feature below the root of its suite."""
     scenario = template(item)
     if scenario is None:

@@ -18,7 +18,7 @@ from xdist.scheduler import LoadScheduling
 
 from clusterspec.runner import concurrency, durations, forks, options
 from clusterspec.runner.durations import Task
-from clusterspec.runner.redactor import redactor
+from clusterspec.runner.redactor import get_redactor
 from clusterspec.runner.shared import SharedRunState
 from clusterspec.text import first_line
 
@@ -143,8 +143,8 @@ class ScenarioScheduler(LoadScheduling):
     @cached_property
     def _tasks(self) -> list[Task | None]:
         """Tasks by collection index; None for a test that is not a scenario."""
-        selected = SharedRunState(options.settings(self.config).folder / "turns").selection()
-        tasks = {entry.scenario.node: durations.task_of(self.config, entry) for entry in selected}
+        selected = SharedRunState(options.get_settings(self.config).folder / "turns").selection()
+        tasks = {entry.scenario.node: durations.make_selected_task(self.config, entry) for entry in selected}
         return [tasks.get(node) for node in self.collection or ()]
 
 
@@ -164,7 +164,7 @@ def pytest_runtestloop(session: pytest.Session) -> bool | None:
     """In a worker: run each scenario when it arrives. Only the session's fixtures outlast it."""
     if not getattr(session.config, "workerinput", {}).get(_WORKER_INPUT_KEY):
         return None
-    worker = forks.interactor(session.config)
+    worker = forks.get_worker_interactor(session.config)
     worker.channel.setcallback(
         lambda command: worker.handle_command(command or ("shutdown", {})), endmarker=()
     )
@@ -185,5 +185,5 @@ def _tear_down(session: pytest.Session) -> None:
     try:
         session._setupstate.teardown_exact(None)  # noqa: SLF001 - pytest offers it only with a last test
     except (Exception, pytest.fail.Exception) as error:  # noqa: BLE001 - of any fixture
-        message = redactor(session.config).text(f"{type(error).__name__}: {error}")
+        message = get_redactor(session.config).text(f"{type(error).__name__}: {error}")
         session.shouldfail = f"a fixture of the session was not cleaned up: {first_line(message)}"

@@ -32,7 +32,7 @@ def list_extra_checks(config: pytest.Config, check: Check) -> list[Check]:
     """Return extra checks for this scenario to report, because their own scenarios lack inventory keys."""
     if check != _FALLBACK_CHECK or config.getoption("markexpr") not in _MARKERS_WITH_ALL_FINDINGS:
         return []
-    inventory, scenarios_by_id = options.inventory(config), verdicts.load_health_scenarios()
+    inventory, scenarios_by_id = options.get_inventory(config), verdicts.load_health_scenarios()
     return [
         other_check
         for other_check, check_scenario in SCENARIOS.items()

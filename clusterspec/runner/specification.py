@@ -1,6 +1,6 @@
 """Lints feature files and step definitions for scenarios that could pass without checking anything.
 
-Each check yields a `Complaint` per error, with its location and a message that suggests the fix.
+Each check yields a `LintProblem` per error, with its location and a message that suggests the fix.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from clusterspec.inventory import needs
 from clusterspec.reports.model import Pin
 from clusterspec.reports.run_evaluation import PLANNED
 from clusterspec.runner import descriptions, feature_files, rows, scenarios, suggestions
-from clusterspec.runner.definitions import Definitions
+from clusterspec.runner.definitions import StepDefinitions
 from clusterspec.runner.scenarios import PHASES
 from clusterspec.suites import list_files
 
@@ -30,7 +30,7 @@ _QUOTED_CHARACTERS = 100
 
 
 @dataclass(frozen=True, slots=True)
-class Complaint:
+class LintProblem:
     """A lint error.
 
     Attributes:
@@ -48,7 +48,7 @@ def check_feature_files(
     root: Path,
     places: dict[str, str] | None = None,
     is_step: Callable[[str], bool] | None = None,
-) -> Iterator[Complaint]:
+) -> Iterator[LintProblem]:
     """Yield the errors in the text of the feature files.
 
     ``places`` maps the scenario ids of other suites to their locations, and is extended with this suite's ids.
@@ -56,7 +56,7 @@ def check_feature_files(
     """
     places = {} if places is None else places
     for file, name in feature_files.find_misnamed_files(features):
-        yield Complaint(
+        yield LintProblem(
             file.relative_to(root).as_posix(),
             f"this file is ignored because of its extension: rename it to {name}",
         )
@@ -65,7 +65,7 @@ def check_feature_files(
         try:
             source = file.read_text(encoding=feature_files.encoding_of(file))
         except UnicodeError:
-            yield Complaint(place, "the file is not UTF-8: save it as UTF-8")
+            yield LintProblem(place, "the file is not UTF-8: save it as UTF-8")
             continue
         try:
             document = _parse_document(file, source)
@@ -74,15 +74,15 @@ def check_feature_files(
             continue
         except KeyError:
             # pytest-bdd raises it for a file with only comments.
-            yield Complaint(place, "there is no feature in it")
+            yield LintProblem(place, "there is no feature in it")
             continue
         for line in descriptions.find_dropped_lines(document, source, is_step or (lambda _sentence: False)):
-            yield Complaint(f"{place}:{line.line}", str(line))
+            yield LintProblem(f"{place}:{line.line}", str(line))
         yield from _check_document(place, document)
         yield from _check_ids(place, document, places)
 
 
-def _describe_parse_error(feature_path: str, source: str, error: exceptions.GherkinParseError) -> Complaint:
+def _describe_parse_error(feature_path: str, source: str, error: exceptions.GherkinParseError) -> LintProblem:
     line = "".join(source.split("\n")[error.line - 1 : error.line])
     advice = (
         f"write “{keyword}”" if (keyword := descriptions.guess_keyword(line)) else str(error).splitlines()[0]
@@ -90,7 +90,7 @@ def _describe_parse_error(feature_path: str, source: str, error: exceptions.Gher
     if keyword and not keyword.endswith(":"):
         advice += " and an ordinary space"
     quoted = f"“{descriptions.normalize_text(line)[:_QUOTED_CHARACTERS]}”: " if line.strip() else ""
-    return Complaint(f"{feature_path}:{error.line}", f"it cannot be read as Gherkin: {quoted}{advice}")
+    return LintProblem(f"{feature_path}:{error.line}", f"it cannot be read as Gherkin: {quoted}{advice}")
 
 
 @cache
@@ -99,13 +99,15 @@ def _parse_document(file: Path, _content: str) -> GherkinDocument:
     return get_gherkin_document(str(file), feature_files.encoding_of(file))
 
 
-def check_step_modules(features: Path, steps: Path, root: Path) -> Iterator[Complaint]:
+def check_step_modules(features: Path, steps: Path, root: Path) -> Iterator[LintProblem]:
     """Report feature files that have no step module of the same name."""
     for file in list_files(features):
         step_module = get_step_module(file, features, steps)
         if not step_module.is_file():
             place = file.relative_to(root).as_posix()
-            yield Complaint(place, f"no test is bound to it: {step_module.relative_to(root)} does not exist")
+            yield LintProblem(
+                place, f"no test is bound to it: {step_module.relative_to(root)} does not exist"
+            )
 
 
 def get_step_module(feature: Path, features: Path, steps: Path) -> Path:
@@ -115,29 +117,29 @@ def get_step_module(feature: Path, features: Path, steps: Path) -> Path:
 
 def check_bindings(
     items: Iterable[pytest.Item], features: Path, steps: Path, root: Path
-) -> Iterator[Complaint]:
+) -> Iterator[LintProblem]:
     """Report scenarios that are bound to a test more than once, or outside their feature's step module."""
     bound: Counter[tuple[str, str]] = Counter()
     for item in items:
         scenario = scenarios.render_scenario(item)
         place = _get_feature_path(item, root)
         step_module = get_step_module(Path(scenario.feature.filename), features, steps)
-        bound[place, scenarios.title(item)] += 1
+        bound[place, scenarios.get_title(item)] += 1
         if item.path not in {step_module, Path(scenario.feature.filename)}:
             actual_module, expected_module = (
                 module.relative_to(root).as_posix() for module in (item.path, step_module)
             )
-            yield Complaint(
+            yield LintProblem(
                 place, f"“{scenario.name}” is bound in {actual_module}; it belongs in {expected_module}"
             )
     for (place, name), count in bound.items():
         if count > 1:
-            yield Complaint(place, f"“{name}” is bound {count} times")
+            yield LintProblem(place, f"“{name}” is bound {count} times")
 
 
 def check_unbound_scenarios(
     items: Iterable[pytest.Item], features: Path, steps: Path, root: Path
-) -> Iterator[Complaint]:
+) -> Iterator[LintProblem]:
     """Report scenarios that their step module does not bind. Requires a full collection."""
     bound: dict[Path, set[str]] = {}
     declared: dict[Path, set[str]] = {}
@@ -149,16 +151,16 @@ def check_unbound_scenarios(
         step_module = get_step_module(file, features, steps)
         place, module = file.relative_to(root).as_posix(), step_module.relative_to(root)
         if file not in bound and step_module.is_file():
-            yield Complaint(place, f"no test is bound to it: {module} does not name it in scenarios(…)")
+            yield LintProblem(place, f"no test is bound to it: {module} does not name it in scenarios(…)")
         for name in sorted(declared.get(file, set()) - bound.get(file, set())):
-            yield Complaint(place, f"no test is bound to “{name}”: {module} does not take all scenarios")
+            yield LintProblem(place, f"no test is bound to “{name}”: {module} does not take all scenarios")
 
 
 def check_step_definitions(
-    items: Iterable[pytest.Item], definitions: Definitions, root: Path
-) -> Iterator[Complaint]:
+    items: Iterable[pytest.Item], definitions: StepDefinitions, root: Path
+) -> Iterator[LintProblem]:
     """Report steps without exactly one definition, Then steps that cannot fail, and missing fixtures."""
-    reported: set[Complaint] = set()
+    reported: set[LintProblem] = set()
     for item in items:
         scenario = scenarios.render_scenario(item)
         for step in scenario.steps:
@@ -166,18 +168,18 @@ def check_step_definitions(
             location = f"{_get_feature_path(item, root)}:{step.line_number}"
             complaint = None
             if not defined:
-                advice = suggestions.advice(step, definitions.visible(item))
-                complaint = Complaint(
+                advice = suggestions.suggest_step(step, definitions.visible(item))
+                complaint = LintProblem(
                     location, f"no step definition for: {step.type.capitalize()} {step.name}; {advice}"
                 )
             elif len(defined) > 1:
                 definition_locations = " and ".join(sorted(definition.place(root) for definition in defined))
-                complaint = Complaint(
+                complaint = LintProblem(
                     location, f"{len(defined)} definitions match “{step.name}”: {definition_locations}"
                 )
             elif step.type == "then" and not next(iter(defined)).has_assertion:
                 where = next(iter(defined)).place(root)
-                complaint = Complaint(
+                complaint = LintProblem(
                     location,
                     f"“{step.name}” asserts nothing: {where} has no assert statement or eventually() call",
                 )
@@ -186,7 +188,7 @@ def check_step_definitions(
                 yield complaint
         for step, name, defined in definitions.missing(item, scenario.steps):
             location = f"{_get_feature_path(item, root)}:{step.line_number}"
-            complaint = Complaint(
+            complaint = LintProblem(
                 location,
                 f"“{step.name}” needs {name!r}, which no fixture or step provides: {defined.place(root)}",
             )
@@ -195,23 +197,23 @@ def check_step_definitions(
                 yield complaint
 
 
-def check_needs_tags(items: Iterable[pytest.Item], root: Path) -> Iterator[Complaint]:
+def check_needs_tags(items: Iterable[pytest.Item], root: Path) -> Iterator[LintProblem]:
     """Report each ``@needs:…`` tag that names an unknown inventory key."""
-    complaints: dict[Complaint, None] = {}
+    complaints: dict[LintProblem, None] = {}
     for item in items:
         try:
-            needs.parse_needs(scenarios.tags(item), scenarios.row(item))
+            needs.parse_needs(scenarios.get_tags(item), scenarios.get_example_row(item))
         except needs.UnknownNeed as unknown:
-            complaints[Complaint(_get_feature_path(item, root), str(unknown))] = None
+            complaints[LintProblem(_get_feature_path(item, root), str(unknown))] = None
     yield from complaints
 
 
-def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[Complaint]:
+def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[LintProblem]:
     """Report differences between the scenarios and the pins file, which lists their expected results.
 
     ``source`` is the name of that file. Requires a full collection.
     """
-    profiles_by_id = {str(scenarios.name(item)): scenarios.profile(item) for item in items}
+    profiles_by_id = {str(scenarios.get_name(item)): scenarios.get_profile(item) for item in items}
     moved = sorted(
         name for name in profiles_by_id.keys() & pins.keys() if profiles_by_id[name] != pins[name].profile
     )
@@ -221,19 +223,19 @@ def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: st
         (moved, "pinned in another profile"),
     ):
         if names:
-            yield Complaint(
+            yield LintProblem(
                 source, f"{problem}: {', '.join(names)}; if this is intended, run `clusterspec report pin`"
             )
 
 
-def _check_document(feature_path: str, document: GherkinDocument) -> Iterator[Complaint]:
+def _check_document(feature_path: str, document: GherkinDocument) -> Iterator[LintProblem]:
     feature = document.feature
     all_scenarios = list(_scenarios(document))
     if not all_scenarios:
-        yield Complaint(feature_path, "the feature has no scenario")
+        yield LintProblem(feature_path, "the feature has no scenario")
     for name, count in Counter(scenario.name for _, scenario in all_scenarios).items():
         if count > 1:
-            yield Complaint(
+            yield LintProblem(
                 feature_path, f"{count} scenarios are called “{name}”: only the last of them would run"
             )
     background = [step for child in feature.children if child.background for step in child.background.steps]
@@ -246,7 +248,7 @@ def _check_document(feature_path: str, document: GherkinDocument) -> Iterator[Co
 
 def _check_ids(
     feature_path: str, document: GherkinDocument, id_locations: dict[str, str]
-) -> Iterator[Complaint]:
+) -> Iterator[LintProblem]:
     """Report scenarios without exactly one id, or with a duplicate id.
 
     ``id_locations`` maps the ids seen so far to their locations, and is extended with this document's ids.
@@ -254,14 +256,18 @@ def _check_ids(
     for _, scenario in _scenarios(document):
         location = f"{feature_path}:{scenario.location.line}"
         tags = sorted(_get_tag_names(scenario.tags))
-        ids = [tag.removeprefix(scenarios.ID) for tag in tags if tag.startswith(scenarios.ID)]
+        ids = [
+            tag.removeprefix(scenarios.ID_TAG_PREFIX)
+            for tag in tags
+            if tag.startswith(scenarios.ID_TAG_PREFIX)
+        ]
         if len(ids) != 1 or not _SLUG.fullmatch(ids[0]):
-            actual_tags = " and ".join(f"@{scenarios.ID}{tag}" for tag in ids) or "none"
-            yield Complaint(
+            actual_tags = " and ".join(f"@{scenarios.ID_TAG_PREFIX}{tag}" for tag in ids) or "none"
+            yield LintProblem(
                 location, f"“{scenario.name}” needs one tag @id:words-with-hyphens; it has {actual_tags}"
             )
         elif ids[0] in id_locations:
-            yield Complaint(
+            yield LintProblem(
                 location,
                 f"“{scenario.name}” has the id {ids[0]}, which is already used at {id_locations[ids[0]]}",
             )
@@ -271,22 +277,22 @@ def _check_ids(
 
 def _check_scenario(
     feature_path: str, scenario: Scenario, inherited_tags: set[str], background_placeholders: set[str]
-) -> Iterator[Complaint]:
+) -> Iterator[LintProblem]:
     location = f"{feature_path}:{scenario.location.line}"
     if not any(step.keyword_type == "Outcome" for step in scenario.steps):
-        yield Complaint(location, f"“{scenario.name}” has no Then, so it always passes")
+        yield LintProblem(location, f"“{scenario.name}” has no Then, so it always passes")
     outline = "outline" in scenario.keyword.lower() or "template" in scenario.keyword.lower()
     if outline and not all(map(_has_rows, scenario.examples or [None])):
-        yield Complaint(location, f"“{scenario.name}” has a table without rows, so it would never run")
+        yield LintProblem(location, f"“{scenario.name}” has a table without rows, so it would never run")
     for table in scenario.examples:
         used = {*_placeholders(scenario), *background_placeholders}
         columns = {cell.value for cell in table.table_header.cells} if table.table_header else set[str]()
         for name in sorted(used - columns):
-            yield Complaint(location, f"“{scenario.name}” uses <{name}>, which its table does not have")
+            yield LintProblem(location, f"“{scenario.name}” uses <{name}>, which its table does not have")
         for name in sorted(columns - used - _find_title_placeholders(scenario)):
-            yield Complaint(location, f"“{scenario.name}” has the column <{name}> and never uses it")
+            yield LintProblem(location, f"“{scenario.name}” has the column <{name}> and never uses it")
         if error := rows.validate_table(_get_tag_names(table.tags), _cells(table)):
-            yield Complaint(location, f"“{scenario.name}”: {error}")
+            yield LintProblem(location, f"“{scenario.name}”: {error}")
         tags = {*inherited_tags, *_get_tag_names(scenario.tags), *_get_tag_names(table.tags)}
         yield from _check_phase_tags(location, scenario.name, tags)
     if not scenario.examples:
@@ -295,12 +301,12 @@ def _check_scenario(
         )
 
 
-def _check_phase_tags(location: str, name: str, tags: set[str]) -> Iterator[Complaint]:
+def _check_phase_tags(location: str, name: str, tags: set[str]) -> Iterator[LintProblem]:
     phases = sorted(tags & set(PHASES))
     if len(phases) > 1 or not (phases or PLANNED in tags):
         allowed_tags = ", ".join(f"@{tag}" for tag in PHASES)
         actual_tags = " and ".join(f"@{tag}" for tag in phases) or "none"
-        yield Complaint(location, f"“{name}” needs exactly one of {allowed_tags}; it has {actual_tags}")
+        yield LintProblem(location, f"“{name}” needs exactly one of {allowed_tags}; it has {actual_tags}")
 
 
 def _scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scenario]]:

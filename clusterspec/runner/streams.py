@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Generator
 from typing import Any, TextIO, cast
 
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
 # pytest has no public way to learn or change where its reporter writes, or what it prints for each test.
 # ruff: noqa: SLF001
@@ -41,7 +41,7 @@ class _LineForwarder(io.TextIOBase):
     def write(self, text: str) -> int:
         *complete_lines, self._partial_line = (self._partial_line + text).split("\n")
         for line in filter(None, complete_lines):
-            self._print_line(clean(line.rpartition("\r")[2]))
+            self._print_line(sanitize_text(line.rpartition("\r")[2]))
         return len(text)
 
 

@@ -22,7 +22,7 @@ _OPTIONAL = re.compile(r"\(\?:[^()]*\)\?")
 _GROUP = re.compile(r"\(\?:([^()]*)\)")
 
 
-def advice(step: Step, defined: Sequence[StepFunctionContext]) -> str:
+def suggest_step(step: Step, defined: Sequence[StepFunctionContext]) -> str:
     """Return a hint for an undefined step: the most similar defined step, and how to list the built-in steps."""
     nearest = _correct_step(step, defined) or _nearest_pattern(step, defined)
     suggestion = f"did you mean “{nearest}”? " if nearest else ""

@@ -1,7 +1,7 @@
 """The xdist controller's progress display: stages, waits, failures as they happen, and remaining time.
 
 The display shows a run as a sequence of stages: building the lab (the local test cluster), each phase of scenarios,
-and removing the lab. Its `Outlook` holds the stages that are still ahead and estimates the remaining time;
+and removing the lab. Its `TimeEstimator` holds the stages that are still ahead and estimates the remaining time;
 ``guessed`` marks that estimate as unreliable.
 """
 
@@ -16,17 +16,17 @@ from typing import Any
 import pytest
 
 from clusterspec.provisioning.terminal import reference, units
-from clusterspec.provisioning.terminal.display import Display
-from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units
+from clusterspec.provisioning.terminal.display import ProgressDisplay
+from clusterspec.provisioning.terminal.forecast import TimedStage, TimeEstimator, UnitsStage
 from clusterspec.reports import store
 from clusterspec.runner import build_listener, durations, options, progress, scenarios, streams
 from clusterspec.runner.durations import BUILD, Forecast, Task
 from clusterspec.runner.progress import Message
-from clusterspec.runner.redactor import redactor
+from clusterspec.runner.redactor import get_redactor
 from clusterspec.runner.shared import SelectedScenario, SharedRunState
 from clusterspec.text import first_line
 
-DETAILS = "progress.log"
+PROGRESS_LOG_NAME = "progress.log"
 """The file in a run's folder with every line of its progress."""
 _IDLE_FRACTIONS = {"decision": 0.0, "bootstrap": 0.3, "conformance": 0.4, "disruptive": 0.8}
 """The estimated fraction of each phase that is spent waiting. Used only until the phase has been measured."""
@@ -61,7 +61,7 @@ class _Phase:
         return self.forecast.left(stretch)
 
 
-def phases(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]:
+def build_phase_stages(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]:
     """The stage of each phase that has scenarios, in order."""
     forecasts = {
         name: Forecast({task.id: task for task in tasks if task.phase == name}, workers)
@@ -82,32 +82,33 @@ class Terminal:
     ) -> None:
         self._config = config
         self._selected = {entry.scenario.node: entry for entry in selected}
-        self._phases = phases(
-            [durations.task_of(config, entry) for entry in selected], durations.workers(config)
+        self._phases = build_phase_stages(
+            [durations.make_selected_task(config, entry) for entry in selected],
+            durations.get_concurrency(config),
         )
-        self._removal = Span("removing the lab", reference.load().removal)
+        self._removal = TimedStage("removing the lab", reference.load().removal)
         self._read_new_messages = shared_state.follow(progress.TOPIC)
         self._failed_verdicts: dict[str, str] = {}
         self._verbosity: int = getattr(config.option, "verbose", 0)
         self._exit_stack = contextlib.ExitStack()
-        self.details = options.settings(config).folder / DETAILS
+        self.details = options.get_settings(config).folder / PROGRESS_LOG_NAME
         self.display = self._open()
 
-    def _open(self) -> Display:
+    def _open(self) -> ProgressDisplay:
         config, enter = self._config, self._exit_stack.enter_context
         reporter: Any = config.pluginmanager.getplugin("terminalreporter")
-        prints = reporter is not None and self._verbosity > progress.SILENT
-        outlook = Outlook(self._phases.values())
+        prints = reporter is not None and self._verbosity > progress.SILENT_VERBOSITY
+        outlook = TimeEstimator(self._phases.values())
         outlook.guessed = self._is_guessed()
         self._exit_stack.callback(self._redact_again)
-        display = Display(
+        display = ProgressDisplay(
             enter(streams.open_uncaptured(reporter)) if prints else None,
             outlook,
             # A live display would overwrite uncaptured output and prompts.
             live=self._verbosity <= 0 and config.getoption("capture", "no") != "no",
             colours=getattr(reporter, "hasmarkup", False),
             details=self.details,
-            redact=redactor(config).text,
+            redact=get_redactor(config).text,
             poll=self._poll_workers,
         )
         if prints and self._verbosity <= 0:
@@ -154,21 +155,21 @@ class Terminal:
         """
         from clusterspec.provisioning.lab.artifacts import build_display  # noqa: PLC0415 - only a lab has artifacts
 
-        stage = Units("using the running lab", 0.0, {}, total)
+        stage = UnitsStage("using the running lab", 0.0, {}, total)
         if from_nothing:
-            stage = units.stage(total, durations.load_durations(self._config)[BUILD])
+            stage = units.create_build_stage(total, durations.load_durations(self._config)[BUILD])
         with self.display.lock:
             self.display.outlook.ahead += [self._removal] if removed else []
             self.display.stage(stage)
-        self._config.stash[build_listener.WATCH] = units.Watch(
+        self._config.stash[build_listener.DISPLAY_LISTENER] = units.BuildProgressListener(
             self.display, stage, verbose=self._verbosity > 0
         )
         try:
-            variants = options.inventory(self._config).cluster.variants
-            with build_display.report_to_display(self.display, reference.slowness(), variants):
+            variants = options.get_inventory(self._config).cluster.variants
+            with build_display.report_to_display(self.display, reference.estimate_slowness(), variants):
                 yield
         finally:
-            del self._config.stash[build_listener.WATCH]
+            del self._config.stash[build_listener.DISPLAY_LISTENER]
 
     def removing(self) -> None:
         """Show that the lab is being removed."""
@@ -239,7 +240,7 @@ class Terminal:
             self.display.outlook.guessed = True
             for row in self.display.status().rows:
                 self.display.ends(row.what)
-            self.display.stage(Span("cleaning up", 0.0))
+            self.display.stage(TimedStage("cleaning up", 0.0))
 
     def _poll_workers(self) -> None:
         with self.display.lock:
@@ -256,7 +257,7 @@ class Terminal:
 
     def _redact_again(self) -> None:
         """Redact secrets that were learned after they were logged. The log is deleted if one remains."""
-        run_redactor = redactor(self._config)
+        run_redactor = get_redactor(self._config)
         with contextlib.suppress(OSError, store.SecretFound):
             text = self.details.read_text(encoding="utf-8")
             store.write(

@@ -118,7 +118,7 @@ def describe_error(error: BaseException) -> str:
     return f"{type(error).__name__}: {error}"
 
 
-def message_of(error: AssertionError) -> str:
+def get_assertion_message(error: AssertionError) -> str:
     """The message that an assertion was given; "" if it has only the source text that pytest adds."""
     text = str(error)
     return "" if text.startswith("assert ") else text.partition("\nassert ")[0]
@@ -130,7 +130,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         raise NotRun(item.stash[NOT_RUN])
 
 
-def decide(item: pytest.Item, call: pytest.CallInfo[None], report: pytest.TestReport) -> Outcome:
+def record_outcome(item: pytest.Item, call: pytest.CallInfo[None], report: pytest.TestReport) -> Outcome:
     """Record the result of a scenario's setup, call or teardown, and make pytest's report match the verdict."""
     if call.when == "setup" or OUTCOME not in item.stash:
         item.stash[OUTCOME] = Outcome()

@@ -9,10 +9,10 @@ from __future__ import annotations
 import pytest
 
 from clusterspec.probes.waiting import Progress
-from clusterspec.runner.progress import format_wait, note, report_wait
+from clusterspec.runner.progress import format_wait, log_detail, report_wait
 
 
-def on_terminal(config: pytest.Config, what: str) -> Progress:
+def make_terminal_callback(config: pytest.Config, what: str) -> Progress:
     """Return a callback that shows progress on the terminal. ``what`` names the waiting scenario or fault."""
 
     def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
@@ -21,13 +21,13 @@ def on_terminal(config: pytest.Config, what: str) -> Progress:
     return progress
 
 
-def once_per_change(config: pytest.Config, what: str) -> Progress:
+def make_log_callback(config: pytest.Config, what: str) -> Progress:
     """Return a callback that adds a line to the verbose log whenever the observed value changes."""
     printed: list[object] = []
 
     def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
         if printed[-1:] != [observed]:
             printed.append(observed)
-            note(config, format_wait(what, expected, observed, elapsed, within))
+            log_detail(config, format_wait(what, expected, observed, elapsed, within))
 
     return progress

@@ -14,7 +14,7 @@ from clusterspec.state import atomic
 T = TypeVar("T")
 Document = dict[str, Any]
 Migration = Callable[[Document], Document]
-KEY = "schema"
+VERSION_KEY = "schema"
 _DECODING_ERRORS = (ValueError, LookupError, TypeError, AttributeError, EOFError, RecursionError, zlib.error)
 
 
@@ -58,20 +58,20 @@ class Format:
 
     def current(self, document: Mapping[str, Any], file: Path | None = None) -> Document:
         """Migrate a document to the newest version and drop the version key. Raises Unreadable or Newer."""
-        version = document.get(KEY, 1)
+        version = document.get(VERSION_KEY, 1)
         if type(version) is not int or version < 1:
-            raise Unreadable(f"its {KEY} is not a positive integer", file)
+            raise Unreadable(f"its {VERSION_KEY} is not a positive integer", file)
         if version > self.version:
-            reason = f"it has {KEY} {version}; this version reads up to {self.version}: upgrade clusterspec"
+            reason = f"it has {VERSION_KEY} {version}; this version reads up to {self.version}: upgrade clusterspec"
             raise Newer(reason, file)
-        content = {key: value for key, value in document.items() if key != KEY}
+        content = {key: value for key, value in document.items() if key != VERSION_KEY}
         for old_version in range(version, self.version):
             content = self.migrations[old_version](content)
         return content
 
     def add_version(self, content: Mapping[str, Any]) -> Document:
         """Add the version key to the content."""
-        return {KEY: self.version, **content}
+        return {VERSION_KEY: self.version, **content}
 
     def read(self, file: Path, decode: Callable[[Document], T]) -> T:
         """Load, migrate and decode a file. Raises Unreadable, also if ``decode`` rejects the structure."""

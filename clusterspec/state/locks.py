@@ -9,7 +9,7 @@ from pathlib import Path
 
 
 @contextlib.contextmanager
-def exclusive(lock: Path, *, busy: Exception | None = None) -> Generator[None]:
+def lock_exclusively(lock: Path, *, busy: Exception | None = None) -> Generator[None]:
     """Hold an exclusive lock on a file, creating it if needed. The kernel releases the lock on exit.
 
     If another process holds the lock, raise ``busy``, or wait if ``busy`` is None.

@@ -18,24 +18,24 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health import Evidence, Ref, Snapshot
 from clusterspec.health.analysis import collect_findings
-from clusterspec.health.causes.graph import routes
-from clusterspec.health.fields import Pods, to_single_line
+from clusterspec.health.causes.graph import find_routes_for_host
+from clusterspec.health.fields import PodIndex, to_single_line
 from clusterspec.health.ingress.ingresses import CLASS_NOT_SERVED, NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS
 from clusterspec.health.logs import errors
-from clusterspec.health.references.index import References
-from clusterspec.jsonobjects import table
+from clusterspec.health.references.index import ReferenceIndex
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
 from clusterspec.tracing.hops import Trace
 
-Ask = Callable[[str, str, int, str], Response | NetworkFailure]
+RequestPod = Callable[[str, str, int, str], Response | NetworkFailure]
 """A function (node, address, port, url) that sends a request from a node."""
 _INGRESS_CLASS_RULES = (NO_INGRESS_CLASS, UNKNOWN_INGRESS_CLASS, CLASS_NOT_SERVED)
 _QUOTED_CHARACTERS = 4000
 
 
-def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Finding | None:
+def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: RequestPod) -> Finding | None:
     """Repeat a request directly at a ready pod, and return a finding for the pod or the route, if any.
 
     Raises CannotObserve or LookupError if the request cannot be sent.
@@ -48,8 +48,8 @@ def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: Ask) -> Fi
 
     """
     parts = urlsplit(trace.url or url)
-    pod, address, port = health.backends(snapshot, parts.geturl())[0]
-    route = routes(snapshot, parts.hostname or "")[0]
+    pod, address, port = health.list_ready_backends(snapshot, parts.geturl())[0]
+    route = find_routes_for_host(snapshot, parts.hostname or "")[0]
     node = snapshot.get(pod)["spec"]["nodeName"]
     protocol = "plain HTTP"
     response = ask(node, address, port, parts._replace(scheme="http").geturl())
@@ -72,8 +72,8 @@ def ingress_class_findings(snapshot: Snapshot, host: str) -> list[Finding]:
     """Return the IngressClass findings that leave a host's routes without an address, and so without DNS."""
     return [
         replace(finding, suspect=False)
-        for route in routes(snapshot, host)
-        if not table(snapshot.get(route), "status", "loadBalancer").get("ingress")
+        for route in find_routes_for_host(snapshot, host)
+        if not mapping_or_empty(snapshot.get(route), "status", "loadBalancer").get("ingress")
         for finding in snapshot.derived(collect_findings).get(route, ())
         if finding.rule in _INGRESS_CLASS_RULES
     ]
@@ -83,17 +83,17 @@ def build_pod_finding(
     snapshot: Snapshot, pod: Ref, message: str, *evidence: str, rule: Rule = ERROR_ANSWER
 ) -> Finding:
     """Build the finding for a workload whose ready pod returns the error, quoting the pod's log."""
-    log_finding = errors.last_logged(snapshot, pod)
+    log_finding = errors.find_last_logged_errors(snapshot, pod)
     advice = f"Read its log: `{pod.kubectl('logs')}`" if rule is ERROR_ANSWER else None
     quotes = (*evidence, *(log_finding.evidence if log_finding else ()))
-    return Finding.of(rule, snapshot.derived(Pods).top(pod), message, *quotes, remediation=advice)
+    return Finding.of(rule, snapshot.derived(PodIndex).top(pod), message, *quotes, remediation=advice)
 
 
 def _blame_pod(
     snapshot: Snapshot, pod: Ref, response: Response | NetworkFailure, direct_response_evidence: Evidence
 ) -> Finding:
     message = f"the ready backend pod itself {_describe_response(response)}"
-    log_finding = errors.last_logged(snapshot, pod)
+    log_finding = errors.find_last_logged_errors(snapshot, pod)
     if log_finding and not log_finding.suspect:
         # The failed request confirms the error in the log.
         evidence = (*log_finding.evidence, direct_response_evidence)
@@ -123,10 +123,10 @@ def _blame_route(snapshot: Snapshot, route: Ref, trace: Trace, direct_response_e
     for finding in snapshot.derived(collect_findings).get(route, ()):
         if finding.suspect and not is_uncertain:
             return replace(finding, suspect=False, evidence=(*finding.evidence, direct_response_evidence))
-    annotations = table(snapshot.get(route), "metadata", "annotations")
+    annotations = mapping_or_empty(snapshot.get(route), "metadata", "annotations")
     settings = [f"{key}: {value}" for key, value in annotations.items() if "ingress" in key]
     settings += (
-        reference.where for reference in snapshot.derived(References).of.get(route, ()) if reference.path
+        reference.where for reference in snapshot.derived(ReferenceIndex).of.get(route, ()) if reference.path
     )
     return Finding.of(
         ERROR_ANSWER,

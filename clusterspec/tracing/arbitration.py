@@ -24,13 +24,13 @@ from dataclasses import replace
 
 from clusterspec.diagnosis import facts, signatures
 from clusterspec.diagnosis.causes import RootCauseMatcher, discover
-from clusterspec.diagnosis.known_issue import EACH, fill_template, never
+from clusterspec.diagnosis.known_issue import OBJECT_PLACEHOLDER, fill_template, match_never
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
 from clusterspec.health.operators.rules import SUSPENDED
-from clusterspec.health.references.missing import KEY_NOT_FOUND, covers
+from clusterspec.health.references.missing import KEY_NOT_FOUND, matches_hostname
 from clusterspec.probes.deadlines import HOST_OVERLOADED
-from clusterspec.reports.causes import cause_of, finding_of, headline
+from clusterspec.reports.causes import cause_to_finding, finding_to_cause, format_headline
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.tracing import failed_step
 
@@ -57,11 +57,11 @@ def assign_causes(
     slugs = naming.causes(scenario)
     if not slugs and _must_keep_saved_causes(scenario):
         return scenario
-    traced = [finding_of(cause) for cause in scenario.diagnosis if not cause.blamed] or get_failing_findings(
-        scenario
-    )
     traced = [
-        replace(cause, slug=signatures.slug_of(cause))
+        cause_to_finding(cause) for cause in scenario.diagnosis if not cause.blamed
+    ] or get_failing_findings(scenario)
+    traced = [
+        replace(cause, slug=signatures.find_issue_slug(cause))
         for cause in traced
         if not _is_bypassed_suspension(cause, scenario)
     ]
@@ -69,7 +69,7 @@ def assign_causes(
     issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
     issues = [issue for issue in issues if not _is_for_other_host(issue, scenario)]
     causes = _summarize_violations(scenario, slugs) or [
-        cause_of(cause) for cause in merge_causes(traced, issues, settings)
+        finding_to_cause(cause) for cause in merge_causes(traced, issues, settings)
     ]
     if not root and all(cause.suspect for cause in causes):
         causes += (step.blamed for step in scenario.steps if step.blamed)
@@ -93,14 +93,14 @@ def _is_bypassed_suspension(cause: Finding, scenario: Scenario) -> bool:
 def get_failing_findings(scenario: Scenario) -> tuple[Finding, ...]:
     """Return the findings that failed a step: from its error or wait, or else from its observations."""
     for step in (step for step in scenario.steps if step.error):
-        recorded = facts.facts([observation.fact for observation in step.observations], Finding)
+        recorded = facts.find_instances([observation.fact for observation in step.observations], Finding)
         # A warning that was only recorded has not failed the step.
-        findings = [*facts.facts(step.fact, Finding)] or [
+        findings = [*facts.find_instances(step.fact, Finding)] or [
             recorded_finding for recorded_finding in recorded if not recorded_finding.warning
         ]
         if findings:
             # Deduplicate by the stored `Cause`, because `Finding` equality ignores the message.
-            return tuple({cause_of(finding): finding for finding in findings}.values())
+            return tuple({finding_to_cause(finding): finding for finding in findings}.values())
     return ()
 
 
@@ -152,7 +152,7 @@ def _apply_known_issue(finding: Finding, issue: Finding | None) -> Finding:
     if finding.suspect and finding.rule is KEY_NOT_FOUND:
         return issue  # the missing key is optional, so the known issue does not confirm that finding
     if discover()[issue.slug].is_structural:
-        return replace(issue, affects=finding.affects).with_evidence(headline(finding))
+        return replace(issue, affects=finding.affects).with_evidence(format_headline(finding))
     return replace(
         finding,
         slug=issue.slug,
@@ -173,7 +173,7 @@ def _find_explaining_issue(
         if issue.object.kind == "Issuer":  # unlike a ClusterIssuer, it serves one namespace
             explains = any(link.subject.namespace == issue.object.namespace for link in symptom.path)
         elif symptom.affects and _is_host_specific(issue):
-            same_host = any(covers(name, host) for name in issue.hosts for host in symptom.affects)
+            same_host = any(matches_hostname(name, host) for name in issue.hosts for host in symptom.affects)
             explains = same_host or symptom.passes(issue.object)
         else:
             explains = not _may_be_unrelated_error(symptom, symptoms, issues[0])
@@ -209,12 +209,12 @@ def _with_symptoms(issue: Finding, symptoms: Sequence[Finding]) -> Finding:
         affects=tuple(dict.fromkeys(host for symptom in symptoms for host in symptom.affects)),
         path=symptoms[0].path,
         symptom=symptoms[0].symptom,
-    ).with_evidence(headline(symptoms[0]))
+    ).with_evidence(format_headline(symptoms[0]))
 
 
 def _is_for_other_host(issue: Finding, scenario: Scenario) -> bool:
     """Whether a Certificate issue concerns a different host from those on which the step failed."""
-    if issue.object.kind != "Certificate" or discover()[issue.slug].host != EACH:
+    if issue.object.kind != "Certificate" or discover()[issue.slug].host != OBJECT_PLACEHOLDER:
         return False
     (host,) = issue.hosts
     observed = " ".join(step.observed for step in scenario.steps if step.error)
@@ -244,7 +244,9 @@ def _summarize_violations(scenario: Scenario, slugs: Sequence[str]) -> list[Caus
 
 def _must_keep_saved_causes(scenario: Scenario) -> bool:
     """Whether a saved run must keep its causes, because it lacks typed facts or names a retired issue."""
-    retired = any(slug not in discover() or discover()[slug].matches is never for slug in scenario.causes)
+    retired = any(
+        slug not in discover() or discover()[slug].matches is match_never for slug in scenario.causes
+    )
     observations = [
         *scenario.observations,
         *(observation for step in scenario.steps for observation in step.observations),

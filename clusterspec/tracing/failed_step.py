@@ -29,12 +29,12 @@ from clusterspec.probes.outcomes import NetworkFailure, TlsFailed, Untrusted
 from clusterspec.probes.web.http import Response
 from clusterspec.reports.model import Observation, Scenario, Step
 
-Asked = Literal["page", "certificate", "name"]
+RequestKind = Literal["page", "certificate", "name"]
 SCENARIO_NAME_MARKER = "clusterspec-"
 """Substring in the name of every object that a scenario creates."""
 MAX_TARGETS = 20
 """Maximum number of hosts, and of objects, to trace."""
-THE_PROVIDER = "the identity provider"
+IDENTITY_PROVIDER_LABEL = "the identity provider"
 _URL = re.compile(r"https?://[\w.-]+(?::\d+)?(?:/[^\s\"'“”,;()?#]*)?")  # https://wiki.example.org:8443/health
 _HOST = re.compile(r"(?<![\w.-])(?:[a-z0-9-]+\.)+[a-z]{2,}(?![\w-])")  # wiki.example.org
 # Deployment "shop/wiki", Certificate.cert-manager.io shop/wiki, or only shop/wiki
@@ -43,7 +43,7 @@ _NAMESPACED_OBJECT = re.compile(
 )
 _CLUSTER_OBJECT = re.compile(r'\b([A-Z]\w+) "?([a-z0-9](?:[\w.:-]*\w)?)(?![\w/-])')  # Node worker-1
 _EXPECTS_A_REFUSAL = re.compile(r"refus|reject|denie|\bno session", re.IGNORECASE)  # An outsider is refused
-_REQUEST_TYPE_PATTERNS: Mapping[Asked, re.Pattern[str]] = {
+_REQUEST_TYPE_PATTERNS: Mapping[RequestKind, re.Pattern[str]] = {
     "certificate": re.compile(r'"probes\.tls\.|\bcertificate of\b'),
     "name": re.compile(r'"probes\.dns\.|\bresolves?\b'),
     "page": re.compile(r'"probes\.(outcomes|http|sessions|exposure|web\.|oidc\.|browser\.)|https?://'),
@@ -95,8 +95,8 @@ class Failure:
     @property
     def got_only_responses(self) -> bool:
         """Whether every request of the step got an HTTP response, so that TLS did not fail it."""
-        responses = list(facts.facts(self.facts, Response))
-        return bool(responses) and not list(facts.facts(self.facts, NetworkFailure))
+        responses = list(facts.find_instances(self.facts, Response))
+        return bool(responses) and not list(facts.find_instances(self.facts, NetworkFailure))
 
     @property
     def party(self) -> str:
@@ -131,12 +131,12 @@ class Failure:
         return self.step.vantage or (observations[-1].vantage if observations else "")
 
     @property
-    def asked(self) -> Asked | None:
+    def asked(self) -> RequestKind | None:
         """The step's request type: "page" (HTTP), "certificate" (TLS) or "name" (DNS); None if it sent none."""
         text = f"{json.dumps(self.facts)} {self.step.text} {self.step.expected}"
         if self.signs_in or '"probes.http.' in text:
             return "page"
-        request_types: list[Asked] = [
+        request_types: list[RequestKind] = [
             request_type for request_type, pattern in _REQUEST_TYPE_PATTERNS.items() if pattern.search(text)
         ]
         if request_types:
@@ -155,7 +155,7 @@ class Failure:
         return any(ref.namespace and f"{ref.namespace}/{ref.name}" in self.step.text for ref in subjects)
 
 
-def urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
+def list_failed_urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
     """Return one URL per failed host: the URL that the step requested, and cluster hosts that it mentions."""
     if failure.asked is None:
         return []
@@ -182,7 +182,7 @@ def find_tls_failure_hosts(scenario: Scenario) -> tuple[str, ...]:
         return ()
     last = step.observations[-1:] if step.fact is None else ()
     last_facts = [step.fact, *(observation.fact for observation in last)]
-    failures = list(facts.facts(last_facts, NetworkFailure))
+    failures = list(facts.find_instances(last_facts, NetworkFailure))
     if not failures or not all(isinstance(failure, Untrusted | TlsFailed) for failure in failures):
         return ()
     subject = step.blamed.object if step.blamed else ""
@@ -199,7 +199,7 @@ def mentions_platform_object(failure: Failure) -> bool:
     """Tell without a snapshot whether the step names a host or an object that is not the scenario's own."""
     mentioned = (Ref(*groups) for groups in _NAMESPACED_OBJECT.findall(failure.words) if groups[0])
     refs = (*_find_refs_in_value(failure.value), *mentioned)
-    return any(SCENARIO_NAME_MARKER not in url for url in urls(failure, None)) or not all(
+    return any(SCENARIO_NAME_MARKER not in url for url in list_failed_urls(failure, None)) or not all(
         map(is_scenario_object, refs)
     )
 
@@ -213,7 +213,7 @@ def _routed_hosts(snapshot: Snapshot) -> Iterator[str]:
     )
 
 
-def objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:
+def list_failed_objects(failure: Failure, snapshot: Snapshot) -> list[Ref]:
     """Return the objects that failed the step. A missing object is included only if the step expected it."""
     observed = [ref for ref in _find_refs_in_value(failure.value) if ref in snapshot.objects]
     refs = dict.fromkeys(observed or _find_refs_in_text(failure, snapshot))
@@ -267,8 +267,12 @@ def find_login_rejections(failure: Failure) -> list[tuple[str, str]]:
     """Return who rejected the scenario's last login, with the message; nothing if rejection was expected."""
     if _EXPECTS_A_REFUSAL.search(f"{failure.scenario.name} {failure.step.text}"):
         return []
-    rejections = [(refused.by, refused.message) for refused in facts.facts(failure.facts, Refused)]
+    rejections = [(refused.by, refused.message) for refused in facts.find_instances(failure.facts, Refused)]
     if failure.party:
-        rejections += ((failure.party, refusal.message) for refusal in facts.facts(failure.facts, Refusal))
-    rejections += ((THE_PROVIDER, denied.message) for denied in facts.facts(failure.facts, Denied))
+        rejections += (
+            (failure.party, refusal.message) for refusal in facts.find_instances(failure.facts, Refusal)
+        )
+    rejections += (
+        (IDENTITY_PROVIDER_LABEL, denied.message) for denied in facts.find_instances(failure.facts, Denied)
+    )
     return [(party, message) for party, message in rejections[-1:] if message]

@@ -19,7 +19,7 @@ def check_route_accepted(snapshot: Snapshot, host: PublishedHost, route: Ref) ->
 
     Return None if a listener accepts the route, or if the route's Gateways could not be read.
     """
-    parents = [parent for parent, _ in routes.parents(route, snapshot.get(route))]
+    parents = [parent for parent, _ in routes.iter_parent_refs(route, snapshot.get(route))]
     is_known = all(parent in snapshot.objects or snapshot.lacks(parent) for parent in parents)
     if not (parents and is_known) or any(path.listeners for path in host.paths if path.route == route):
         return None
@@ -28,7 +28,7 @@ def check_route_accepted(snapshot: Snapshot, host: PublishedHost, route: Ref) ->
 
 
 def _explain_rejections(snapshot: Snapshot, host: str, route: Ref) -> Iterator[str]:
-    for parent, reference in routes.parents(route, snapshot.get(route)):
+    for parent, reference in routes.iter_parent_refs(route, snapshot.get(route)):
         declared = declared_listeners(snapshot.get(parent))
         referenced = [listener for listener in declared if routes.is_named_by(reference, listener)]
         if parent not in snapshot.objects:

@@ -11,25 +11,25 @@ from dataclasses import replace
 
 from clusterspec import health
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.path import AFFECTED, BROKEN, OK, UNKNOWN, WORKLOADS, Link, Symptom
+from clusterspec.findings.path import AFFECTED, BROKEN, OK, UNKNOWN, WORKLOAD_KINDS, Link, Symptom
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.tracing import failed_step
 from clusterspec.tracing.failed_step import Failure
 
 
 def trace_named_objects(failure: Failure, snapshot: Snapshot) -> Iterator[health.Cause]:
     """Yield the causes behind the objects that the failed step names."""
-    for ref in failed_step.objects(failure, snapshot):
+    for ref in failed_step.list_failed_objects(failure, snapshot):
         if snapshot.lacks(ref):
             missing = Finding.of(
                 NOT_FOUND, ref, "it does not exist", remediation="Create the object, or correct its name."
             )
             yield health.Cause(ref, "cause", missing, (ref,))
         else:
-            yield from flatten_causes(health.trace(snapshot, ref))
+            yield from flatten_causes(health.trace_root_cause(snapshot, ref))
 
 
 def trace_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[health.Cause]:
@@ -38,8 +38,8 @@ def trace_needed_objects(snapshot: Snapshot, needed: Sequence[str]) -> Iterator[
     A workload with at least one ready pod counts as working.
     """
     for ref in snapshot.objects:
-        if ref.is_among(needed) and not (ref.kind in WORKLOADS and _count_ready_pods(snapshot, ref)):
-            for cause in flatten_causes(health.trace(snapshot, ref)):
+        if ref.is_among(needed) and not (ref.kind in WORKLOAD_KINDS and _count_ready_pods(snapshot, ref)):
+            for cause in flatten_causes(health.trace_root_cause(snapshot, ref)):
                 if cause.certainty == "cause" and cause.finding and not cause.finding.latent:
                     yield cause
 
@@ -74,7 +74,7 @@ def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[L
         finding.remediation,
         suspect=root_cause.certainty != "cause" or is_in_progress,
         change=str(root_cause.change or ""),
-        path=path_of(snapshot, root_cause, hops),
+        path=build_cause_path(snapshot, root_cause, hops),
         rule=finding.rule,
     ).with_evidence(*{str(quote): quote for link in evidence_sources for quote in link.evidence}.values())
 
@@ -85,7 +85,7 @@ def find_causes_behind(
     """Return the confirmed and possible causes among the dependencies of an object or a URL."""
     return [
         convert_cause(snapshot, cause, hops)
-        for cause in flatten_causes(health.trace(snapshot, start, symptom))
+        for cause in flatten_causes(health.trace_root_cause(snapshot, start, symptom))
     ]
 
 
@@ -94,7 +94,7 @@ def find_deepest_cause(snapshot: Snapshot, finding: Finding, hops: Sequence[Link
     return convert_cause(snapshot, health.explain(snapshot, finding), hops)
 
 
-def path_of(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
+def build_cause_path(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) -> tuple[Link, ...]:
     """Return the path to a root cause: network hops, then objects. Only the cause is marked as broken."""
     reasons = {
         finding.object: finding.reason for finding in (*root_cause.symptoms, root_cause.finding) if finding
@@ -109,7 +109,7 @@ def path_of(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[Link]) 
             state = AFFECTED
         else:
             state = OK if root_cause.finding else UNKNOWN
-        ready = _count_ready_pods(snapshot, ref) if ref.kind in WORKLOADS else None
+        ready = _count_ready_pods(snapshot, ref) if ref.kind in WORKLOAD_KINDS else None
         path.append(Link(ref, state, reasons.get(ref, ""), ready))
     return tuple(path)
 
@@ -120,10 +120,10 @@ def suggest_inspection(snapshot: Snapshot, suspect: Finding) -> str:
     ref = next((ref for ref in nearest_first if ref in snapshot.objects), None)
     if ref is None:
         return "Run `kubectl get ingresses -A`." if suspect.object.kind == "Host" else ""
-    logs = f" and `{ref.kubectl('logs')}`" if ref.kind in WORKLOADS else ""
+    logs = f" and `{ref.kubectl('logs')}`" if ref.kind in WORKLOAD_KINDS else ""
     return f"Run `{ref.kubectl('describe')}`{logs}."
 
 
 def _count_ready_pods(snapshot: Snapshot, workload: Ref) -> int:
-    status = part(snapshot.get(workload), "status")
+    status = get_mapping(snapshot.get(workload), "status")
     return int(status.get("readyReplicas") or status.get("numberReady") or 0)

@@ -12,7 +12,7 @@ from clusterspec.findings.path import AFFECTED, BROKEN, OK, Link, Symptom
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.health.ingress.routes import find_controller_services
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.tracing import gateways, objects
 
@@ -87,9 +87,9 @@ def find_gateway_causes(snapshot: Snapshot, failure: FailedRequest) -> list[Find
     return [attach_request_path(cause, failure, connected=False) for cause in causes]
 
 
-def suspects(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
+def find_possible_causes(snapshot: Snapshot, failure: FailedRequest) -> list[Finding]:
     """Return unconfirmed possible causes of a failed request, such as a NetworkPolicy."""
-    candidates = objects.flatten_causes(health.trace(snapshot, failure.url, failure.symptom))
+    candidates = objects.flatten_causes(health.trace_root_cause(snapshot, failure.url, failure.symptom))
     return [objects.convert_cause(snapshot, cause) for cause in candidates if cause.certainty == "suspect"]
 
 
@@ -101,7 +101,7 @@ def _list_auth_services(snapshot: Snapshot, path: Path) -> Iterator[Ref]:
     """Yield a path's authentication Services, which root-cause analysis treats as optional."""
     backends = {backend.service for backend in path.backends}
     for auth_config in path.logins:
-        for reference in snapshot.derived(References).of.get(auth_config.object, ()):
+        for reference in snapshot.derived(ReferenceIndex).of.get(auth_config.object, ()):
             if reference.target.kind == "Service" and reference.target not in backends and not reference.path:
                 yield reference.target
 

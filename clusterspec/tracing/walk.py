@@ -32,7 +32,7 @@ _LASTING_SECONDS = 60.0
 _MAX_OTHER_PROBLEMS = 50
 
 
-def trace(
+def find_root_causes(
     failure: Failure, snapshot: Snapshot | None, needed: Sequence[str], network: Network | None
 ) -> tuple[Finding, ...]:
     """Return the confirmed causes of a failure, or else the possible ones.
@@ -46,8 +46,8 @@ def trace(
     """
     causes = [*_refused_logins(failure)]
     if network is not None:
-        urls = failed_step.urls(failure, snapshot)
-        by_url = map_concurrently(lambda url: websites.causes(url, failure, snapshot, network), urls)
+        urls = failed_step.list_failed_urls(failure, snapshot)
+        by_url = map_concurrently(lambda url: websites.find_url_causes(url, failure, snapshot, network), urls)
         causes += (cause for url_causes in by_url.values() for cause in url_causes)
     if snapshot is not None:
         causes += _trace_objects(failure, snapshot, needed)
@@ -55,11 +55,13 @@ def trace(
     return _deduplicate(_drop_explained(causes))
 
 
-def with_paths(step_findings: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
+def add_dependency_paths(step_findings: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
     """Add to each finding its dependency path and the cluster change that preceded it, where these are known."""
     roots = {
         root: root
-        for root in (objects.convert_cause(snapshot, root) for root in snapshot.derived(health.roots))
+        for root in (
+            objects.convert_cause(snapshot, root) for root in snapshot.derived(health.find_root_causes)
+        )
     }
 
     def with_path(finding: Finding) -> Finding:
@@ -84,14 +86,16 @@ def deepen_host_findings(
         deeper = [
             other
             for host in (original.affects if original.shallow else ())
-            for other in (websites.causes(f"https://{host}/", failure, snapshot, network) if network else ())
+            for other in (
+                websites.find_url_causes(f"https://{host}/", failure, snapshot, network) if network else ()
+            )
             if other.affects and not other.suspect and other.rule not in {ERROR_ANSWER, original.rule}
         ]
         traced += deeper or [original]
     return _deduplicate(traced)
 
 
-def other_problems(
+def list_unrelated_problems(
     snapshot: Snapshot, causes: Sequence[Finding], accepted: Iterable[Acceptance] = ()
 ) -> tuple[Finding, ...]:
     """Return the cluster's problems that are unrelated to these causes and that the user has not accepted.
@@ -102,9 +106,11 @@ def other_problems(
         link.subject for cause in causes for link in cause.path
     }
     problems = [
-        root.finding for root in snapshot.derived(health.roots) if root.finding and _is_a_problem(root)
+        root.finding
+        for root in snapshot.derived(health.find_root_causes)
+        if root.finding and _is_a_problem(root)
     ]
-    unaccepted = health.accept(problems, accepted, snapshot.taken.date()).open
+    unaccepted = health.apply_acceptances(problems, accepted, snapshot.taken.date()).open
     others = [finding for finding in unaccepted if finding.object not in reported_objects][
         :_MAX_OTHER_PROBLEMS
     ]
@@ -120,8 +126,8 @@ def find_permanent_failure(
         *objects.trace_named_objects(failure, snapshot),
     ]
     if failure.asked == "page" and not failure.signs_in:
-        for url in failed_step.urls(failure, snapshot):
-            causes += objects.flatten_causes(health.trace(snapshot, url, "http"))
+        for url in failed_step.list_failed_urls(failure, snapshot):
+            causes += objects.flatten_causes(health.trace_root_cause(snapshot, url, "http"))
     for cause in causes:
         # The scenario's own objects may be meant to fail.
         is_from_scenario = any(map(failed_step.is_scenario_object, cause.path))
@@ -167,7 +173,7 @@ def _refused_logins(failure: Failure) -> Iterator[Finding]:
     for party, page in failed_step.find_login_rejections(failure):
         # A page's first line may be a mere heading, and a summary shows only that line.
         message = " ".join(page.split())
-        if party == failed_step.THE_PROVIDER:
+        if party == failed_step.IDENTITY_PROVIDER_LABEL:
             subject = Ref(
                 "IdentityProvider", "", urlsplit(failure.settings.get("identity.issuer", "")).hostname or ""
             )

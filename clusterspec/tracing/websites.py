@@ -24,9 +24,9 @@ from clusterspec.diagnosis.request_rules import (
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import AFFECTED, BROKEN, Link
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.causes.graph import routes
+from clusterspec.health.causes.graph import find_routes_for_host
 from clusterspec.health.ingress.hosts import find_host, published_hosts
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused
 from clusterspec.tracing import answers, gateways, objects
@@ -49,7 +49,7 @@ class Network:
 
     trace: Callable[[str], Trace]
     dial: Callable[[str, str, int], Connected | NetworkFailure]
-    ask: answers.Ask | None = None
+    ask: answers.RequestPod | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +78,7 @@ class _Request:
         return replace(self.trace.cause, affects=self.failing_hosts) if self.trace.cause else None
 
 
-def causes(url: str, failure: Failure, snapshot: Snapshot | None, network: Network) -> list[Finding]:
+def find_url_causes(url: str, failure: Failure, snapshot: Snapshot | None, network: Network) -> list[Finding]:
     """Return the confirmed or possible causes of a failing URL. ``snapshot`` is None if the API server is down."""
     request = _Request(url, _repeat_request(url, failure, network), network)
     return [
@@ -129,8 +129,8 @@ def _repeat_request(url: str, failure: Failure, network: Network) -> Trace:
 def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Finding], tuple[Link, ...]]:
     """Return the findings of the objects behind the host, and the path of the request through them."""
     trace, broken_hop = request.trace, request.broken_hop
-    root_cause = health.trace(snapshot, request.url, trace.symptom)
-    path = objects.path_of(snapshot, root_cause, request.hops)
+    root_cause = health.trace_root_cause(snapshot, request.url, trace.symptom)
+    path = objects.build_cause_path(snapshot, root_cause, request.hops)
     findings = [
         objects.convert_cause(snapshot, cause, request.hops) for cause in objects.flatten_causes(root_cause)
     ]
@@ -178,7 +178,7 @@ def _attribute_to_routes(broken_hop: Finding, host: str, snapshot: Snapshot) -> 
     hops = tuple(replace(hop, state=AFFECTED) for hop in broken_hop.path)
     return [
         replace(broken_hop, object=route, path=(*hops, Link(route, BROKEN, broken_hop.reason)))
-        for route in routes(snapshot, host)
+        for route in find_routes_for_host(snapshot, host)
     ] or [broken_hop]
 
 
@@ -189,7 +189,7 @@ def _first_service(path: tuple[Link, ...]) -> Link | None:
 def _is_behind_controller(cause: Finding, snapshot: Snapshot) -> bool:
     """Whether a cause lies behind a backend Service rather than the ingress controller's Service."""
     service = _first_service(cause.path)
-    return not service or part(snapshot.get(service.subject), "spec").get("type") not in {
+    return not service or get_mapping(snapshot.get(service.subject), "spec").get("type") not in {
         "LoadBalancer",
         "NodePort",
     }
@@ -200,7 +200,7 @@ def _test_pod_connections(
 ) -> list[Finding]:
     """Connect to the ready pods from their own nodes, which no NetworkPolicy filters."""
     outcomes: dict[str, Connected | NetworkFailure] = {}
-    for pod, address, port in health.backends(snapshot, request.url)[:_MAX_PODS]:
+    for pod, address, port in health.list_ready_backends(snapshot, request.url)[:_MAX_PODS]:
         with contextlib.suppress(CannotObserve, LookupError):
             node = snapshot.get(pod)["spec"]["nodeName"]
             outcomes[f"{pod} at port {port}"] = request.network.dial(node, address, port)

@@ -6,15 +6,15 @@ from collections import defaultdict
 
 from clusterspec import text
 from clusterspec.changes import Difference, Fingerprint, suspect_fields
-from clusterspec.changes.dependencies import CONTROLLING
+from clusterspec.changes.dependencies import CONTROLLER_KINDS
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, get_creation_time, is_alive, is_ready
+from clusterspec.health.fields import PodIndex, get_creation_time, is_alive, is_ready
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 
 BATCH_KINDS = frozenset({"CronJob", "Job"})
-_WORKLOAD_KINDS = frozenset({*CONTROLLING, *BATCH_KINDS, "Pod"})
+_WORKLOAD_KINDS = frozenset({*CONTROLLER_KINDS, *BATCH_KINDS, "Pod"})
 _DATA_FIELDS = ("data", "binaryData", "spec.data", "spec.encryptedData", "spec.target", "spec.template")
 """The fields of ConfigMaps, Secrets and their producers that determine what a pod reads."""
 
@@ -23,7 +23,7 @@ class Activation:
     """Compares the start times of pods and Jobs with the times of changes."""
 
     def __init__(self, snapshot: Snapshot, fingerprint: Fingerprint) -> None:
-        self._snapshot, self._pods = snapshot, snapshot.derived(Pods)
+        self._snapshot, self._pods = snapshot, snapshot.derived(PodIndex)
         self._users = defaultdict[Ref, list[Ref]](list)
         for ref, state in fingerprint.objects.items():
             for used in state.uses:
@@ -41,8 +41,8 @@ class Activation:
     def find_outdated_workload(self, change: Difference) -> Ref | None:
         """Return a workload whose pods still run with the version from before a change."""
         ref = change.object
-        if ref.kind in CONTROLLING:
-            status = table(self._snapshot.get(ref), "status")
+        if ref.kind in CONTROLLER_KINDS:
+            status = mapping_or_empty(self._snapshot.get(ref), "status")
             has_new_template = any(field.path.startswith("spec.template.") for field in change.fields)
             has_new_pods = status.get("updatedReplicas") or status.get("updatedNumberScheduled")
             return ref if has_new_template and self._list_pods(ref) and not has_new_pods else None
@@ -58,7 +58,7 @@ class Activation:
         """Return a Job, or a Job of a CronJob, that was created after a change and has completed."""
         for ref in (workload, *self._pods.owned.get(workload, ())):
             job = self._snapshot.get(ref)
-            is_complete = ref.kind == "Job" and condition(job, "Complete").get("status") == "True"
+            is_complete = ref.kind == "Job" and get_condition(job, "Complete").get("status") == "True"
             if is_complete and _is_since(get_creation_time(job), change):
                 return ref
         return None
@@ -66,7 +66,7 @@ class Activation:
     def is_ready(self, ref: Ref) -> bool:
         """Whether an object has a Ready condition for its current generation, or a Ready pod."""
         item = self._snapshot.get(ref)
-        ready, generation = condition(item, "Ready"), table(item, "metadata").get("generation")
+        ready, generation = get_condition(item, "Ready"), mapping_or_empty(item, "metadata").get("generation")
         is_current = ready.get("observedGeneration", generation) == generation
         return (ready.get("status") == "True" and is_current) or any(map(is_ready, self._list_pods(ref)))
 
@@ -89,12 +89,14 @@ def changes_behaviour(change: Difference) -> bool:
 
 def _get_start_time(pod: JsonObject) -> str:
     """Return when the pod's longest-running container started."""
-    statuses = tables(table(pod, "status").get("containerStatuses"))
-    start_times = (str(table(status, "state", "running").get("startedAt", "")) for status in statuses)
+    statuses = filter_mappings(mapping_or_empty(pod, "status").get("containerStatuses"))
+    start_times = (
+        str(mapping_or_empty(status, "state", "running").get("startedAt", "")) for status in statuses
+    )
     # The creation time comes from the API server's clock, so it is right even if the node's clock is behind.
     return max(get_creation_time(pod), min(start_times, default=""))
 
 
 def _is_since(timestamp: str, change: Difference) -> bool:
-    moment, changed_at = text.moment(timestamp), text.moment(change.at or change.between[0])
+    moment, changed_at = text.parse_utc_time(timestamp), text.parse_utc_time(change.at or change.between[0])
     return moment is not None and changed_at is not None and moment >= changed_at.replace(microsecond=0)

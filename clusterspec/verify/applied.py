@@ -81,7 +81,7 @@ def classify_deliveries(observation: ClusterObservation) -> Outcome:
 
 def _is_redeclared(observation: ClusterObservation, delivery: Delivery) -> bool:
     """Whether the commit changed an Application's own spec. For Flux, `Delivery.files` covers this."""
-    return delivery.object.kind in argocd.KINDS and any(
+    return delivery.object.kind in argocd.APPLICATION_KINDS and any(
         difference.object == delivery.object and difference.range
         for difference in observation.comparison.differences
     )

@@ -14,33 +14,35 @@ from datetime import datetime
 from clusterspec.changes.checkout import GitFailed
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import argocd
-from clusterspec.kube.gitops import AppliedObject, Stage, commit_of, repository
+from clusterspec.kube.gitops import AppliedObject, SyncStage, commit_of, normalize_repository_url
 from clusterspec.text import join_with_and
 from clusterspec.verify import argo_files, argo_sets, argo_times, flux_sources
-from clusterspec.verify.change import Change, Files
+from clusterspec.verify.change import Change, FileSet
 from clusterspec.verify.consumers import CommitPredicate, Delivery, Source
 
 
-def applications(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
+def iter_applications(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
     """Yield the Argo CD Applications, ignoring other products' kinds of the same name."""
-    for kind in argocd.KINDS:
+    for kind in argocd.APPLICATION_KINDS:
         for ref, item in snapshot.of(kind).items():
             if argocd.is_application(item):
                 yield ref, item
 
 
-def sources(snapshot: Snapshot) -> Iterator[Source]:
+def iter_sources(snapshot: Snapshot) -> Iterator[Source]:
     """Yield the repositories of each Application."""
-    for _, item in applications(snapshot):
+    for _, item in iter_applications(snapshot):
         application = argocd.Application(item)
         for source in _list_git_sources(application):
             name, has_failed = _format_source(source), bool(application.comparison_error)
             yield Source(name, source.target, _list_commits(application, source), name, has_failed=has_failed)
 
 
-def deliveries(snapshot: Snapshot, wanted: CommitPredicate | None, change: Change) -> Iterator[Delivery]:
+def iter_sync_states(
+    snapshot: Snapshot, wanted: CommitPredicate | None, change: Change
+) -> Iterator[Delivery]:
     """Yield the sync state of each Application, and of each ApplicationSet that reads the changed branch."""
     try:
         yield from [*_compute_deliveries(snapshot, wanted, change)]
@@ -51,7 +53,7 @@ def deliveries(snapshot: Snapshot, wanted: CommitPredicate | None, change: Chang
 def _compute_deliveries(
     snapshot: Snapshot, wanted: CommitPredicate | None, change: Change
 ) -> Iterator[Delivery]:
-    by_ref = {ref: argocd.Application(item) for ref, item in applications(snapshot)}
+    by_ref = {ref: argocd.Application(item) for ref, item in iter_applications(snapshot)}
     if wanted is None:
         for ref, application in by_ref.items():
             yield _build_delivery(ref, application, (), *application.stage(lags=False), frozenset())
@@ -67,10 +69,10 @@ def _compute_deliveries(
             for status in statuses
         ]
     yield from statuses
-    for ref, item in snapshot.of(argocd.SET).items():
+    for ref, item in snapshot.of(argocd.APPLICATION_SET_KIND).items():
         generators = [
             generator
-            for generator in argocd.git_generators(table(item, "spec"))
+            for generator in argocd.git_generators(mapping_or_empty(item, "spec"))
             if branches.has_change(generator.url, generator.target)
         ]
         if generators:
@@ -82,7 +84,7 @@ def _compute_deliveries(
 
 
 def _format_source(source: argocd.Source | argocd.GitGenerator) -> str:
-    return f"{repository(source.url)} ({source.target})"
+    return f"{normalize_repository_url(source.url)} ({source.target})"
 
 
 def _list_git_sources(application: argocd.Application) -> list[argocd.Source]:
@@ -119,7 +121,7 @@ class _Branches:
         reached = [(source, commits) for source, commits in source_commits if any(map(wanted, commits))]
         fetched_by_flux = [
             flux_source
-            for flux_source in flux_sources.sources(snapshot)
+            for flux_source in flux_sources.iter_root_sources(snapshot)
             if any(map(wanted, flux_source.commits))
         ]
         self.is_fetched = bool(reached or fetched_by_flux)
@@ -131,21 +133,23 @@ class _Branches:
         shared.update(commit for flux_source in fetched_by_flux for commit in flux_source.commits)
         history = change.history if change.files is not None else None
         self._repositories = {
-            repository(source.url)
+            normalize_repository_url(source.url)
             for source, commits in source_commits
             if not shared.isdisjoint(commits)
             or (history and commits and history.contains(change.commit, commits[0]))
         }
         if not self._repositories and not self.is_fetched:
             unknown = (source for source, commits in source_commits if not (history and commits))
-            self._repositories = {repository(source.url) for source in unknown}
+            self._repositories = {normalize_repository_url(source.url) for source in unknown}
         self._tracked_branches = {
-            source.target for source, _ in source_commits if repository(source.url) in self._repositories
+            source.target
+            for source, _ in source_commits
+            if normalize_repository_url(source.url) in self._repositories
         }
 
     def has_change(self, url: str, branch: str) -> bool:
         """Whether the change is in a branch of a repository."""
-        if repository(url) not in self._repositories:
+        if normalize_repository_url(url) not in self._repositories:
             return False
         tips = self._get_remote_tips(branch)
         if branch in self._branches_with_commit or any(map(self.wanted, tips)):
@@ -231,8 +235,8 @@ def _has_compared(application: argocd.Application, source: argocd.Source, branch
 
 
 def _check_removals_and_hooks(
-    application: argocd.Application, changed_sources: Sequence[argocd.Source], files: Files, change: Change
-) -> tuple[Stage, str]:
+    application: argocd.Application, changed_sources: Sequence[argocd.Source], files: FileSet, change: Change
+) -> tuple[SyncStage, str]:
     """Check the parts of a change that trigger no sync in Argo CD: removed objects and changed hooks."""
     left_over, has_synced = application.left_over, application.has_synced_all
     if files is None:
@@ -274,9 +278,9 @@ def _build_delivery(
     ref: Ref,
     application: argocd.Application,
     changed_sources: Sequence[argocd.Source],
-    stage: Stage,
+    stage: SyncStage,
     reason: str,
-    files: Files,
+    files: FileSet,
 ) -> Delivery:
     source = (changed_sources or _list_git_sources(application) or application.compared)[0]
     return Delivery(ref, _format_source(source), stage, reason, source.path or ".", files)

@@ -1,7 +1,7 @@
 """Finds which files of a Git change affect an Argo CD Application, for ``clusterspec verify``.
 
 It also finds changes that Argo CD does not apply by itself: edited sync hooks, removed objects that are not pruned,
-and files outside the manifest-generate-paths annotation. A `Files` value of None means that the files are unknown.
+and files outside the manifest-generate-paths annotation. A `FileSet` value of None means that the files are unknown.
 """
 
 from __future__ import annotations
@@ -12,12 +12,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
 from clusterspec.changes import globs
-from clusterspec.changes.manifests import Inputs
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.changes.manifests import KustomizeInputs
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd
 from clusterspec.kube.gitops import AppliedObject
-from clusterspec.verify.change import Change, Files, union_files
-from clusterspec.verify.revision import History
+from clusterspec.verify.change import Change, FileSet, union_files
+from clusterspec.verify.revision import GitHistory
 
 GENERATE_PATHS = f"argocd.{argocd.GROUP}/manifest-generate-paths"
 _KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
@@ -31,7 +31,7 @@ _KIND = re.compile(r"(?m)^kind: *['\"]?(\w+)")
 
 def find_application_files(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
-) -> Files:
+) -> FileSet:
     """Return the changed files that affect an Application.
 
     ``followed`` lists the Application's sources that track the branch containing the change.
@@ -52,7 +52,7 @@ def find_application_files(
     return union_files((*source_files, change.within(*values) if values else frozenset()))
 
 
-def _find_source_files(source: argocd.Source, change: Change) -> Files:
+def _find_source_files(source: argocd.Source, change: Change) -> FileSet:
     if change.history is None or change.files is None:
         return None
     folder, tree = _resolve_path("", source.path), change.history.tree(change.commit).keys() | change.files
@@ -63,7 +63,7 @@ def _find_source_files(source: argocd.Source, change: Change) -> Files:
         values = (_resolve_path(folder, path) for path in _value_files(source) if not path.startswith("$"))
         return union_files((change.built_from(folder), change.within(*values), overrides))
     if any(_resolve_path(folder, name) in tree for name in _KUSTOMIZATIONS):
-        components = table(source.fields, "kustomize").get("components") or ()
+        components = mapping_or_empty(source.fields, "kustomize").get("components") or ()
         return union_files(
             (
                 change.built_from(folder, *(_resolve_path(folder, component) for component in components)),
@@ -72,13 +72,15 @@ def _find_source_files(source: argocd.Source, change: Change) -> Files:
         )
     # Jsonnet may import from anywhere.
     jsonnet_files = (file for file in change.files if file.endswith(_JSONNET_SUFFIXES))
-    has_jsonnet = any(file.endswith(_JSONNET_SUFFIXES) and globs.covers(folder, file) for file in tree)
+    has_jsonnet = any(
+        file.endswith(_JSONNET_SUFFIXES) and globs.matches_path_or_parent(folder, file) for file in tree
+    )
     manifests = (file for file in change.within(folder) or () if _is_included(source, folder, file))
     return frozenset((*manifests, *(jsonnet_files if has_jsonnet else ())))
 
 
 def _is_included(source: argocd.Source, folder: str, file: str) -> bool:
-    options, name = table(source.fields, "directory"), posixpath.relpath(file, folder)
+    options, name = mapping_or_empty(source.fields, "directory"), posixpath.relpath(file, folder)
 
     def matches_option(key: str) -> bool:
         """Match the ``include`` or ``exclude`` glob, in which a wildcard also matches slashes."""
@@ -96,8 +98,8 @@ def _is_included(source: argocd.Source, folder: str, file: str) -> bool:
 
 
 def _value_files(source: argocd.Source) -> list[str]:
-    helm = table(source.fields, "helm")
-    parameter_files = (entry.get("path") for entry in tables(helm.get("fileParameters")))
+    helm = mapping_or_empty(source.fields, "helm")
+    parameter_files = (entry.get("path") for entry in filter_mappings(helm.get("fileParameters")))
     return [str(path) for path in (*(helm.get("valueFiles") or ()), *parameter_files)]
 
 
@@ -110,7 +112,7 @@ def is_skipped_by_generate_paths(
     application: argocd.Application, followed: Sequence[argocd.Source], change: Change
 ) -> bool:
     """Whether manifest-generate-paths makes Argo CD reuse the previous revision's manifests."""
-    annotation = str(table(application.item, "metadata", "annotations").get(GENERATE_PATHS) or "")
+    annotation = str(mapping_or_empty(application.item, "metadata", "annotations").get(GENERATE_PATHS) or "")
     # Argo CD evaluates each source separately, and always re-renders an external chart.
     if not annotation or len(application.compared) > 1 or not followed:
         return False
@@ -145,7 +147,7 @@ def changed_hooks(files: Iterable[str], synced: str, change: Change) -> list[str
 
 
 def _get_annotations(manifest: JsonObject) -> JsonObject:
-    return table(manifest, "metadata", "annotations")
+    return mapping_or_empty(manifest, "metadata", "annotations")
 
 
 def find_removed_objects(
@@ -157,8 +159,8 @@ def find_removed_objects(
     dropped = {
         file
         for folder in folders
-        for file in Inputs(history, folder, [change.since]).read
-        - Inputs(history, folder, [change.commit]).read
+        for file in KustomizeInputs(history, folder, [change.since]).read
+        - KustomizeInputs(history, folder, [change.commit]).read
     }
     removed_objects = {*_list_declared_objects(history, change.since, files | dropped)} - {
         *_list_declared_objects(history, change.commit, files - dropped)
@@ -174,7 +176,9 @@ def find_removed_objects(
     ]
 
 
-def _list_declared_objects(history: History, commit: str, files: Iterable[str]) -> Iterator[tuple[str, str]]:
+def _list_declared_objects(
+    history: GitHistory, commit: str, files: Iterable[str]
+) -> Iterator[tuple[str, str]]:
     """Yield each object's kind and name. For a template, yield only the kinds that it may render."""
     for file in files:
         content = _read_file(history, commit, file)
@@ -183,10 +187,10 @@ def _list_declared_objects(history: History, commit: str, files: Iterable[str]) 
             yield from ((kind, "") for kind in _KIND.findall(content))
             continue
         for manifest in manifests:
-            yield str(manifest.get("kind")), str(table(manifest, "metadata").get("name"))
+            yield str(manifest.get("kind")), str(mapping_or_empty(manifest, "metadata").get("name"))
             for field, kind in (("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")):
-                yield from ((kind, str(entry.get("name"))) for entry in tables(manifest.get(field)))
+                yield from ((kind, str(entry.get("name"))) for entry in filter_mappings(manifest.get(field)))
 
 
-def _read_file(history: History, commit: str, file: str) -> str:
+def _read_file(history: GitHistory, commit: str, file: str) -> str:
     return history.git_output("cat-file", "blob", f"{commit}:{file}")

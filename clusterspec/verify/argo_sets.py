@@ -16,22 +16,22 @@ from fnmatch import fnmatchcase
 from clusterspec.changes import globs
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import parse_timestamp
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.gitops import Stage
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.gitops import SyncStage
 from clusterspec.text import join_with_and
 from clusterspec.verify import argo_times
-from clusterspec.verify.change import Change, Files
+from clusterspec.verify.change import Change, FileSet
 
 _PARAMETER = re.compile(r"\{\{.*?\}\}")
 
 
 def owns(ref: Ref, application: JsonObject) -> bool:
     """Whether an ApplicationSet generated an Application."""
-    owners = tables(application["metadata"].get("ownerReferences"))
+    owners = filter_mappings(application["metadata"].get("ownerReferences"))
     return application["metadata"].get("namespace") == ref.namespace and any(
-        (owner.get("kind"), owner.get("name")) == (argocd.SET, ref.name) for owner in owners
+        (owner.get("kind"), owner.get("name")) == (argocd.APPLICATION_SET_KIND, ref.name) for owner in owners
     )
 
 
@@ -40,7 +40,7 @@ def determine_stage(
     generators: Sequence[argocd.GitGenerator],
     applications: Sequence[JsonObject],
     change: Change,
-) -> tuple[Stage, str, Files]:
+) -> tuple[SyncStage, str, FileSet]:
     """Return an ApplicationSet's stage, the reason, and the changed files that its generators match.
 
     ``generators`` are the Git generators that read the changed branch.
@@ -68,7 +68,7 @@ def determine_stage(
     files = frozenset(
         file
         for file in change.files
-        if any(globs.covers(generator_path, file) for generator_path in changed_paths)
+        if any(globs.matches_path_or_parent(generator_path, file) for generator_path in changed_paths)
     )
     if not files:
         return "applied", "", files
@@ -85,8 +85,8 @@ def determine_stage(
         for generator_path in paths_after - paths_before
         if not _has_application(generator_path, applications, paths_before)
     ]
-    policy = str(table(item, "spec", "syncPolicy").get("applicationsSync") or "sync")
-    failure = condition(item, "ErrorOccurred")
+    policy = str(mapping_or_empty(item, "spec", "syncPolicy").get("applicationsSync") or "sync")
+    failure = get_condition(item, "ErrorOccurred")
     if failure.get("status") == "True" and _is_after(failure.get("lastTransitionTime"), since):
         return "failed", f"it fails with {failure.get('reason')}", files
     if (stale and policy in {"create-only", "create-update"}) or (
@@ -141,9 +141,12 @@ def _has_application(
         for item in applications
         for source in argocd.Application(item).compared
     )
-    nested_folders = [other for other in map(_get_folder, others) if globs.covers(folder, other)]
+    nested_folders = [
+        other for other in map(_get_folder, others) if globs.matches_path_or_parent(folder, other)
+    ]
     return any(
-        globs.covers(folder, path) and not any(globs.covers(other, path) for other in nested_folders)
+        globs.matches_path_or_parent(folder, path)
+        and not any(globs.matches_path_or_parent(other, path) for other in nested_folders)
         for path in paths
     )
 
@@ -161,7 +164,7 @@ def _has_controller_written(applications: Iterable[JsonObject], since: datetime 
     return any(
         _is_after(write.get("time"), since)
         for item in applications
-        for write in tables(item["metadata"].get("managedFields"))
+        for write in filter_mappings(item["metadata"].get("managedFields"))
         if _is_controller_write(write)
     )
 
@@ -169,7 +172,9 @@ def _has_controller_written(applications: Iterable[JsonObject], since: datetime 
 def _is_controller_write(managed_fields_entry: JsonObject) -> bool:
     """Whether the ApplicationSet controller made a write. Its manager name varies, but it sets the owner."""
     is_in_field_summary = "metadata.ownerReferences" in (managed_fields_entry.get("fields") or ())
-    return is_in_field_summary or "f:ownerReferences" in table(managed_fields_entry, "fieldsV1", "f:metadata")
+    return is_in_field_summary or "f:ownerReferences" in mapping_or_empty(
+        managed_fields_entry, "fieldsV1", "f:metadata"
+    )
 
 
 def _is_after(stamp: object, since: datetime | None) -> bool:

@@ -14,9 +14,9 @@ from dataclasses import dataclass, replace
 from clusterspec import text
 from clusterspec.changes import Blame, Difference, Fingerprint, commits, diff, origin, paths, suspects
 from clusterspec.changes.checkout import Checkout
-from clusterspec.changes.paths import Start
+from clusterspec.changes.paths import PathStart
 from clusterspec.findings.ref import Ref
-from clusterspec.reports.digest import Entry
+from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.comparison import Comparison
 from clusterspec.websites import promises, served
@@ -43,16 +43,16 @@ class Attribution:
     comparison: Comparison
     checkout: Checkout
     scenarios: Sequence[Scenario]
-    starts: suspects.Starts
+    starts: suspects.PathStartFinder
 
-    def attribute(self, entry: Entry) -> Entry:
+    def attribute(self, entry: DigestEntry) -> DigestEntry:
         """Return a problem with its change, its commit, and the command that reverts it."""
         before, now, cause = self.comparison.before, self.comparison.now, entry.cause
         if before is None:
             return entry
-        direct_origin = origin.origin(before, now, cause, self.checkout)
+        direct_origin = origin.trace_finding(before, now, cause, self.checkout)
         if direct_origin.changes and not self._is_plausible(direct_origin.changes):
-            direct_origin = origin.Origin()
+            direct_origin = origin.FindingOrigin()
         nearby_changes = direct_origin.changes or (
             () if direct_origin else self._find_nearby_changes(before, entry)
         )
@@ -75,20 +75,22 @@ class Attribution:
             entry, cause=_with_change(cause, all_changes, blame, "no known dependency of the failing object")
         )
 
-    def attribute_warning(self, entry: Entry) -> Entry:
+    def attribute_warning(self, entry: DigestEntry) -> DigestEntry:
         """Return a regression warning with its commit, if a dependency has changed. Others are returned as they are."""
         before = self.comparison.before
         is_regression = (
-            promises.STILL_SERVED in entry.scenarios and origin.as_ref(entry.cause.object).kind != "Host"
+            promises.STILL_SERVED in entry.scenarios
+            and origin.parse_finding_object(entry.cause.object).kind != "Host"
         )
         if before and is_regression and origin.find_changes(before, self.comparison.now, entry.cause):
             return self.attribute(entry)
         return entry
 
-    def _find_nearby_changes(self, before: Fingerprint, entry: Entry) -> Sequence[Difference]:
+    def _find_nearby_changes(self, before: Fingerprint, entry: DigestEntry) -> Sequence[Difference]:
         for starts in self._iter_start_points(entry):
             on_path = [
-                difference for difference, _ in paths.with_distances(before, self.comparison.now, starts)
+                difference
+                for difference, _ in paths.list_changes_with_distances(before, self.comparison.now, starts)
             ]
             if on_path and self._is_plausible(on_path):
                 return _prefer_significant(on_path)
@@ -109,23 +111,23 @@ class Attribution:
             map(suspects.is_slight, self._deliberate_changes)
         )
 
-    def _iter_start_points(self, entry: Entry) -> Iterator[list[Start]]:
+    def _iter_start_points(self, entry: DigestEntry) -> Iterator[list[PathStart]]:
         """Yield groups of objects whose dependencies are searched for changes, most relevant group first."""
         cause = entry.cause
         websites = [*dict.fromkeys((*cause.affects, *cause.hosts))]
-        if origin.as_ref(cause.object).kind == "Name":
+        if origin.parse_finding_object(cause.object).kind == "Name":
             # A DNS record depends on its route and its writer, but not on the application behind the route.
-            routes = (Start(Ref("Host", "", name), alone=True) for name in websites)
-            yield [*routes, *map(Start, self._list_dns_writers())]
-        path_refs = [origin.as_ref(hop.name) for hop in cause.path]
+            routes = (PathStart(Ref("Host", "", name), alone=True) for name in websites)
+            yield [*routes, *map(PathStart, self._list_dns_writers())]
+        path_refs = [origin.parse_finding_object(hop.name) for hop in cause.path]
         other_hosts = [hop.name for hop in path_refs if hop.kind == "Host" and hop.name not in websites]
         host_groups = (
             [websites, other_hosts]
             if not other_hosts or self._may_login_request_differ(websites)
             else [other_hosts, websites]
         )
-        yield from ([Start(Ref("Host", "", name)) for name in host_group] for host_group in host_groups)
-        yield [Start(hop) for hop in path_refs]
+        yield from ([PathStart(Ref("Host", "", name)) for name in host_group] for host_group in host_groups)
+        yield [PathStart(hop) for hop in path_refs]
         yield [
             start
             for result in self.scenarios
@@ -161,12 +163,12 @@ class Attribution:
     def _find_commit(self, changes: Sequence[Difference]) -> Blame:
         """Find the commit behind changes. Objects that an operator generates have no commit of their own."""
         declared = [difference for difference in changes if not _is_derived(difference)] or changes
-        direct_blame = origin.blame_of(declared, self.checkout)
+        direct_blame = origin.blame_changes(declared, self.checkout)
         if direct_blame.candidates or not (direct_blame.range or all(map(_is_derived, changes))):
             return direct_blame
         # Flux variable substitution can change an object whose manifest did not change.
         from_git = [difference for difference in self.comparison.differences if difference.range]
-        blames = (origin.blame_of([difference], self.checkout) for difference in from_git)
+        blames = (origin.blame_changes([difference], self.checkout) for difference in from_git)
         unique_blames = {blame.commit: blame for blame in blames if blame.candidates}
         return next(iter(unique_blames.values())) if len(unique_blames) == 1 else direct_blame
 
@@ -185,7 +187,7 @@ class Attribution:
         unique_blames = {blame.candidates: blame for blame in blames if blame.revert}
         return next(iter(unique_blames.values())) if len(unique_blames) == 1 else Blame()
 
-    def _was_checked_before(self, entry: Entry) -> bool:
+    def _was_checked_before(self, entry: DigestEntry) -> bool:
         """Whether an earlier run checked for this problem. If not, it may be much older than the change."""
         earlier = self.comparison.earlier
         return earlier is not None and any(earlier.last_result(scenario) for scenario in entry.scenarios)
@@ -226,7 +228,7 @@ def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, cave
 
 def _blame_changed_side(cause: Cause, changes: Sequence[Difference]) -> Cause:
     """Point a login mismatch at the side that changed. Adapting the other side would entrench the mistake."""
-    if not changes or origin.as_ref(cause.object).kind not in _LOGIN_MISMATCH_KINDS:
+    if not changes or origin.parse_finding_object(cause.object).kind not in _LOGIN_MISMATCH_KINDS:
         return cause
     names = text.join_with_and([str(difference.object) for difference in changes], _CHANGES_SHOWN)
     advice = (

@@ -21,14 +21,14 @@ from clusterspec.verify import state_file
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import (
     COMPARED_WITH,
-    DECIDED,
+    CONCLUSIVE_VERDICTS,
     NO_RUN,
     VERIFIED,
     BaselineRun,
+    get_cluster_uid,
     load_cluster_run,
-    uid_of,
 )
-from clusterspec.verify.revision import Target
+from clusterspec.verify.revision import TargetCommit
 
 _MAX_RUNS = 60
 
@@ -48,7 +48,7 @@ class Baseline:
     """
 
     def __init__(
-        self, out: Path, cluster: str, target: Target | None, before: BaselineRun | None = None
+        self, out: Path, cluster: str, target: TargetCommit | None, before: BaselineRun | None = None
     ) -> None:
         self._runs_folder, self._cluster, self._target = out, cluster, target
         self._baseline, self._is_chosen = before, before is not None
@@ -57,7 +57,7 @@ class Baseline:
     def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
         """Compare a snapshot with the baseline run."""
         self._state = state_file.load_state(
-            state_file.locate_state(self._runs_folder, uid_of(snapshot) or self._cluster)
+            state_file.locate_state(self._runs_folder, get_cluster_uid(snapshot) or self._cluster)
         )
         if not self._is_chosen:
             chosen = self._choose_baseline(snapshot, now)
@@ -89,16 +89,18 @@ class Baseline:
 
     def _iter_candidates(self, snapshot: Snapshot) -> Iterator[BaselineRun]:
         """Yield the saved runs that checked this cluster's objects, newest first."""
-        uid = uid_of(snapshot)
-        folders = store.folders(self._runs_folder)[:_MAX_RUNS]
+        uid = get_cluster_uid(snapshot)
+        folders = store.list_run_folders(self._runs_folder)[:_MAX_RUNS]
         for index, folder in enumerate(folders):
             run = load_cluster_run(folder, uid, self._cluster)
             if run and run.namespace in {"", snapshot.namespace} and _has_checked_objects(run):
-                fingerprint = changes.of_run(folder)
+                fingerprint = changes.load_run_fingerprint(folder)
                 yield BaselineRun(run, fingerprint, tuple(folders[index:]))
 
     def _add_later_runs(self, baseline: BaselineRun) -> BaselineRun:
-        later = [folder for folder in store.folders(self._runs_folder) if folder.name > baseline.run.id]
+        later = [
+            folder for folder in store.list_run_folders(self._runs_folder) if folder.name > baseline.run.id
+        ]
         return replace(
             baseline, folders=(*_find_runs_with_same_state(later, baseline.fingerprint), *baseline.folders)
         )
@@ -107,21 +109,31 @@ class Baseline:
 def _has_checked_objects(run: Run) -> bool:
     """Whether a run checked workloads. This includes finding that the cluster has none."""
     results = (result for result in run.scenarios if result.id == SCENARIOS["workloads"].id)
-    return any(result.verdict in {*DECIDED, Verdict.UNSUPPORTED} or result.not_judged for result in results)
+    return any(
+        result.verdict in {*CONCLUSIVE_VERDICTS, Verdict.UNSUPPORTED} or result.not_judged
+        for result in results
+    )
 
 
 def _find_runs_with_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
     """Return the subsequent runs that saw the same objects, such as a verification's scenario run."""
-    return [*takewhile(lambda folder: _is_same(changes.of_run(folder), fingerprint), reversed(later))][::-1]
+    return [
+        *takewhile(
+            lambda folder: _is_same(changes.load_run_fingerprint(folder), fingerprint), reversed(later)
+        )
+    ][::-1]
 
 
 def _is_same(first: Fingerprint | None, second: Fingerprint | None) -> bool:
     return bool(
-        first and second and first.revisions == second.revisions and not changes.differences(first, second)
+        first
+        and second
+        and first.revisions == second.revisions
+        and not changes.list_differences(first, second)
     )
 
 
-def _includes_commit(earlier: BaselineRun, target: Target) -> bool:
+def _includes_commit(earlier: BaselineRun, target: TargetCommit) -> bool:
     """Whether a run already included the target commit.
 
     The run's own target is checked first, because an Application that cannot read a commit does not report it.

@@ -8,18 +8,23 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from clusterspec import changes
-from clusterspec.changes import Checkout, Difference, Field, Fingerprint, origin, suspect_fields
+from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, origin, suspect_fields
 from clusterspec.changes.data_risks import VOLUME_DELETED
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.redaction.redactor import Redactor, SecretFound
 from clusterspec.reports import store
-from clusterspec.reports.digest import Entry
-from clusterspec.reports.findings import identity
+from clusterspec.reports.digest import DigestEntry
+from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.verify import data_changes, state_file, unresolved
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import DECIDED, has_checked_host, load_cluster_run, uid_of
+from clusterspec.verify.earlier import (
+    CONCLUSIVE_VERDICTS,
+    get_cluster_uid,
+    has_checked_host,
+    load_cluster_run,
+)
 from clusterspec.verify.state_file import OpenProblem, VerificationState
 from clusterspec.verify.verdict import Verification
 from clusterspec.verify.watch import ClusterObservation
@@ -50,7 +55,7 @@ class CarryOver:
     def complete(self, verification: Verification, redactor: Redactor) -> Verification:
         """Return the final verdict, and update the state file."""
         snapshot, comparison = self.observation.snapshot, self.observation.comparison
-        newest_run = next((folder.name for folder in store.folders(self.out)), "")
+        newest_run = next((folder.name for folder in store.list_run_folders(self.out)), "")
         data = data_changes.review_data(self.observation, self.checkout, self.accepted, self.allowed_losses)
         regressions = (entry for entry in verification.warnings if self._is_open_regression(entry))
         entries = [
@@ -67,7 +72,7 @@ class CarryOver:
                 still_open += [problem] if is_open else []
                 if cause and not data_changes.is_suppressed(snapshot, cause, self.accepted):
                     problems.append(
-                        Entry(self._attribute_to_earlier(cause, problem.cause), problem.scenarios)
+                        DigestEntry(self._attribute_to_earlier(cause, problem.cause), problem.scenarios)
                     )
         state = VerificationState(
             comparison.state.last_settled if self.observation.pending else newest_run,
@@ -78,14 +83,14 @@ class CarryOver:
         notes = [*verification.notes, *data.notes]
         try:
             state_file.save_state(
-                state_file.locate_state(self.out, uid_of(snapshot) or self.cluster), state, redactor
+                state_file.locate_state(self.out, get_cluster_uid(snapshot) or self.cluster), state, redactor
             )
         except (OSError, SecretFound) as error:
             notes.append(f"The open problems were not saved for the next verification: {error}")
-        reported = {identity(entry.cause) for entry in problems}
+        reported = {get_finding_key(entry.cause) for entry in problems}
 
         def drop_reported(causes: Sequence[Cause]) -> tuple[Cause, ...]:
-            return tuple(cause for cause in causes if identity(cause) not in reported)
+            return tuple(cause for cause in causes if get_finding_key(cause) not in reported)
 
         return replace(
             verification,
@@ -94,7 +99,7 @@ class CarryOver:
             warnings=tuple(
                 entry
                 for entry in (*data.warnings, *verification.warnings)
-                if identity(entry.cause) not in reported
+                if get_finding_key(entry.cause) not in reported
             ),
             still_there=drop_reported(verification.still_there),
             unrelated=drop_reported(verification.unrelated),
@@ -102,13 +107,13 @@ class CarryOver:
             notes=tuple(notes),
         )
 
-    def _is_open_regression(self, entry: Entry) -> bool:
+    def _is_open_regression(self, entry: DigestEntry) -> bool:
         comparison = self.observation.comparison
         return promises.STILL_SERVED in entry.scenarios and comparison.is_unresolved(
             promises.STILL_SERVED, entry.cause
         )
 
-    def _track(self, entry: Entry, newest_run: str) -> tuple[Entry, OpenProblem | None]:
+    def _track(self, entry: DigestEntry, newest_run: str) -> tuple[DigestEntry, OpenProblem | None]:
         """Attribute a problem to the change that began it. Also return its record, unless it may be older."""
         comparison, cause = self.observation.comparison, entry.cause
         earlier, before = comparison.earlier, comparison.before
@@ -128,7 +133,7 @@ class CarryOver:
         if not is_introduced:
             spans = (comparison.find_unverified_change(scenario, cause) for scenario in entry.scenarios)
             if span := next(filter(None, spans), None):
-                before, source = span[0], origin.origin(*span, cause, self.checkout)
+                before, source = span[0], origin.trace_finding(*span, cause, self.checkout)
                 cause = data_changes.describe_change(cause, source.changes, source.blame)
                 entry = replace(entry, cause=self._attribute_to_earlier(cause, cause), is_new=False)
             elif before and unresolved.is_edited(before, comparison.now, cause):
@@ -169,14 +174,14 @@ class CarryOver:
     def _recheck(self, problem: OpenProblem) -> tuple[bool, Cause | None]:
         """Return whether a problem that the verdict lacks is still open, and the finding to report, if any."""
         observation, cause = self.observation, problem.cause
-        subject, now = origin.as_ref(cause.object), observation.comparison.now
+        subject, now = origin.parse_finding_object(cause.object), observation.comparison.now
         if observation.pending or observation.snapshot.namespace not in {"", subject.namespace}:
             return True, None
         if cause.reason == VOLUME_DELETED.reason or not problem.scenarios:
             return False, None
         for run in self._iter_runs_after(problem.last_seen):
             results = [result for result in run.scenarios if _is_conclusive(result, problem)]
-            if results and unresolved.covers(run, cause):
+            if results and unresolved.is_in_run_scope(run, cause):
                 current = next(filter(None, (_find_failure(result, problem) for result in results)), None)
                 if current and run.finished < now.taken and _is_reverted(problem, now):
                     return False, None
@@ -195,18 +200,21 @@ class CarryOver:
         )
 
     def _iter_runs_after(self, run_id: str) -> Iterator[Run]:
-        uid = uid_of(self.observation.snapshot)
-        folders = (folder for folder in store.folders(self.out) if folder.name > run_id)
+        uid = get_cluster_uid(self.observation.snapshot)
+        folders = (folder for folder in store.list_run_folders(self.out) if folder.name > run_id)
         return filter(None, (load_cluster_run(folder, uid, self.cluster) for folder in folders))
 
 
-def _is_reported(problem: OpenProblem, entry: Entry) -> bool:
+def _is_reported(problem: OpenProblem, entry: DigestEntry) -> bool:
     return any(problem.matches(scenario, entry.cause) for scenario in entry.scenarios or ("",))
 
 
 def _is_conclusive(result: Scenario, problem: OpenProblem) -> bool:
     """Whether a result shows if a problem still exists. A scenario is unsupported once its subject is removed."""
-    if result.id not in problem.scenarios or result.verdict not in {*DECIDED, Verdict.UNSUPPORTED}:
+    if result.id not in problem.scenarios or result.verdict not in {
+        *CONCLUSIVE_VERDICTS,
+        Verdict.UNSUPPORTED,
+    }:
         return False
     skipped = {name for gap in result.not_judged for name in gap.names}
     return has_checked_host(result, problem.cause.affects) or skipped.isdisjoint(problem.cause.affects)
@@ -233,7 +241,7 @@ def _digest_original_specs(before: Fingerprint, now: Fingerprint, cause: Cause) 
     # A Secret is recorded by the time of its last write, which a revert does not restore.
     edited = [
         difference.object
-        for difference in changes.differences(before, now)
+        for difference in changes.list_differences(before, now)
         if unresolved.affects_behaviour(difference) and difference.object.kind != "Secret"
     ]
     blamed = [ref for ref in edited if f"{ref}:" in cause.change]
@@ -253,6 +261,6 @@ def _digest_spec(fingerprint: Fingerprint, ref: Ref) -> str:
     fields = sorted(
         (path, value)
         for path, value in fingerprint.objects[ref].fields.items()
-        if not suspect_fields.is_inert(Difference(ref, "changed"), Field(path, "changed"))
+        if not suspect_fields.is_inert(Difference(ref, "changed"), FieldChange(path, "changed"))
     )
     return hashlib.sha256(ascii(fields).encode()).hexdigest()

@@ -1,7 +1,7 @@
 """The files changed between two commits, and which of them affect a kustomization or chart.
 
 Flux builds from an artifact: the archive that a source produces. Files can be copied into it from other sources, for
-example by a GitRepository include. A `Route` is one such sequence of copy operations.
+example by a GitRepository include. A `CopyChain` is one such sequence of copy operations.
 """
 
 from __future__ import annotations
@@ -15,16 +15,16 @@ from datetime import datetime
 
 from clusterspec import text
 from clusterspec.changes import Fingerprint, globs
-from clusterspec.changes.artifacts import Artifact, Route
+from clusterspec.changes.artifacts import Artifact, CopyChain
 from clusterspec.changes.checkout import GitFailed
-from clusterspec.changes.manifests import Inputs
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.changes.manifests import KustomizeInputs
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.revision import History
+from clusterspec.verify.revision import GitHistory
 
-Files = frozenset[str] | None
+FileSet = frozenset[str] | None
 """Paths relative to the repository root, or None if they are unknown."""
-NOTHING = frozenset[str]()
+NO_FILES = frozenset[str]()
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +33,7 @@ class BuildInputs:
 
     Attributes:
         files: All input files.
-        changed: The changed input files, as one set per `Route`.
+        changed: The changed input files, as one set per `CopyChain`.
         generated: For each input file of a Kustomize generator, the names of the generated objects.
         dropped: The files used only before the change, because they were deleted or are no longer listed.
 
@@ -59,17 +59,17 @@ class Change:
 
     """
 
-    def __init__(self, history: History | None = None, since: str = "", commit: str = "") -> None:
+    def __init__(self, history: GitHistory | None = None, since: str = "", commit: str = "") -> None:
         self.comparison: Comparison | None = None
         self.asked: datetime | None = None
         self.history, self.since, self.commit = history, since, commit
         differing = history.files(since, commit) if history and since and commit else None
-        self.files: Files = None if differing is None else frozenset(differing)
+        self.files: FileSet = None if differing is None else frozenset(differing)
         self._inputs_cache: dict[object, BuildInputs | None] = {}
-        self._artifacts: dict[tuple[Route, ...], Artifact] = {}
+        self._artifacts: dict[tuple[CopyChain, ...], Artifact] = {}
 
     @classmethod
-    def up_to(cls, commit: str, history: History, earlier: Iterable[str] = ()) -> Change:
+    def up_to(cls, commit: str, history: GitHistory, earlier: Iterable[str] = ()) -> Change:
         """Return the change from the newest ancestor in ``earlier``, or else from the commit's parent."""
         newest = ""
         for other in sorted(set(earlier) - {"", commit}):
@@ -86,9 +86,9 @@ class Change:
     def earlier(self) -> datetime | None:
         """The start time of the baseline run, if there is one."""
         baseline = self.comparison.earlier if self.comparison else None
-        return text.moment(baseline.run.started) if baseline else None
+        return text.parse_utc_time(baseline.run.started) if baseline else None
 
-    def built_from(self, *folders: str) -> Files:
+    def built_from(self, *folders: str) -> FileSet:
         """Return the changed files from which these folders' objects are built, before or after the change.
 
         A kustomization includes its bases, components, patches and generator files. A plain folder includes all
@@ -98,7 +98,7 @@ class Change:
         return inputs.changed[0] if inputs else None
 
     def find_inputs(
-        self, places: tuple[str, ...], routes: tuple[Route, ...] = ((),), *, whole: bool = False
+        self, places: tuple[str, ...], routes: tuple[CopyChain, ...] = ((),), *, whole: bool = False
     ) -> BuildInputs | None:
         """Return the repository files needed to build some paths of an artifact, or None if they are unknown.
 
@@ -123,7 +123,7 @@ class Change:
         for commit in (self.since, self.commit):
             tree = artifact.tree(commit)
             present.clear()
-            for inputs in (Inputs(artifact, location, (commit,)) for location in places):
+            for inputs in (KustomizeInputs(artifact, location, (commit,)) for location in places):
                 for path in tree if whole else inputs.read:
                     for route, file in tree[path]:
                         files_by_route[route].add(file)
@@ -131,7 +131,7 @@ class Change:
                         if path in inputs.generated:
                             generated.setdefault(file, set()).update(inputs.generated[path])
         changed = tuple(frozenset(files.intersection(self.files or ())) for files in files_by_route)
-        all_files = NOTHING.union(*files_by_route)
+        all_files = NO_FILES.union(*files_by_route)
         return BuildInputs(all_files, changed, generated, all_files - present)
 
     def find_variable_users(self, variables: Iterable[str]) -> set[str]:
@@ -155,26 +155,28 @@ class Change:
         """Return the kinds and names of the objects in a file."""
         manifests = self.manifests(commit, file)
         identities = (
-            (manifest.get("kind"), table(manifest, "metadata").get("name"))
+            (manifest.get("kind"), mapping_or_empty(manifest, "metadata").get("name"))
             for manifest in manifests
             if "apiVersion" in manifest
         )
         return {(str(kind), str(name)) for kind, name in identities if kind and name}
 
-    def within(self, *places: str) -> Files:
+    def within(self, *places: str) -> FileSet:
         """Return the changed files at or below these paths, which may contain `*`, `**` and `{a,b}`."""
         if self.files is None:
             return None
         patterns = [posixpath.normpath(location.lstrip("/") or ".") for location in places]
         return frozenset(
-            file for file in self.files if any(globs.covers(pattern, file) for pattern in patterns)
+            file
+            for file in self.files
+            if any(globs.matches_path_or_parent(pattern, file) for pattern in patterns)
         )
 
 
-UNKNOWN = Change()
+UNKNOWN_CHANGE = Change()
 
 
-def union_files(file_sets: Iterable[Files]) -> Files:
+def union_files(file_sets: Iterable[FileSet]) -> FileSet:
     """Return the union of file sets. The result is unknown if one set is unknown and the rest are empty."""
     parts = list(file_sets)
     known = frozenset(file for files in parts for file in files or ())

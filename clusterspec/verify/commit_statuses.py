@@ -88,7 +88,7 @@ class Forge:
         url = f"{self.api}/repos/{self.repository}/statuses/{commit}"
         headers = {"Authorization": f"token {self.token.reveal()}"}
         try:
-            response = delivery.request("POST", url, headers=headers, json=status)
+            response = delivery.request_with_retries("POST", url, headers=headers, json=status)
         except Rejected as rejected:
             hint = next((advice for code, advice in _HINTS.items() if code == rejected.status), "")
             raise Rejected(": ".join(filter(None, (str(rejected), hint))), rejected.status) from None

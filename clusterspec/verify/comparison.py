@@ -17,7 +17,7 @@ from clusterspec.changes import Difference, Fingerprint
 from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports import findings
-from clusterspec.reports.findings import identity
+from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.verify import unresolved
@@ -56,11 +56,13 @@ class Comparison:
         committed: str = "",
     ) -> None:
         self.earlier, self.now, self._is_of_a_commit = earlier, now, is_of_a_commit
-        self._committed = text.moment(committed)
+        self._committed = text.parse_utc_time(committed)
         self.before = earlier.fingerprint if earlier else None
         self.repeated: RunEvaluation | None = None
         self.state = VerificationState()
-        self._baseline_causes = {identity(cause): cause for cause in (earlier.causes if earlier else ())}
+        self._baseline_causes = {
+            get_finding_key(cause): cause for cause in (earlier.causes if earlier else ())
+        }
         self._already_failing = {
             name for cause in self._baseline_causes.values() for name in (cause.object, *cause.effects)
         }
@@ -91,7 +93,7 @@ class Comparison:
     @cached_property
     def differences(self) -> tuple[Difference, ...]:
         """The objects that changed since the baseline; empty if that is unknown."""
-        return changes.differences(self.before, self.now) if self.before else ()
+        return changes.list_differences(self.before, self.now) if self.before else ()
 
     @property
     def removed(self) -> tuple[str, ...]:
@@ -111,7 +113,7 @@ class Comparison:
         """Whether anything on an object's dependency path has changed or may have changed."""
         if self.before is None or any(difference.object.kind == "Node" for difference in self.differences):
             return True
-        return bool(self.differences and changes.changed_on_path(self.before, self.now, [ref]))
+        return bool(self.differences and changes.list_changes_on_path(self.before, self.now, [ref]))
 
     def age(self, scenario: str, cause: Cause) -> Age:
         """Classify a scenario's finding as "new", "still there" or "older"."""
@@ -147,7 +149,7 @@ class Comparison:
         # A URL that stopped working is a problem only in the first run that notices it.
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
-        if not findings.identities(cause).isdisjoint(self._baseline_causes) or (
+        if not findings.get_finding_keys(cause).isdisjoint(self._baseline_causes) or (
             scenario not in _SNAPSHOT_SCENARIOS and self.earlier.had_finding(scenario, cause)
         ):
             return "new" if self._has_spread(cause) else "still there"
@@ -187,7 +189,7 @@ class Comparison:
         return self.before is None or unresolved.has_changed_path(self.before, self.now, cause)
 
     def _began_before_the_change(self, cause: Cause) -> bool:
-        began = text.moment(cause.since)
+        began = text.parse_utc_time(cause.since)
         if began is None or any(difference.object.kind == "Node" for difference in self.differences):
             return False
         if not self.differences:
@@ -195,5 +197,5 @@ class Comparison:
             return (
                 self._is_of_a_commit and self._committed is not None and began < self._committed - _CLOCK_SKEW
             )
-        change_times = [text.moment(difference.at) for difference in self.differences]
+        change_times = [text.parse_utc_time(difference.at) for difference in self.differences]
         return all(moment is not None and began < moment - _CLOCK_SKEW for moment in change_times)

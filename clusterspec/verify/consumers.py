@@ -10,9 +10,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from clusterspec.changes.model import SHORT_COMMIT
+from clusterspec.changes.model import SHORT_COMMIT_LENGTH
 from clusterspec.findings.ref import Ref
-from clusterspec.kube.gitops import Stage
+from clusterspec.kube.gitops import SyncStage
 
 CommitPredicate = Callable[[str], bool]
 """A function that tells whether a commit SHA is the commit under verification or one of its descendants."""
@@ -40,7 +40,7 @@ class Source:
     @property
     def revision(self) -> str:
         """The abbreviated current commit, or "no commit"."""
-        return short(self.commits[0]) if self.commits else "no commit"
+        return abbreviate_sha(self.commits[0]) if self.commits else "no commit"
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +60,7 @@ class Delivery:
 
     object: Ref
     source: str
-    stage: Stage
+    stage: SyncStage
     why: str = ""
     folder: str = ""
     files: frozenset[str] | None = None
@@ -72,6 +72,6 @@ class Delivery:
         return self.files is None or bool(self.files)
 
 
-def short(commit: str) -> str:
+def abbreviate_sha(commit: str) -> str:
     """Abbreviate a commit SHA."""
-    return commit[:SHORT_COMMIT]
+    return commit[:SHORT_COMMIT_LENGTH]

@@ -7,11 +7,11 @@ from dataclasses import replace
 
 from clusterspec import text
 from clusterspec.changes import Difference, Fingerprint
-from clusterspec.changes.dependencies import CONTROLLING
-from clusterspec.changes.suspects import Starts
+from clusterspec.changes.dependencies import CONTROLLER_KINDS
+from clusterspec.changes.suspects import PathStartFinder
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import Scenario, Verdict
 from clusterspec.verify.activation import BATCH_KINDS, Activation
 from clusterspec.verify.comparison import Comparison
@@ -29,7 +29,7 @@ def measure_coverage(
     snapshot: Snapshot,
     comparison: Comparison,
     scenarios: Sequence[Scenario],
-    find_starts: Starts,
+    find_starts: PathStartFinder,
     *,
     new_failures: Collection[str] = (),
     advice: str = "",
@@ -102,7 +102,7 @@ class _Assessor:
             return outdated
         if workloads and all(workload.kind in BATCH_KINDS for workload in workloads):
             return self._assess_batch(change, workloads)
-        is_idle = ref.kind in CONTROLLING and not self._activation.is_ready(ref)
+        is_idle = ref.kind in CONTROLLER_KINDS and not self._activation.is_ready(ref)
         if not is_idle and (used := self._find_use(ref)):
             return used
         if self._activation.is_ready(ref):
@@ -124,7 +124,7 @@ class _Assessor:
     def _find_outdated(self, change: Difference) -> ObjectCoverage | None:
         if (workload := self._activation.find_outdated_workload(change)) is None:
             return None
-        if workload == change.object or workload.kind not in CONTROLLING:
+        if workload == change.object or workload.kind not in CONTROLLER_KINDS:
             advice = f"Replace the pods of {workload}, and verify again."
         else:
             advice = f"Verify a restart: `clusterspec verify -- {workload.kubectl('rollout restart')}`"
@@ -141,7 +141,7 @@ class _Assessor:
         workload = workloads[0]
         if workload.kind == "Job":
             advice = "Recreate the Job, and verify again."
-        elif table(self._snapshot.get(workload), "spec").get("suspend"):
+        elif mapping_or_empty(self._snapshot.get(workload), "spec").get("suspend"):
             advice = "Resume the CronJob, and verify with --run-cronjobs."
         else:
             advice = (
@@ -163,7 +163,7 @@ class _Assessor:
     def _advise(self, ref: Ref) -> str:
         if host := self._usage.find_host(ref):
             action = f"uses {host}"
-        elif ref.kind in {*CONTROLLING, "Service"}:
+        elif ref.kind in {*CONTROLLER_KINDS, "Service"}:
             action = f"sends a request or a command to {ref}"
         else:
             return "Check the change manually: no website or workload is known to use this object."

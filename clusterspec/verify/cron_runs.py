@@ -8,11 +8,11 @@ from clusterspec.changes.batch_rules import CHANGED_CRON_JOB_FAILED
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverObserved, Progress, Timeouts
-from clusterspec.reports.causes import cause_of
+from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.model import Scenario, Step, Verdict
 from clusterspec.resources.cron_jobs import run_cron_job_once
 from clusterspec.verify.activation import Activation, changes_behaviour, changes_configuration
@@ -34,7 +34,7 @@ def find_changed_cron_jobs(snapshot: Snapshot, comparison: Comparison) -> list[R
                 or changes_configuration(change)
                 or change.object.kind == "ServiceAccount"
             )
-            and not table(snapshot.get(workload), "spec").get("suspend")
+            and not mapping_or_empty(snapshot.get(workload), "spec").get("suspend")
             and not activation.find_completed_job(workload, change)
         }
     )
@@ -69,7 +69,7 @@ def _run_cron_job(api: Api, ref: Ref, timeouts: Timeouts, progress: Progress) ->
     if result.state == "Complete":
         return make_record(Verdict.PASS)
     cause = replace(
-        cause_of(Finding.of(CHANGED_CRON_JOB_FAILED, ref, str(result))),
+        finding_to_cause(Finding.of(CHANGED_CRON_JOB_FAILED, ref, str(result))),
         remediation=f"Read the log of the Job: `{result.job.kubectl('logs', '--all-containers')}`",
     )
     return replace(make_record(Verdict.FAIL, str(result)), diagnosis=(cause,), causes=(cause.name,))

@@ -12,9 +12,9 @@ from clusterspec.findings import catalogue
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.acceptance import Acceptance, find_matching_entries
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.reports.causes import cause_of
-from clusterspec.reports.digest import Entry
-from clusterspec.reports.findings import identity
+from clusterspec.reports.causes import finding_to_cause
+from clusterspec.reports.digest import DigestEntry
+from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import Cause
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.watch import ClusterObservation
@@ -33,8 +33,8 @@ Binding = tuple[str, BoundVolume]
 class DataReview:
     """The findings about data, and the new values of the `VerificationState` fields with the same names."""
 
-    problems: tuple[Entry, ...]
-    warnings: tuple[Entry, ...]
+    problems: tuple[DigestEntry, ...]
+    warnings: tuple[DigestEntry, ...]
     notes: tuple[str, ...]
     volumes: tuple[Binding, ...]
     allowed_losses: tuple[Binding, ...]
@@ -49,14 +49,16 @@ def review_data(
     """Find lost and endangered data. ``allowed`` holds the PVCs, as "namespace/name", that may be lost."""
     snapshot, comparison = observation.snapshot, observation.comparison
     volumes, allowed_losses = [*_list_bindings(comparison.now)], [*comparison.state.allowed_losses]
-    risks: list[data_risks.Risk] = []
+    risks: list[data_risks.DataRisk] = []
     notes: list[str] = []
     for name, volume in _list_expected_volumes(comparison):
         pvc = Ref.read(name)
         finding = data_risks.check_volume(snapshot, pvc, volume)
         if finding is None:
             volumes += [] if snapshot.get(pvc) or snapshot.lacks(pvc) else [(name, volume)]
-        elif f"{pvc.namespace}/{pvc.name}" in allowed or is_suppressed(snapshot, cause_of(finding), accepted):
+        elif f"{pvc.namespace}/{pvc.name}" in allowed or is_suppressed(
+            snapshot, finding_to_cause(finding), accepted
+        ):
             allowed_losses.append((name, volume))
             notes.append(f"The removal of {pvc} is intended.")
         else:
@@ -64,17 +66,19 @@ def review_data(
             risks.append((finding, [change for change in comparison.differences if change.object == pvc]))
     if comparison.before and comparison.differences:
         risks += data_risks.find_risks(snapshot, comparison.before, comparison.now, comparison.differences)
-    problems: list[Entry] = []
-    warnings: list[Entry] = []
-    for finding, differences in {identity(risk[0]): risk for risk in risks}.values():
-        cause = describe_change(cause_of(finding), differences, origin.blame_of(differences, checkout))
+    problems: list[DigestEntry] = []
+    warnings: list[DigestEntry] = []
+    for finding, differences in {get_finding_key(risk[0]): risk for risk in risks}.values():
+        cause = describe_change(
+            finding_to_cause(finding), differences, origin.blame_changes(differences, checkout)
+        )
         if finding.rule in {data_risks.VOLUME_DELETED, data_risks.VOLUME_RETAINED}:
             cause = replace(cause, revert="")  # a revert would start the application on an empty volume
         elif finding.rule is data_risks.DATA_LOCATION_CHANGED and _has_moved_back(comparison, finding.object):
             cause = replace(cause, revert="", remediation=_MOVED_BACK_ADVICE)
         if not is_suppressed(snapshot, cause, accepted):
             (warnings if cause.warning and not snapshot.expectations.strict else problems).append(
-                Entry(cause, ())
+                DigestEntry(cause, ())
             )
     return DataReview(
         tuple(problems),
@@ -127,7 +131,7 @@ def _list_bindings(fingerprint: Fingerprint) -> Iterator[Binding]:
 
 def is_suppressed(snapshot: Snapshot, cause: Cause, accepted: Sequence[Acceptance]) -> bool:
     """Whether the user has accepted a finding or disabled its rule."""
-    rule = catalogue.rule_of(cause.rule or cause.reason)
+    rule = catalogue.find_rule(cause.rule or cause.reason)
     entries = find_matching_entries(cause.object, cause.reason, accepted, rule, cause.slug)
     is_accepted = any(entry.expires >= snapshot.taken.date() for entry in entries)
     return is_accepted or snapshot.expectations.is_disabled(cause.reason, rule, cause.slug)

@@ -8,17 +8,25 @@ from dataclasses import replace
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.verify import argo_delivery, flux_delivery, flux_sources
-from clusterspec.verify.argo_delivery import applications
-from clusterspec.verify.change import UNKNOWN, Change
-from clusterspec.verify.consumers import CommitPredicate, Delivery, Source, short
+from clusterspec.verify.argo_delivery import iter_applications
+from clusterspec.verify.change import UNKNOWN_CHANGE, Change
+from clusterspec.verify.consumers import CommitPredicate, Delivery, Source, abbreviate_sha
 
-__all__ = ["CommitPredicate", "Delivery", "Source", "applications", "deliveries", "short", "sources"]
+__all__ = [
+    "CommitPredicate",
+    "Delivery",
+    "Source",
+    "abbreviate_sha",
+    "iter_applications",
+    "list_sources",
+    "list_sync_states",
+]
 
 
-def sources(snapshot: Snapshot) -> list[Source]:
+def list_sources(snapshot: Snapshot) -> list[Source]:
     """Return the repositories that Flux or Argo CD deploys from, merging entries with the same name."""
     by_name: dict[str, Source] = {}
-    for source in (*flux_sources.sources(snapshot), *argo_delivery.sources(snapshot)):
+    for source in (*flux_sources.iter_root_sources(snapshot), *argo_delivery.iter_sources(snapshot)):
         earlier = by_name.get(source.name, source)
         by_name[source.name] = replace(
             source,
@@ -28,11 +36,11 @@ def sources(snapshot: Snapshot) -> list[Source]:
     return list(by_name.values())
 
 
-def deliveries(
+def list_sync_states(
     snapshot: Snapshot,
     wanted: CommitPredicate | None,
     unhealthy: Collection[Ref] = (),
-    change: Change = UNKNOWN,
+    change: Change = UNKNOWN_CHANGE,
 ) -> list[Delivery]:
     """Return the sync state of the Kustomizations, HelmReleases, Applications and ApplicationSets.
 
@@ -44,6 +52,6 @@ def deliveries(
 
     """
     return [
-        *flux_delivery.deliveries(snapshot, wanted, change, unhealthy, sources(snapshot)),
-        *argo_delivery.deliveries(snapshot, wanted, change),
+        *flux_delivery.list_flux_sync_states(snapshot, wanted, change, unhealthy, list_sources(snapshot)),
+        *argo_delivery.iter_sync_states(snapshot, wanted, change),
     ]

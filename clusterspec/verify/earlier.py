@@ -14,7 +14,7 @@ from clusterspec import changes
 from clusterspec.changes import Fingerprint, origin
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.reports import store
 from clusterspec.reports.findings import is_among
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
@@ -25,7 +25,7 @@ COMPARED_WITH = "compared with"
 VERIFIED = "verified commit"
 """The key in a run's metadata under which a verification stores the commit that it waited for."""
 NO_RUN = "no run"
-DECIDED = frozenset({Verdict.PASS, Verdict.FAIL})
+CONCLUSIVE_VERDICTS = frozenset({Verdict.PASS, Verdict.FAIL})
 _MAX_RUNS_SEARCHED = 20
 
 
@@ -55,7 +55,7 @@ class BaselineRun:
 
     def last_result(self, scenario: str, hosts: tuple[str, ...] = ()) -> Scenario | None:
         """Return a scenario's latest pass or failure. If ``hosts`` are given, it must cover one of them."""
-        decided = (result for result in self._iter_results(scenario) if result.verdict in DECIDED)
+        decided = (result for result in self._iter_results(scenario) if result.verdict in CONCLUSIVE_VERDICTS)
         return next((result for result in decided if has_checked_host(result, hosts)), None)
 
     def has_tried(self, scenario: str) -> bool:
@@ -87,14 +87,16 @@ class BaselineRun:
         )
         if not (old_fingerprint and baseline_fingerprint):
             return False
-        failing_refs = [*map(origin.as_ref, filter(None, (cause.object, *cause.affects, *cause.hosts)))]
+        failing_refs = [
+            *map(origin.parse_finding_object, filter(None, (cause.object, *cause.affects, *cause.hosts)))
+        ]
         if any(start.kind == "Host" or start in baseline_fingerprint.objects for start in failing_refs):
-            return bool(changes.changed_on_path(old_fingerprint, baseline_fingerprint, failing_refs))
+            return bool(changes.list_changes_on_path(old_fingerprint, baseline_fingerprint, failing_refs))
         # Other causes have no known dependency path, so use the change to which that run attributed them.
         blamed_text = " ".join(f"{old.object} {old.change}" for old in result.diagnosis)
         return any(
             str(difference.object) in blamed_text
-            for difference in changes.differences(old_fingerprint, baseline_fingerprint)
+            for difference in changes.list_differences(old_fingerprint, baseline_fingerprint)
         )
 
     def iter_runs(self) -> Iterator[tuple[Path, Run]]:
@@ -105,7 +107,7 @@ class BaselineRun:
         """Return the fingerprint of a saved run, if it has one."""
         if folder not in self._fingerprints:
             self._fingerprints[folder] = (
-                self.fingerprint if folder.name == self.run.id else changes.of_run(folder)
+                self.fingerprint if folder.name == self.run.id else changes.load_run_fingerprint(folder)
             )
         return self._fingerprints[folder]
 
@@ -115,21 +117,21 @@ class BaselineRun:
         return self._loaded[folder]
 
 
-def last_served(out: Path, snapshot: Snapshot, cluster: str) -> Scenario | None:
+def find_last_served_result(out: Path, snapshot: Snapshot, cluster: str) -> Scenario | None:
     """Return the latest result of the scenario that records which URLs respond. ``out`` holds the saved runs."""
     runs = (
-        load_cluster_run(folder, uid_of(snapshot), cluster)
-        for folder in store.folders(out)[:_MAX_RUNS_SEARCHED]
+        load_cluster_run(folder, get_cluster_uid(snapshot), cluster)
+        for folder in store.list_run_folders(out)[:_MAX_RUNS_SEARCHED]
     )
     results = (
         result for run in runs if run for result in run.scenarios if result.id == promises.STILL_SERVED
     )
-    return next((result for result in results if result.verdict in DECIDED), None)
+    return next((result for result in results if result.verdict in CONCLUSIVE_VERDICTS), None)
 
 
-def uid_of(snapshot: Snapshot) -> str:
+def get_cluster_uid(snapshot: Snapshot) -> str:
     """Return the kube-system UID, which identifies the cluster, or "" if the user cannot read it."""
-    return str(part(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", ""))
+    return str(get_mapping(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", ""))
 
 
 def _list_findings(scenario: Scenario) -> tuple[Cause, ...]:

@@ -13,12 +13,12 @@ from dataclasses import dataclass
 import yaml
 
 from clusterspec.changes import fields
-from clusterspec.changes.model import Difference, generated_name
+from clusterspec.changes.model import Difference, strip_kustomize_hash
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.verify.change import Change, Files
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.verify.change import Change, FileSet
 
-ANY = "*"
+ANY_KEY = "*"
 """A placeholder for a changed key whose name is unknown."""
 _GENERATORS = {"ConfigMap": "configMapGenerator", "Secret": "secretGenerator"}
 _ASSIGNMENT = re.compile(r"(\w+)=(.*)", re.DOTALL)
@@ -35,7 +35,7 @@ class Edit:
     """
 
     keys: frozenset[str] = frozenset()
-    files: Files = frozenset()
+    files: FileSet = frozenset()
 
 
 def find_edit(
@@ -49,7 +49,7 @@ def find_edit(
     values_before_and_after: tuple[dict[str, set[str]], ...] = ({}, {})
     declaring_files: set[str] = set()
     for file in files:
-        is_generated = ref.kind in _GENERATORS and generated_name(ref.name) in generated.get(file, ())
+        is_generated = ref.kind in _GENERATORS and strip_kustomize_hash(ref.name) in generated.get(file, ())
         read = _read_generator_file if is_generated else _read_manifests
         for values_by_key, commit in zip(values_before_and_after, (change.since, change.commit), strict=True):
             for key, value in read(change, commit, file, ref):
@@ -75,7 +75,7 @@ def find_edit(
 
 def _list_changed_keys(difference: Difference) -> Iterator[str]:
     if not difference.fields:
-        yield ANY
+        yield ANY_KEY
     for path in (field.path for field in difference.fields):
         top_level_field, _, rest = path.partition(".")
         if top_level_field == "spec":
@@ -83,8 +83,10 @@ def _list_changed_keys(difference: Difference) -> Iterator[str]:
         elif top_level_field != "metadata":
             yield (
                 rest
-                if top_level_field == "data" and path != fields.WRITTEN and re.fullmatch(r"[\w.-]+", rest)
-                else ANY
+                if top_level_field == "data"
+                and path != fields.DATA_WRITE_TIME_FIELD
+                and re.fullmatch(r"[\w.-]+", rest)
+                else ANY_KEY
             )
 
 
@@ -96,32 +98,32 @@ def _read_generator_file(change: Change, commit: str, file: str, _: Ref) -> Iter
     yield from (
         ((match[1], match[2]) for match in assignments)
         if len(assignments) == len(lines)
-        else [(ANY, content)]
+        else [(ANY_KEY, content)]
     )
 
 
 def _read_manifests(change: Change, commit: str, file: str, ref: Ref) -> Iterator[tuple[str, object]]:
-    name = generated_name(ref.name)
+    name = strip_kustomize_hash(ref.name)
     for manifest in change.manifests(commit, file):
-        metadata = table(manifest, "metadata")
+        metadata = mapping_or_empty(manifest, "metadata")
         if metadata.get("name") == name and metadata.get("namespace", ref.namespace) == ref.namespace:
             yield from _get_declared_values(manifest, ref.kind).items()
-        for generator in tables(manifest.get(_GENERATORS.get(ref.kind, ""))):
+        for generator in filter_mappings(manifest.get(_GENERATORS.get(ref.kind, ""))):
             if generator.get("name") == name:
                 literals = (str(literal).partition("=") for literal in generator.get("literals") or ())
                 yield from ((key, value) for key, _, value in literals)
-                yield ANY, [generator.get("files"), generator.get("envs")]
+                yield ANY_KEY, [generator.get("files"), generator.get("envs")]
 
 
 def _get_declared_values(manifest: JsonObject, kind: str) -> JsonObject:
     if (manifest.get("kind"), kind) == ("SealedSecret", "Secret"):
-        return table(manifest, "spec", "encryptedData")
+        return mapping_or_empty(manifest, "spec", "encryptedData")
     if manifest.get("kind") != kind:
         return {}
     return {
         key: value
         for top_level_field in ("spec", "data", "stringData")
-        for key, value in table(manifest, top_level_field).items()
+        for key, value in mapping_or_empty(manifest, top_level_field).items()
     }
 
 

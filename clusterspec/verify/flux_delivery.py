@@ -4,8 +4,8 @@ A `Delivery` is the sync state of one GitOps object. Its stage is, for example, 
 change will be picked up later) or "held" (waiting will not help, as with a suspended object). The predicate
 ``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
 
-A `Content` describes the files that an object takes from its source: ``ways`` are the chains of sources that carry
-the change, and ``reading`` holds all input files. A `Setting` is an edited ConfigMap or Secret that provides
+A `SourceFiles` describes the files that an object takes from its source: ``ways`` are the chains of sources that carry
+the change, and ``reading`` holds all input files. A `EditedConfig` is an edited ConfigMap or Secret that provides
 post-build substitution variables. A lag is a (stage, reason) pair that explains a delay.
 """
 
@@ -18,20 +18,20 @@ from datetime import timedelta
 from clusterspec import text
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.kube import flux
 from clusterspec.kube.gitops import commit_of
 from clusterspec.verify import flux_omissions, flux_releases
-from clusterspec.verify.change import NOTHING, Change, union_files
+from clusterspec.verify.change import NO_FILES, Change, union_files
 from clusterspec.verify.consumers import CommitPredicate, Delivery, Source
-from clusterspec.verify.edits import ANY
-from clusterspec.verify.flux_inputs import Content, Inputs, Setting
-from clusterspec.verify.flux_sources import Progress
+from clusterspec.verify.edits import ANY_KEY
+from clusterspec.verify.flux_inputs import ChangedInputs, EditedConfig, SourceFiles
+from clusterspec.verify.flux_sources import SourceProgress
 
 _STATUS_PRECISION = timedelta(seconds=1)
 
 
-def deliveries(
+def list_flux_sync_states(
     snapshot: Snapshot,
     wanted: CommitPredicate | None,
     change: Change,
@@ -39,14 +39,14 @@ def deliveries(
     sources: Sequence[Source],
 ) -> list[Delivery]:
     """Return the stage of each Kustomization, and of the HelmReleases that may be affected."""
-    inputs = Inputs(snapshot, change, Progress(snapshot, wanted, change, sources))
+    inputs = ChangedInputs(snapshot, change, SourceProgress(snapshot, wanted, change, sources))
     reported_states = {ref: _read_status(snapshot, ref) for ref in snapshot.of("Kustomization")}
     all_deliveries = [
         *(
             _adjust_for_pending_inputs(inputs, _hold_if_blocked(snapshot, ref, reported_states, unhealthy))
             for ref in reported_states
         ),
-        *flux_releases.deliveries(inputs),
+        *flux_releases.iter_release_states(inputs),
     ]
     pinned = {ref for ref, content in inputs.contents.items() if _is_pinned(inputs, content)}
     tracked_files = {
@@ -60,14 +60,14 @@ def deliveries(
         for delivery in all_deliveries
     ]
     unused_files = (
-        (change.files or NOTHING)
+        (change.files or NO_FILES)
         - {file for delivery in all_deliveries for file in delivery.files or ()}
         - tracked_files
     )
     return [flux_omissions.hold_if_incomplete(inputs, delivery, unused_files) for delivery in all_deliveries]
 
 
-def _is_pinned(inputs: Inputs, content: Content) -> bool:
+def _is_pinned(inputs: ChangedInputs, content: SourceFiles) -> bool:
     """Whether all sources that could carry the change track a tag or another branch."""
     return {inputs.progress.classify_source(chain.links[0]) for chain in content.ways} == {"elsewhere"}
 
@@ -107,7 +107,7 @@ def _hold_if_blocked(
     return by_ref[ref]
 
 
-def _adjust_for_pending_inputs(inputs: Inputs, delivery: Delivery) -> Delivery:
+def _adjust_for_pending_inputs(inputs: ChangedInputs, delivery: Delivery) -> Delivery:
     """Adjust a Kustomization's stage for changes that its source or variables have not delivered yet."""
     kustomization, content = (
         flux.Kustomization(inputs.snapshot.get(delivery.object)),
@@ -125,7 +125,7 @@ def _adjust_for_pending_inputs(inputs: Inputs, delivery: Delivery) -> Delivery:
         )
     )
     delivery = replace(delivery, files=files)
-    if files == NOTHING or delivery.stage in {"under way", "waiting"}:
+    if files == NO_FILES or delivery.stage in {"under way", "waiting"}:
         return delivery
     lag = source_lag or inputs.lag(content)
     stale_input = (
@@ -133,7 +133,7 @@ def _adjust_for_pending_inputs(inputs: Inputs, delivery: Delivery) -> Delivery:
         if delivery.stage in {"applied", "checking"}
         else ""
     )
-    has_pending_work = lag or stale_input or inputs.find_spec_edits(delivery.object) != NOTHING
+    has_pending_work = lag or stale_input or inputs.find_spec_edits(delivery.object) != NO_FILES
     if kustomization.is_suspended and has_pending_work:
         return replace(delivery, stage="held", why="it is suspended")
     if lag:
@@ -146,15 +146,18 @@ def _adjust_for_pending_inputs(inputs: Inputs, delivery: Delivery) -> Delivery:
     return delivery
 
 
-def _may_use(change: Change, content: Content, setting: Setting) -> bool:
+def _may_use(change: Change, content: SourceFiles, setting: EditedConfig) -> bool:
     """Whether a Kustomization's manifests may refer to one of the edited substitution variables."""
-    if content.reading is None or ANY in setting.edit.keys:
+    if content.reading is None or ANY_KEY in setting.edit.keys:
         return True
     return not content.reading.files.isdisjoint(change.find_variable_users(setting.edit.keys))
 
 
 def _describe_stale_input(
-    inputs: Inputs, kustomization: flux.Kustomization, content: Content, settings: Sequence[Setting]
+    inputs: ChangedInputs,
+    kustomization: flux.Kustomization,
+    content: SourceFiles,
+    settings: Sequence[EditedConfig],
 ) -> str:
     """Describe an input that changed without triggering a reconciliation, or return ""."""
     source, reconciled_at = flux.Source(inputs.snapshot.get(kustomization.source)), kustomization.reconciled
@@ -169,7 +172,7 @@ def _describe_stale_input(
 
 
 def _has_substituted(
-    snapshot: Snapshot, kustomization: flux.Kustomization, content: Content, setting: Setting
+    snapshot: Snapshot, kustomization: flux.Kustomization, content: SourceFiles, setting: EditedConfig
 ) -> bool:
     """Whether a Kustomization has used the new values of its substitution variables.
 
@@ -178,14 +181,16 @@ def _has_substituted(
     written_at, reconciled_at = setting.written, kustomization.reconciled
     if written_at is None or reconciled_at is None or reconciled_at < written_at:
         return written_at is None
-    changed = text.moment(flux.last_change(kustomization.item))
-    created = text.moment(str(table(kustomization.item, "metadata").get("creationTimestamp")))
+    changed = text.parse_utc_time(flux.last_change_time(kustomization.item))
+    created = text.parse_utc_time(
+        str(mapping_or_empty(kustomization.item, "metadata").get("creationTimestamp"))
+    )
     return (
         reconciled_at - kustomization.duration >= written_at + _STATUS_PRECISION
         or flux.is_watched(snapshot.get(setting.object))
         or setting.applier in _find_predecessors(snapshot, kustomization)
         or bool(created and created >= written_at)
-        or bool(content.files == NOTHING and changed and changed >= written_at)
+        or bool(content.files == NO_FILES and changed and changed >= written_at)
     )
 
 

@@ -21,13 +21,13 @@ from clusterspec.health.gitops import appliers
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import flux
 from clusterspec.verify import edits, flux_sources
-from clusterspec.verify.change import NOTHING, BuildInputs, Change, Files, union_files
-from clusterspec.verify.edits import ANY, Edit
-from clusterspec.verify.flux_sources import Lag, Progress, SourceChain
+from clusterspec.verify.change import NO_FILES, BuildInputs, Change, FileSet, union_files
+from clusterspec.verify.edits import ANY_KEY, Edit
+from clusterspec.verify.flux_sources import Lag, SourceChain, SourceProgress
 
 
 @dataclass(frozen=True, slots=True)
-class Content:
+class SourceFiles:
     """The files that a Kustomization or HelmRelease takes from its source.
 
     Attributes:
@@ -36,22 +36,22 @@ class Content:
 
     """
 
-    changed: tuple[tuple[SourceChain, Files], ...] = ()
+    changed: tuple[tuple[SourceChain, FileSet], ...] = ()
     reading: BuildInputs | None = None
 
     @property
-    def files(self) -> Files:
+    def files(self) -> FileSet:
         """The changed files of all source chains."""
         return union_files(files for _, files in self.changed)
 
     @property
     def ways(self) -> list[SourceChain]:
         """The source chains through which the change may arrive."""
-        return [chain for chain, files in self.changed if files != NOTHING]
+        return [chain for chain, files in self.changed if files != NO_FILES]
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
+class EditedConfig:
     """A ConfigMap or Secret that the change has edited.
 
     Attributes:
@@ -68,14 +68,14 @@ class Setting:
     applier: Ref | None
 
 
-class Inputs:
+class ChangedInputs:
     """The changed inputs of the Flux objects in one snapshot."""
 
-    def __init__(self, snapshot: Snapshot, change: Change, progress: Progress) -> None:
+    def __init__(self, snapshot: Snapshot, change: Change, progress: SourceProgress) -> None:
         self.snapshot, self.change, self.progress = snapshot, change, progress
 
     @cached_property
-    def contents(self) -> dict[Ref, Content]:
+    def contents(self) -> dict[Ref, SourceFiles]:
         """The source content of each Kustomization."""
         kustomizations = {
             ref: flux.Kustomization(item) for ref, item in self.snapshot.of("Kustomization").items()
@@ -85,14 +85,14 @@ class Inputs:
             for ref, kustomization in kustomizations.items()
         }
 
-    def content(self, source: Ref, places: Sequence[str]) -> Content:
+    def content(self, source: Ref, places: Sequence[str]) -> SourceFiles:
         """Return the part of the change that affects the folders and files at the paths ``places`` in a source."""
         all_chains = [*flux_sources.find_source_chains(self.snapshot, source)]
         own_chains = [
             chain for chain in all_chains if self.progress.classify_source(chain.links[0]) != "foreign"
         ]
         if not own_chains:
-            return Content()
+            return SourceFiles()
         routes = tuple(chain.route for chain in own_chains)
         build_inputs = self.change.find_inputs(tuple(places), routes)
         if build_inputs and not build_inputs.files and len(own_chains) < len(all_chains):
@@ -104,39 +104,41 @@ class Inputs:
             known = (
                 chain for chain in own_chains if self.progress.classify_source(chain.links[0]) != "elsewhere"
             )
-            return Content(tuple((chain, None) for chain in known))
-        return Content(
+            return SourceFiles(tuple((chain, None) for chain in known))
+        return SourceFiles(
             tuple(zip(own_chains, build_inputs.changed, strict=True)),
             build_inputs if own_chains == all_chains else None,
         )
 
-    def lag(self, content: Content) -> Lag | None:
+    def lag(self, content: SourceFiles) -> Lag | None:
         """Return where the change is delayed on its way to a consumer, if anywhere."""
         lags = [*filter(None, map(self.progress.lag, content.ways))]
         return min(lags, key=lambda lag: lag[0] != "held", default=None)
 
-    def find_spec_edits(self, ref: Ref) -> Files:
+    def find_spec_edits(self, ref: Ref) -> FileSet:
         """Return the files in which the change edited an object's spec, ignoring ``spec.suspend``."""
         object_edit = self._find_edit(ref)
-        return object_edit.files if object_edit.keys - {"suspend"} else NOTHING
+        return object_edit.files if object_edit.keys - {"suspend"} else NO_FILES
 
-    def find_source_edits(self, source: Ref) -> tuple[Files, Lag | None]:
+    def find_source_edits(self, source: Ref) -> tuple[FileSet, Lag | None]:
         """Return the files that edited a consumer's sources, and the first such source not yet reconciled."""
         links = {
             link for chain in flux_sources.find_source_chains(self.snapshot, source) for link in chain.links
         }
-        edited = {link: files for link in sorted(links) if (files := self.find_spec_edits(link)) != NOTHING}
+        edited = {link: files for link in sorted(links) if (files := self.find_spec_edits(link)) != NO_FILES}
         return union_files(edited.values()), next(self._find_unreconciled(edited), None)
 
-    def settings(self, named: Iterable[tuple[Ref, str]]) -> Iterator[Setting]:
+    def settings(self, named: Iterable[tuple[Ref, str]]) -> Iterator[EditedConfig]:
         """Yield the edited ConfigMaps and Secrets. ``named`` pairs each with the key in use, or "" for all."""
         for ref, key in named:
             object_edit = self._find_edit(ref)
-            if object_edit.keys and (not key or not object_edit.keys.isdisjoint({key, ANY})):
+            if object_edit.keys and (not key or not object_edit.keys.isdisjoint({key, ANY_KEY})):
                 item, applier = self.snapshot.get(ref), self._find_applier(ref)
                 # A user who may not list Secrets still sees when their Kustomization has changed something.
-                written = fields.last_write(item)[0] or flux.last_change(self.snapshot.get(applier or ref))
-                yield Setting(ref, object_edit, text.moment(written), applier)
+                written = fields.find_last_write(item)[0] or flux.last_change_time(
+                    self.snapshot.get(applier or ref)
+                )
+                yield EditedConfig(ref, object_edit, text.parse_utc_time(written), applier)
 
     def _find_unreconciled(self, edited: Iterable[Ref]) -> Iterator[Lag]:
         for ref in edited:
@@ -149,17 +151,17 @@ class Inputs:
                 yield "behind", f"{ref} has not reconciled its new spec yet"
 
     def _find_edit(self, ref: Ref) -> Edit:
-        content = self.contents.get(self._find_applier(ref) or Ref("", "", ""), Content())
+        content = self.contents.get(self._find_applier(ref) or Ref("", "", ""), SourceFiles())
         generated = content.reading.generated if content.reading else {}
-        return edits.find_edit(self.change, ref, content.files or NOTHING, generated)
+        return edits.find_edit(self.change, ref, content.files or NO_FILES, generated)
 
     def _find_applier(self, ref: Ref) -> Ref | None:
-        return self._appliers.get(ref) or flux.applier(self.snapshot.get(ref))
+        return self._appliers.get(ref) or flux.get_flux_owner(self.snapshot.get(ref))
 
     @cached_property
     def _appliers(self) -> dict[Ref, Ref]:
         return {
             Ref("Secret", applied.namespace, applied.name) if applied.kind == "SealedSecret" else applied: ref
             for ref, item in self.snapshot.of("Kustomization").items()
-            for applied in appliers.inventory(item)
+            for applied in appliers.list_status_inventory(item)
         }

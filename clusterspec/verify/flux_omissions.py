@@ -11,20 +11,20 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from clusterspec import text
-from clusterspec.changes.manifests import KUSTOMIZATIONS
+from clusterspec.changes.manifests import KUSTOMIZATION_FILE_NAMES
 from clusterspec.findings.ref import Ref
 from clusterspec.health.gitops import appliers
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import flux
 from clusterspec.verify.change import BuildInputs, Change
 from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.flux_inputs import Inputs
+from clusterspec.verify.flux_inputs import ChangedInputs
 
 _NAMES_SHOWN = 3
 _AFFIXES = ("namePrefix", "nameSuffix")
 
 
-def hold_if_incomplete(inputs: Inputs, delivery: Delivery, unread: Collection[str]) -> Delivery:
+def hold_if_incomplete(inputs: ChangedInputs, delivery: Delivery, unread: Collection[str]) -> Delivery:
     """Mark a delivery as held if Flux ignored a new file or an edited object, or kept a deleted object.
 
     ``unread`` holds the changed files that no Kustomization or HelmRelease uses.
@@ -60,7 +60,9 @@ def _find_unlisted_files(
         return
     old_tree = change.history.tree(change.since)
     # A changed kustomization of another cluster may list these files.
-    if any(file in old_tree and posixpath.basename(file) in KUSTOMIZATIONS for file in unused_files):
+    if any(
+        file in old_tree and posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES for file in unused_files
+    ):
         return
     old_blobs = set(old_tree.values())
     for file in unused_files:
@@ -68,7 +70,9 @@ def _find_unlisted_files(
         if file in old_tree or blob in old_blobs or not change.list_declared_objects(change.commit, file):
             continue
         folders = (file.rsplit("/", depth)[0] for depth in range(1, file.count("/") + 1))
-        parent_kustomizations = (f"{folder}/{name}" for folder in folders for name in KUSTOMIZATIONS)
+        parent_kustomizations = (
+            f"{folder}/{name}" for folder in folders for name in KUSTOMIZATION_FILE_NAMES
+        )
         if (
             next((candidate for candidate in parent_kustomizations if candidate in old_tree), None)
             in used_files
@@ -79,7 +83,9 @@ def _find_unlisted_files(
 class _ChangedObjects:
     """The objects of a Kustomization whose manifests are in the changed files."""
 
-    def __init__(self, inputs: Inputs, applier: Ref, files: frozenset[str], reading: BuildInputs) -> None:
+    def __init__(
+        self, inputs: ChangedInputs, applier: Ref, files: frozenset[str], reading: BuildInputs
+    ) -> None:
         self._snapshot, self._change, self._build_inputs = inputs.snapshot, inputs.change, reading
         self._kustomization, self._files = inputs.snapshot.get(applier), files
         self._live = appliers.list_applied_objects(inputs.snapshot, applier, self._kustomization)
@@ -89,15 +95,15 @@ class _ChangedObjects:
     def find_unpruned(self) -> Iterator[str]:
         """Yield the objects that were removed from Git but still exist."""
         inventory, prunes = (
-            appliers.inventory(self._kustomization),
-            table(self._kustomization, "spec").get("prune") is not False,
+            appliers.list_status_inventory(self._kustomization),
+            mapping_or_empty(self._kustomization, "spec").get("prune") is not False,
         )
         orphans = [ref for ref in self._live if ref not in inventory] if inventory else []
         removed = self._old_manifests.keys() - self._new_manifests.keys()
         for ref in {ref for kind, name in removed for ref in self._match_objects(orphans, kind, name)}:
             if not prunes:
                 yield str(ref)
-            elif exemption := flux.exemption(self._snapshot.get(ref), "prune"):
+            elif exemption := flux.find_exemption(self._snapshot.get(ref), "prune"):
                 yield f"{ref} ({exemption})"
 
     def find_skipped(self) -> Iterator[str]:
@@ -108,11 +114,11 @@ class _ChangedObjects:
                 candidate for candidate in manifests if _strip_flux_metadata(candidate) not in before
             ):
                 live = self._match_objects(
-                    self._live, kind, name, table(manifest, "metadata").get("namespace")
+                    self._live, kind, name, mapping_or_empty(manifest, "metadata").get("namespace")
                 )
                 marked = (manifest, *self._common_metadata(kind, name), *map(self._snapshot.get, live))
                 exemptions = (
-                    flux.exemption(candidate, "update" if before else "apply") for candidate in marked
+                    flux.find_exemption(candidate, "update" if before else "apply") for candidate in marked
                 )
                 if exemption := next(filter(None, exemptions), ""):
                     yield f"{kind} {name} ({exemption})"
@@ -122,28 +128,30 @@ class _ChangedObjects:
 
         Flux does not write a skip annotation to an existing object, so it may be visible only in Git.
         """
-        yield {"metadata": table(self._kustomization, "spec", "commonMetadata")}
+        yield {"metadata": mapping_or_empty(self._kustomization, "spec", "commonMetadata")}
         commit = self._change.commit
         declaring_files = [
             file for file in self._files if (kind, name) in self._change.list_declared_objects(commit, file)
         ]
-        root = posixpath.normpath(str(table(self._kustomization, "spec").get("path") or ".")).strip("./")
+        root = posixpath.normpath(
+            str(mapping_or_empty(self._kustomization, "spec").get("path") or ".")
+        ).strip("./")
         for file in self._build_inputs.files - self._build_inputs.dropped:
             folder, base = posixpath.split(file)
-            if base in KUSTOMIZATIONS and (
+            if base in KUSTOMIZATION_FILE_NAMES and (
                 folder == root or any(path.startswith(f"{folder}/") for path in declaring_files)
             ):
                 for manifest in self._change.manifests(commit, file):
                     labels, annotations = (
-                        table(manifest, "commonLabels"),
-                        table(manifest, "commonAnnotations"),
+                        mapping_or_empty(manifest, "commonLabels"),
+                        mapping_or_empty(manifest, "commonAnnotations"),
                     )
                     yield {"metadata": {"labels": labels, "annotations": annotations}}
 
     def _manifests(self, commit: str, files: Iterable[str]) -> dict[tuple[str, str], list[JsonObject]]:
         by_identity: dict[tuple[str, str], list[JsonObject]] = {}
         for manifest in (manifest for file in files for manifest in self._change.manifests(commit, file)):
-            kind, name = manifest.get("kind"), table(manifest, "metadata").get("name")
+            kind, name = manifest.get("kind"), mapping_or_empty(manifest, "metadata").get("name")
             if "apiVersion" in manifest and kind and name:
                 by_identity.setdefault((str(kind), str(name)), []).append(manifest)
         return by_identity
@@ -159,7 +167,9 @@ class _ChangedObjects:
         return [ref for ref in matches if ref.namespace == namespace] or matches
 
     def _has_name_affix(self) -> bool:
-        files = (file for file in self._build_inputs.files if posixpath.basename(file) in KUSTOMIZATIONS)
+        files = (
+            file for file in self._build_inputs.files if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES
+        )
         commits = (self._change.since, self._change.commit)
         kustomize_manifests = (
             manifest
@@ -169,16 +179,20 @@ class _ChangedObjects:
         )
         return any(
             manifest.get(key)
-            for manifest in (table(self._kustomization, "spec"), *kustomize_manifests)
+            for manifest in (mapping_or_empty(self._kustomization, "spec"), *kustomize_manifests)
             for key in _AFFIXES
         )
 
 
 def _strip_flux_metadata(manifest: JsonObject) -> JsonObject:
     """Remove Flux's own labels and annotations, since a commit that only sets these needs no apply."""
-    metadata = table(manifest, "metadata")
+    metadata = mapping_or_empty(manifest, "metadata")
     filtered = {
-        part: {key: value for key, value in table(metadata, part).items() if flux.GROUP not in str(key)}
+        part: {
+            key: value
+            for key, value in mapping_or_empty(metadata, part).items()
+            if flux.FLUX_GROUP not in str(key)
+        }
         for part in ("labels", "annotations")
     }
     return {**manifest, "metadata": {**metadata, **filtered}}

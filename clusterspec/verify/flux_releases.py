@@ -15,23 +15,23 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.ref import Ref
 from clusterspec.kube import flux
 from clusterspec.kube.flux_artifacts import Derived
-from clusterspec.verify.change import NOTHING, union_files
+from clusterspec.verify.change import NO_FILES, union_files
 from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.flux_inputs import Content, Inputs
+from clusterspec.verify.flux_inputs import ChangedInputs, SourceFiles
 from clusterspec.verify.flux_sources import Lag
 from clusterspec.verify.flux_values import EditedValues, find_edited_values, find_unreleased
 
 _ONLY_NEW_VERSIONS = "its chart is only released with a new version in Chart.yaml"
 
 
-def deliveries(inputs: Inputs) -> Iterator[Delivery]:
+def iter_release_states(inputs: ChangedInputs) -> Iterator[Delivery]:
     """Yield the state of each HelmRelease whose spec, values, chart or source may have changed."""
     for ref, item in inputs.snapshot.of("HelmRelease").items():
         release = flux.HelmRelease(item)
         chart = Derived(inputs.snapshot.get(release.chart))
         chart_paths = chart.chart_files if release.chart.kind == "HelmChart" else (".",)
         is_oci_chart = "OCIRepository" in {release.chart.kind, chart.maker.kind}
-        content = Content() if is_oci_chart else inputs.content(release.chart, chart_paths)
+        content = SourceFiles() if is_oci_chart else inputs.content(release.chart, chart_paths)
         edited_values = [*find_edited_values(inputs, release)]
         source_files, source_lag = inputs.find_source_edits(release.chart)
         files = union_files(
@@ -42,7 +42,7 @@ def deliveries(inputs: Inputs) -> Iterator[Delivery]:
                 *(values.files for values in edited_values),
             )
         )
-        if files == NOTHING:
+        if files == NO_FILES:
             continue
         stage, reason = (
             (("held", "it is suspended") if release.is_suspended else None)
@@ -61,7 +61,7 @@ def is_running(delivery: Delivery) -> bool:
     return delivery.object.kind == "HelmRelease" and delivery.stage == "checking"
 
 
-def _check_chart_version(inputs: Inputs, chart: Derived, content: Content) -> Lag | None:
+def _check_chart_version(inputs: ChangedInputs, chart: Derived, content: SourceFiles) -> Lag | None:
     """Detect a chart edit without a version bump, which source-controller ignores by default."""
     if not (content.files and chart.needs_new_version):
         return None
@@ -76,7 +76,7 @@ def _check_chart_version(inputs: Inputs, chart: Derived, content: Content) -> La
     return None if len(versions) > 1 or is_repackaged else ("held", _ONLY_NEW_VERSIONS)
 
 
-def _check_dependencies(inputs: Inputs, release: flux.HelmRelease) -> Lag | None:
+def _check_dependencies(inputs: ChangedInputs, release: flux.HelmRelease) -> Lag | None:
     queue, seen = [release] if release.waits_for_dependency else [], set[Ref]()
     while queue:
         for dependency in set(queue.pop().dependencies) - seen:
@@ -90,7 +90,11 @@ def _check_dependencies(inputs: Inputs, release: flux.HelmRelease) -> Lag | None
 
 
 def _check_release(
-    inputs: Inputs, ref: Ref, chart: Derived, content: Content, edited_values: Sequence[EditedValues]
+    inputs: ChangedInputs,
+    ref: Ref,
+    chart: Derived,
+    content: SourceFiles,
+    edited_values: Sequence[EditedValues],
 ) -> Lag | None:
     release = flux.HelmRelease(inputs.snapshot.get(ref))
     reason = release.ready.get("reason")

@@ -12,22 +12,22 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from clusterspec.changes.artifacts import Copy, Route
+from clusterspec.changes.artifacts import CopyChain, CopyOperation
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import flux
-from clusterspec.kube.flux_artifacts import GENERATOR, Derived, Generator
-from clusterspec.kube.gitops import Stage, commit_of, repository
+from clusterspec.kube.flux_artifacts import GENERATOR_KIND, Derived, Generator
+from clusterspec.kube.gitops import SyncStage, commit_of, normalize_repository_url
 from clusterspec.verify.change import Change
-from clusterspec.verify.consumers import CommitPredicate, Source, short
+from clusterspec.verify.consumers import CommitPredicate, Source, abbreviate_sha
 
-Standing = Literal["has it", "follows", "elsewhere", "foreign"]
+SourceCommitState = Literal["has it", "follows", "elsewhere", "foreign"]
 """How a source relates to a commit.
 
 "has it": the source has fetched the commit. "follows": it tracks the commit's branch. "elsewhere": it tracks a tag or
 another branch of the same repository. "foreign": it tracks another repository.
 """
-Lag = tuple[Stage, str]
+Lag = tuple[SyncStage, str]
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ class SourceChain:
     """
 
     links: tuple[Ref, ...]
-    route: Route = ()
+    route: CopyChain = ()
 
 
 def find_source_chains(snapshot: Snapshot, ref: Ref, seen: tuple[Ref, ...] = ()) -> Iterator[SourceChain]:
@@ -54,19 +54,19 @@ def find_source_chains(snapshot: Snapshot, ref: Ref, seen: tuple[Ref, ...] = ())
             yield SourceChain((*chain.links, ref), (*chain.route, *step))
 
 
-def _list_upstreams(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[Ref, Route]]:
+def _list_upstreams(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[Ref, CopyChain]]:
     source = Derived(snapshot.get(ref))
     if ref.kind == "GitRepository":
         for included in source.includes:
-            yield included.source, (Copy(f"{included.folder or '.'}/**", included.to),)
+            yield included.source, (CopyOperation(f"{included.folder or '.'}/**", included.to),)
     elif ref.kind == "HelmChart" and source.item:
         yield source.maker, ()
-    elif source.maker.kind == GENERATOR:
+    elif source.maker.kind == GENERATOR_KIND:
         for operation in Generator(snapshot.get(source.maker)).operations(source):
-            yield operation.source, (Copy(operation.pattern, operation.to, operation.excluded),)
+            yield operation.source, (CopyOperation(operation.pattern, operation.to, operation.excluded),)
 
 
-def sources(snapshot: Snapshot) -> Iterator[Source]:
+def iter_root_sources(snapshot: Snapshot) -> Iterator[Source]:
     """Yield the root sources of all Kustomizations, and the GitRepositories from which charts are built."""
     for item in snapshot.of("Kustomization").values():
         kustomization = flux.Kustomization(item)
@@ -81,11 +81,11 @@ def sources(snapshot: Snapshot) -> Iterator[Source]:
 def _build_source(snapshot: Snapshot, ref: Ref, *earlier: str) -> Source:
     source = flux.Source(snapshot.get(ref))
     commits = tuple(map(commit_of, (source.origin, *earlier)))
-    address = f"{repository(source.url) or ref} {source.reference}"
+    address = f"{normalize_repository_url(source.url) or ref} {source.reference}"
     return Source(str(ref), source.branch, commits, address, source.is_suspended)
 
 
-class Progress:
+class SourceProgress:
     """Tracks a commit through the sources. The list of sources also includes Argo CD's."""
 
     def __init__(
@@ -101,7 +101,7 @@ class Progress:
             source for source in all_sources if wanted and any(map(wanted, source.commits))
         ]
 
-    def classify_source(self, root: Ref) -> Standing:
+    def classify_source(self, root: Ref) -> SourceCommitState:
         """Return how a root source relates to the commit."""
         source, history = self._sources.get(str(root)), self._change.history
         if source is None or self._wanted is None:
@@ -137,7 +137,10 @@ class Progress:
     def lag(self, chain: SourceChain) -> Lag | None:
         """Return where the commit is delayed in a source chain, if anywhere."""
         root, source = chain.links[0], flux.Source(self._snapshot.get(chain.links[0]))
-        relation, current_commit = self.classify_source(root), short(commit_of(source.origin)) or "no commit"
+        relation, current_commit = (
+            self.classify_source(root),
+            abbreviate_sha(commit_of(source.origin)) or "no commit",
+        )
         if relation == "elsewhere":
             return "held", f"{root} follows {source.reference}, which is at {current_commit}"
         if relation == "follows":

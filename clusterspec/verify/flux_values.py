@@ -14,16 +14,16 @@ from datetime import datetime
 
 from clusterspec import text
 from clusterspec.changes import fields
-from clusterspec.durations import duration
+from clusterspec.durations import extract_timedelta
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import texts_at
-from clusterspec.health.fields import owner
-from clusterspec.health.references.index import References
+from clusterspec.health.fields import get_owner
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import flux
-from clusterspec.verify.change import NOTHING, Files
-from clusterspec.verify.flux_inputs import Inputs, Setting
+from clusterspec.verify.change import NO_FILES, FileSet
+from clusterspec.verify.flux_inputs import ChangedInputs, EditedConfig
 
 _NOT_ABOUT_VALUES = re.compile(
     r"(?:^|\.)(?:metadata|refresh\w+|resyncInterval|suspend|secretStoreRef|vaultAuthRef|(?:creation|deletion)Policy)\b"
@@ -38,16 +38,16 @@ class EditedValues:
     """A ConfigMap or Secret in ``valuesFrom`` that was written between ``earliest`` and ``latest``, where known."""
 
     object: Ref
-    files: Files
+    files: FileSet
     earliest: datetime | None
     latest: datetime | None
 
 
-def find_edited_values(inputs: Inputs, release: flux.HelmRelease) -> Iterator[EditedValues]:
+def find_edited_values(inputs: ChangedInputs, release: flux.HelmRelease) -> Iterator[EditedValues]:
     """Yield the values that the change has edited, directly or through a producer."""
     snapshot = inputs.snapshot
     for ref, key in release.values_from:
-        written = text.moment(fields.last_write(snapshot.get(ref))[0])
+        written = text.parse_utc_time(fields.find_last_write(snapshot.get(ref))[0])
         for setting in inputs.settings([(ref, key)]):
             span = (written, written) if written else _estimate_write(inputs, setting)
             yield EditedValues(ref, setting.edit.files, *span)
@@ -61,11 +61,11 @@ def find_edited_values(inputs: Inputs, release: flux.HelmRelease) -> Iterator[Ed
 
 
 def find_unreleased(
-    inputs: Inputs, ref: Ref, edited: Sequence[EditedValues], last_attempt: datetime | None
+    inputs: ChangedInputs, ref: Ref, edited: Sequence[EditedValues], last_attempt: datetime | None
 ) -> Ref | None:
     """Return a ConfigMap or Secret whose new values a HelmRelease has not used yet."""
     # `flux reconcile` makes helm-controller read the values, but equal values lead to no release.
-    requested = text.moment(flux.HelmRelease(inputs.snapshot.get(ref)).last_request)
+    requested = text.parse_utc_time(flux.HelmRelease(inputs.snapshot.get(ref)).last_request)
     has_new_digest = _has_new_values_digest(inputs, ref)
     for values in edited:
         if values.earliest is None or (requested and requested >= (values.latest or values.earliest)):
@@ -81,7 +81,7 @@ def find_unreleased(
     return None
 
 
-def _has_new_values_digest(inputs: Inputs, ref: Ref) -> bool | None:
+def _has_new_values_digest(inputs: ChangedInputs, ref: Ref) -> bool | None:
     comparison = inputs.change.comparison
     if not (comparison and comparison.before and comparison.before.key == comparison.now.key):
         return None
@@ -89,10 +89,10 @@ def _has_new_values_digest(inputs: Inputs, ref: Ref) -> bool | None:
     return old.values_digest != new.values_digest if old and new and old.values_digest else None
 
 
-def _is_only_edit(inputs: Inputs, ref: Ref, edited: Sequence[EditedValues]) -> bool:
+def _is_only_edit(inputs: ChangedInputs, ref: Ref, edited: Sequence[EditedValues]) -> bool:
     """Whether one commit to one object is all that can have changed a release's values."""
     change, files = inputs.change, edited[0].files
-    if len(edited) > 1 or inputs.find_spec_edits(ref) != NOTHING or not (files and change.history):
+    if len(edited) > 1 or inputs.find_spec_edits(ref) != NO_FILES or not (files and change.history):
         return False
     paths = (f":(top,literal){file}" for file in files)
     return (
@@ -101,7 +101,7 @@ def _is_only_edit(inputs: Inputs, ref: Ref, edited: Sequence[EditedValues]) -> b
     )
 
 
-def _estimate_write(inputs: Inputs, setting: Setting) -> tuple[datetime | None, datetime | None]:
+def _estimate_write(inputs: ChangedInputs, setting: EditedConfig) -> tuple[datetime | None, datetime | None]:
     """Return the span of the reconciliation that wrote an object, or no times if it changed nothing.
 
     kustomize-controller stamps its history after the health checks. With ``wait: true``, that is after the release.
@@ -111,12 +111,12 @@ def _estimate_write(inputs: Inputs, setting: Setting) -> tuple[datetime | None, 
     history = kustomization.history
     if not history or history[0].revision != kustomization.attempted:
         return fetched, kustomization.reconciled
-    entry = tables(table(kustomization.item, "status").get("history"))[0]
-    ended = text.moment(flux.field(entry, "firstReconciled"))
+    entry = filter_mappings(mapping_or_empty(kustomization.item, "status").get("history"))[0]
+    ended = text.parse_utc_time(flux.get_string(entry, "firstReconciled"))
     previous = history[1].last if history[1:] else None
-    baseline = text.moment(inputs.change.before.taken) if inputs.change.before else None
+    baseline = text.parse_utc_time(inputs.change.before.taken) if inputs.change.before else None
     if ended and ended == history[0].last:
-        return (ended - duration(entry.get("lastReconciledDuration"))).replace(microsecond=0), ended
+        return (ended - extract_timedelta(entry.get("lastReconciledDuration"))).replace(microsecond=0), ended
     if ended and previous and previous > ended:
         # A revert reuses the entry of the earlier, identical content.
         ended = history[0].last
@@ -131,9 +131,9 @@ def _list_producers(snapshot: Snapshot, secret: Ref) -> list[Ref]:
     if secret.kind != "Secret":
         return []
     candidates = (
-        owner(snapshot, secret),
+        get_owner(snapshot, secret),
         Ref("OnePasswordItem", secret.namespace, secret.name),
-        *snapshot.derived(References).makers.get(secret, ()),
+        *snapshot.derived(ReferenceIndex).makers.get(secret, ()),
         *(
             ref
             for kind in ("SopsSecret", "InfisicalSecret")
@@ -151,7 +151,7 @@ def _list_producers(snapshot: Snapshot, secret: Ref) -> list[Ref]:
     return sorted(producers | templates)
 
 
-def _may_change_values(inputs: Inputs, producer: Setting, key: str) -> bool:
+def _may_change_values(inputs: ChangedInputs, producer: EditedConfig, key: str) -> bool:
     differences = inputs.change.comparison.differences if inputs.change.comparison else ()
     paths = [
         field.path for change in differences if change.object == producer.object for field in change.fields
@@ -166,6 +166,6 @@ def _may_change_values(inputs: Inputs, producer: Setting, key: str) -> bool:
 
 def _has_synced(producer: JsonObject) -> bool:
     """Whether a producer reports its current generation. External Secrets writes "GENERATION-HASH"."""
-    synced = flux.field(producer, "status", "syncedResourceVersion").partition("-")[0]
-    generation = synced or flux.field(producer, "status", "observedGeneration")
-    return bool(generation) and generation == flux.field(producer, "metadata", "generation")
+    synced = flux.get_string(producer, "status", "syncedResourceVersion").partition("-")[0]
+    generation = synced or flux.get_string(producer, "status", "observedGeneration")
+    return bool(generation) and generation == flux.get_string(producer, "metadata", "generation")

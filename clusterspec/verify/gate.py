@@ -16,7 +16,7 @@ from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.judged_run import run_specification
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import store
-from clusterspec.reports.digest import Entry, digest
+from clusterspec.reports.digest import DigestEntry, build_digest
 from clusterspec.reports.findings import extract_from_results
 from clusterspec.reports.model import Cause, Run, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
@@ -27,16 +27,16 @@ from clusterspec.verify.verdict import Verification
 STEPS = ("before", "after")
 
 
-def run(config: NightlyConfig, step: str) -> command.Result:
+def run(config: NightlyConfig, step: str) -> command.CommandResult:
     """Run the "before" or "after" step and print its outcome. In a sharded Job, only shard 0 does this."""
     if config.shard and config.shard.number:
         return command.run(config)
 
-    def run_locked() -> command.Result:
+    def run_locked() -> command.CommandResult:
         with config.hold_lock():
             outcome, reason = run_before_upgrade(config) if step == "before" else run_after_upgrade(config)
-        print(f"{config.inventory.cluster.name}: {text.clean(reason)}")  # noqa: T201 - a command prints
-        return command.Result(outcome, {"outcome": outcome.word, "reasons": [reason]})
+        print(f"{config.inventory.cluster.name}: {text.sanitize_text(reason)}")  # noqa: T201 - a command prints
+        return command.CommandResult(outcome, {"outcome": outcome.word, "reasons": [reason]})
 
     return command.run_with_error_handling(run_locked)
 
@@ -67,7 +67,7 @@ def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
 def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
     """Compare the runs before (``then``) and after (``now``) an upgrade, and advise whether to keep it."""
     comparison, evaluation = Comparison.of_repetition(then), evaluate_run(now)
-    verification = verdict.compare(comparison, [digest(now, evaluation)], now.scenarios)
+    verification = verdict.compare(comparison, [build_digest(now, evaluation)], now.scenarios)
     if verification.colour == "red":
         return Outcome.RED, f"undo the upgrade: {_describe_regressions(verification, comparison.must_pass)}"
     if not comparison.must_pass:
@@ -143,7 +143,7 @@ def _format_causes(causes: Iterable[Cause]) -> str:
     return text.join_with_and(names) if names else ""
 
 
-def _format_entry_titles(entries: Iterable[Entry], names: Mapping[str, str]) -> str:
+def _format_entry_titles(entries: Iterable[DigestEntry], names: Mapping[str, str]) -> str:
     scenarios = dict.fromkeys(scenario for entry in entries for scenario in entry.scenarios)
     return _format_titles([names[scenario] for scenario in scenarios if scenario in names])
 

@@ -21,7 +21,7 @@ _BODY_BYTES = 60_000
 _KINDS = {"red": apprise.NotifyType.FAILURE, "green": apprise.NotifyType.SUCCESS}
 
 
-def announce(
+def send_result(
     inventory: Inventory, verification: Verification, body: str, key: Callable[[str], Secret]
 ) -> Iterator[str]:
     """Send a notification, open a tracker issue for each new problem, and close the issues of resolved ones.
@@ -57,7 +57,7 @@ def _update_issues(tracker: Issues, token: Secret, cluster: str, verification: V
             body = "\n".join((verification.place, *console.format_problem(entry)))
             # Use the cause as it is saved in the run, so that a later verification can close the issue.
             cause = (entry.root and entry.root.cause) or entry.cause
-            issues.keep_open(
+            issues.ensure_open_issue(
                 tracker,
                 token,
                 title(cause),

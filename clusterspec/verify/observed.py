@@ -13,7 +13,7 @@ from clusterspec.health.ingress.hosts import published_hosts
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports.model import NotJudged, Scenario
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import DECIDED
+from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS
 from clusterspec.websites import promises
 
 
@@ -25,11 +25,11 @@ def summarize_coverage(
     published = {
         name for name, host in published_hosts(snapshot).items() if host.services or not host.is_wildcard
     }
-    hosts = published & _get_checked_hosts(results.get(promises.ANSWER))
+    hosts = published & _get_checked_hosts(results.get(promises.HOSTS_RESPOND))
     other_scenarios = [
         name
         for name, result in results.items()
-        if result.verdict in DECIDED
+        if result.verdict in CONCLUSIVE_VERDICTS
         and not Comparison.has_snapshot_check([name])
         and name not in {*promises.HOST_SCENARIOS, promises.URGENT_ALERTS}
     ]

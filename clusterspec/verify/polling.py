@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import UTC, datetime
 
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.kube import argocd, flux, rollouts
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
@@ -14,11 +14,17 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
 _KINDS = {
-    "apps": rollouts.KINDS,
+    "apps": rollouts.ROLLOUT_KINDS,
     argocd.GROUP: ("Application", "ApplicationSet", "AppProject"),
-    f"helm.{flux.GROUP}": ("HelmRelease",),
-    f"kustomize.{flux.GROUP}": ("Kustomization",),
-    f"source.{flux.GROUP}": ("GitRepository", "OCIRepository", "Bucket", "ExternalArtifact", "HelmChart"),
+    f"helm.{flux.FLUX_GROUP}": ("HelmRelease",),
+    f"kustomize.{flux.FLUX_GROUP}": ("Kustomization",),
+    f"source.{flux.FLUX_GROUP}": (
+        "GitRepository",
+        "OCIRepository",
+        "Bucket",
+        "ExternalArtifact",
+        "HelmChart",
+    ),
     "source.extensions.fluxcd.io": ("ArtifactGenerator",),
 }
 
@@ -61,8 +67,8 @@ class Poller:
 
 def _discover_kinds(api: Api) -> Iterator[objects.Kind]:
     """Yield the served versions of the polled kinds, with the preferred version first."""
-    for group, paths in objects.versions(api).items():
+    for group, paths in objects.discover_group_versions(api).items():
         for path in paths if group in _KINDS else ():
-            for resource in parts(api.get(f"the kinds of {path}", path) or {}, "resources"):
+            for resource in get_list(api.get(f"the kinds of {path}", path) or {}, "resources"):
                 if resource.get("kind") in _KINDS[group] and "/" not in resource["name"]:
                     yield objects.Kind(path, resource["name"], resource["kind"])

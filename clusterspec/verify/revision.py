@@ -14,7 +14,7 @@ _SHA = re.compile(r"[0-9a-f]{7,64}")
 _FULL_SHA_LENGTHS = (40, 64)
 
 
-class History(Checkout):
+class GitHistory(Checkout):
     """Queries a Git checkout. In a folder that is not a checkout, every query returns an empty result."""
 
     def resolve_commit(self, name: str) -> str:
@@ -52,14 +52,14 @@ class History(Checkout):
 
 
 @dataclass(frozen=True, slots=True)
-class Target:
+class TargetCommit:
     """The commit to verify. The SHA may be abbreviated if there is no checkout."""
 
     commit: str
-    history: History
+    history: GitHistory
 
     @classmethod
-    def from_revision(cls, name: str, history: History) -> Target:
+    def from_revision(cls, name: str, history: GitHistory) -> TargetCommit:
         """Return the target of ``--revision``. Raises ``UserError``."""
         commit = history.resolve_commit(name) or name.lower()
         if not _SHA.fullmatch(commit):
@@ -70,7 +70,7 @@ class Target:
         return cls(commit, history)
 
     @classmethod
-    def find_unfetched(cls, sources: Iterable[Source], history: History) -> Target | None:
+    def find_unfetched(cls, sources: Iterable[Source], history: GitHistory) -> TargetCommit | None:
         """Return a commit that the checkout pushed to a tracked branch and the cluster has not fetched yet."""
         for source in sources:
             for commit in history.list_remote_tips(source.branch) if source.branch and source.commits else ():
@@ -80,8 +80,8 @@ class Target:
 
     @classmethod
     def find_newly_fetched(
-        cls, sources: Iterable[Source], history: History, tried: Collection[str]
-    ) -> Target | None:
+        cls, sources: Iterable[Source], history: GitHistory, tried: Collection[str]
+    ) -> TargetCommit | None:
         """Return a commit that the cluster has fetched since the previous run, if the checkout has it.
 
         ``tried`` holds the commits that the cluster had attempted to apply by then. The result descends from one of

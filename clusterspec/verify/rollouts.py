@@ -10,13 +10,13 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import is_scratch, owner
+from clusterspec.health.fields import get_owner, is_scratch
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import flux
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.rollouts import KINDS, RolloutStatus
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.rollouts import ROLLOUT_KINDS, RolloutStatus
 from clusterspec.text import pluralize
 
 
@@ -25,9 +25,11 @@ def find_unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
     Unready pods are left to the health rules, which know when that state is intended.
     """
-    for kind in (*KINDS, "Job", "HelmRelease"):
+    for kind in (*ROLLOUT_KINDS, "Job", "HelmRelease"):
         for ref, item in snapshot.of(kind).items():
-            is_inactive = "deletionTimestamp" in item["metadata"] or table(item, "spec").get("suspend")
+            is_inactive = "deletionTimestamp" in item["metadata"] or mapping_or_empty(item, "spec").get(
+                "suspend"
+            )
             if (
                 not is_inactive
                 and not is_scratch(snapshot, ref)
@@ -38,8 +40,10 @@ def find_unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
 def _describe_progress(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
     if ref.kind == "Job":
-        has_ended = any(condition(item, name).get("status") == "True" for name in ("Complete", "Failed"))
-        return "" if has_ended or tables(item["metadata"].get("ownerReferences")) else "it is running"
+        has_ended = any(get_condition(item, name).get("status") == "True" for name in ("Complete", "Failed"))
+        return (
+            "" if has_ended or filter_mappings(item["metadata"].get("ownerReferences")) else "it is running"
+        )
     if ref.kind == "HelmRelease":
         return "it is being released" if flux.HelmRelease(item).is_under_way else ""
     rollout = RolloutStatus(ref.kind, item)
@@ -47,7 +51,7 @@ def _describe_progress(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
         return ""
     if not rollout.is_observed:
         return "its controller has not seen the change yet"
-    if rollout.remaining and rollout.remaining > absent_pods.excused_count(snapshot, ref):
+    if rollout.remaining and rollout.remaining > absent_pods.count_offline_pods(snapshot, ref):
         return f"{pluralize(rollout.remaining, 'pod')} still to be replaced"
     return ""
 
@@ -61,7 +65,7 @@ def is_about_outdated_pods(snapshot: Snapshot, defect: Finding) -> bool:
 def _is_outdated_pod(snapshot: Snapshot, workload: Ref, pod: Ref) -> bool:
     """Whether a rollout will replace a pod. StatefulSets are excluded: they never replace an unready pod."""
     rollout = RolloutStatus(workload.kind, snapshot.get(workload))
-    replica_set = snapshot.get(owner(snapshot, pod) or pod)
+    replica_set = snapshot.get(get_owner(snapshot, pod) or pod)
     return workload.kind in {"Deployment", "DaemonSet"} and rollout.is_outdated(
         snapshot.get(pod), replica_set
     )

@@ -17,7 +17,7 @@ from clusterspec import text
 from clusterspec.changes.model import BoundVolume
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
-from clusterspec.reports.findings import identity, is_among
+from clusterspec.reports.findings import get_finding_key, is_among
 from clusterspec.reports.model import Cause
 from clusterspec.state.formats import Format
 
@@ -50,7 +50,7 @@ class OpenProblem:
             return True
         if cause.warning:
             return False
-        has_same_subject = identity(cause)[0] == identity(self.cause)[0] or (
+        has_same_subject = get_finding_key(cause)[0] == get_finding_key(self.cause)[0] or (
             cause.reason == self.cause.reason and cause.object in self.cause.effects
         )
         return has_same_subject and scenario in self.scenarios and cause.latent == self.cause.latent
@@ -75,7 +75,7 @@ class VerificationState:
 
 def locate_state(out: Path, cluster: str) -> Path:
     """Return the state file of a cluster, given its UID or name. ``out`` holds the saved runs."""
-    return out / _FOLDER / f"{text.slug(cluster)}.json"
+    return out / _FOLDER / f"{text.make_slug(cluster)}.json"
 
 
 def list_state_files(out: Path) -> list[Path]:

@@ -15,7 +15,7 @@ from clusterspec import text
 from clusterspec.changes import Difference, Fingerprint, diff, origin, suspect_fields
 from clusterspec.findings import catalogue
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
-from clusterspec.verify.earlier import COMPARED_WITH, DECIDED, BaselineRun, has_checked_host
+from clusterspec.verify.earlier import COMPARED_WITH, CONCLUSIVE_VERDICTS, BaselineRun, has_checked_host
 from clusterspec.verify.state_file import OpenProblem
 from clusterspec.websites import promises
 
@@ -33,7 +33,7 @@ def affects_behaviour(difference: Difference) -> bool:
 
 def has_changed_path(before: Fingerprint, after: Fingerprint, cause: Cause) -> bool:
     """Whether a finding's object, its dependencies or the revision that it applies have changed."""
-    subject = origin.as_ref(cause.object)
+    subject = origin.parse_finding_object(cause.object)
     old_revisions, new_revisions = (
         [revision.attempted for revision in side.revisions if revision.applier == subject]
         for side in (before, after)
@@ -45,11 +45,11 @@ def has_changed_path(before: Fingerprint, after: Fingerprint, cause: Cause) -> b
 
 def is_edited(before: Fingerprint, after: Fingerprint, cause: Cause) -> bool:
     """Whether a finding's object was edited. A missing object stands for the objects that refer to it."""
-    subject, rule = origin.as_ref(cause.object), catalogue.rule_of(cause.reason)
+    subject, rule = origin.parse_finding_object(cause.object), catalogue.find_rule(cause.reason)
     refs = [subject]
     if rule and rule.check == "references" and subject not in after.objects:
         refs += (ref for ref, state in after.objects.items() if subject in state.uses)
-    return any(map(affects_behaviour, filter(None, (diff.difference(before, after, ref) for ref in refs))))
+    return any(map(affects_behaviour, filter(None, (diff.diff_object(before, after, ref) for ref in refs))))
 
 
 def list_failures(result: Scenario) -> tuple[Cause, ...]:
@@ -58,9 +58,9 @@ def list_failures(result: Scenario) -> tuple[Cause, ...]:
     return (*result.diagnosis, *result.accepted, *(cause for cause in regressions if cause.since))
 
 
-def covers(run: Run, cause: Cause) -> bool:
+def is_in_run_scope(run: Run, cause: Cause) -> bool:
     """Whether a run was not limited to a namespace that excludes a finding."""
-    subject = origin.as_ref(cause.object)
+    subject = origin.parse_finding_object(cause.object)
     return run.namespace in {"", subject.namespace} or subject.kind == "Host"
 
 
@@ -70,14 +70,14 @@ def find_unverified_change(
     """Return the states before and after the unverified change that caused a problem or edited its object."""
     problem = OpenProblem(cause, (scenario,))
     first_failure: Path | None = None
-    began, was_problem = text.moment(cause.since), not cause.warning
+    began, was_problem = text.parse_utc_time(cause.since), not cause.warning
     passes: list[Path] = []
     for folder, run, result in _iter_results(earlier, scenario, cause):
-        started = text.moment(run.started)
+        started = text.parse_utc_time(run.started)
         if matching := [old for old in list_failures(result) if problem.matches(scenario, old)]:
             if passes:
                 break
-            first_failure, began = folder, text.moment(matching[0].since) or started
+            first_failure, began = folder, text.parse_utc_time(matching[0].since) or started
             was_problem = was_problem or not matching[0].warning
         else:
             passes.append(folder)
@@ -97,8 +97,8 @@ def find_unverified_change(
 def _iter_results(earlier: BaselineRun, scenario: str, cause: Cause) -> Iterator[tuple[Path, Run, Scenario]]:
     """Yield the results that could have shown a finding, newest first."""
     for folder, run in islice(earlier.iter_runs(), _MAX_RUNS):
-        for result in run.scenarios if covers(run, cause) else ():
+        for result in run.scenarios if is_in_run_scope(run, cause) else ():
             # A check is unsupported until the cluster has an object of its kind.
-            has_result = result.verdict in DECIDED or result.verdict is Verdict.UNSUPPORTED
+            has_result = result.verdict in CONCLUSIVE_VERDICTS or result.verdict is Verdict.UNSUPPORTED
             if result.id == scenario and has_result and has_checked_host(result, cause.affects):
                 yield folder, run, result

@@ -10,11 +10,11 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterspec.changes import paths
-from clusterspec.changes.model import Fingerprint, State
-from clusterspec.changes.paths import Start
-from clusterspec.changes.suspects import Starts
+from clusterspec.changes.model import DesiredState, Fingerprint
+from clusterspec.changes.paths import PathStart
+from clusterspec.changes.suspects import PathStartFinder
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods
+from clusterspec.health.fields import PodIndex
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.contacts import read_contact
 from clusterspec.reports.model import Scenario
@@ -55,9 +55,9 @@ class Usage:
         self.scenarios = defaultdict[Ref, list[str]](list)
         self.answering_hosts: dict[Ref, str] = {}
 
-    def add_scenario(self, scenario: Scenario, find_starts: Starts) -> None:
+    def add_scenario(self, scenario: Scenario, find_starts: PathStartFinder) -> None:
         """Count a scenario whose result says something about the change."""
-        workloads = self._snapshot.derived(Pods).workload
+        workloads = self._snapshot.derived(PodIndex).workload
         contacted = [workloads.get(ref, ref) for ref in map(read_contact, scenario.contacted)]
         subjects = [start.ref for start in find_starts(scenario) if start.is_subject]
         websites = [ref for ref in contacted if ref.kind == "Host" and ref.name not in self._addresses]
@@ -71,7 +71,7 @@ class Usage:
             used &= self._follow_all((*subjects, *(ref for ref in contacted if ref.kind == "CronJob")))
         for ref in used | self._follow_all(self._find_used_controllers(scenario, subjects)):
             self.scenarios[ref].append(scenario.id)
-        if scenario.id == promises.ANSWER and not (scenario.diagnosis or scenario.accepted):
+        if scenario.id == promises.HOSTS_RESPOND and not (scenario.diagnosis or scenario.accepted):
             for website in websites:
                 self._add_answer(website.name, self._follow(website))
 
@@ -107,7 +107,7 @@ class Usage:
                     yield ref
 
     def _find_routes(self, host: Ref) -> set[Ref]:
-        return set(paths.distances(self._fingerprint, [Start(host, alone=True)]))
+        return set(paths.measure_distances(self._fingerprint, [PathStart(host, alone=True)]))
 
     def _follow_all(self, starts: Iterable[Ref]) -> set[Ref]:
         return {ref for start in starts for ref in self._follow(start)}
@@ -118,7 +118,7 @@ class Usage:
             queue = list(reached)
             while queue:
                 ref = queue.pop()
-                state = self._fingerprint.objects.get(ref, State())
+                state = self._fingerprint.objects.get(ref, DesiredState())
                 called = (service for service in state.calls if service.namespace == ref.namespace)
                 further = {
                     used for used in (*state.uses, *called) if used.kind not in _BACKGROUND_KINDS

@@ -15,12 +15,12 @@ from dataclasses import dataclass, field, fields, replace
 from typing import Any
 
 from clusterspec import text
-from clusterspec.changes.suspects import Starts
+from clusterspec.changes.suspects import PathStartFinder
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import brief
-from clusterspec.reports.digest import Digest, Entry
-from clusterspec.reports.findings import CHANGED, identity
+from clusterspec.reports.digest import Digest, DigestEntry
+from clusterspec.reports.findings import CHANGED_REASON, get_finding_key
 from clusterspec.reports.model import Cause, NotJudged, Scenario, Verdict
 from clusterspec.reports.run_evaluation import evaluate_scenario
 from clusterspec.verify import applied, observed
@@ -28,9 +28,9 @@ from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison
 from clusterspec.verify.coverage import Coverage, Level
 from clusterspec.verify.coverage_analysis import measure_coverage
-from clusterspec.verify.delivery import short
-from clusterspec.verify.earlier import DECIDED, has_checked_host
-from clusterspec.verify.revision import History, Target
+from clusterspec.verify.delivery import abbreviate_sha
+from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS, has_checked_host
+from clusterspec.verify.revision import GitHistory, TargetCommit
 from clusterspec.verify.watch import ClusterObservation
 
 _NAMES_SHOWN = 5
@@ -100,7 +100,7 @@ class Verification(Digest):
 
     def document(self) -> dict[str, Any]:
         """Return the JSON of ``check --short``, extended with the keys that describe the change."""
-        document = brief.document(self)
+        document = brief.build_document(self)
         for problem, entry in zip(document["problems"], self.problems, strict=True):
             cause = entry.cause
             change_keys = {"change": cause.change, "commit": cause.commit, "revert": cause.revert}
@@ -170,10 +170,10 @@ class Evidence:
     look: ClusterObservation
     digests: Sequence[Digest]
     scenarios: Sequence[Scenario]
-    history: History
-    target: Target | None = None
+    history: GitHistory
+    target: TargetCommit | None = None
     failed_command: str = ""
-    starts: Starts = field(default=lambda _: ())
+    starts: PathStartFinder = field(default=lambda _: ())
     left_out: tuple[NotJudged, ...] = ()
     scenario_advice: str = ""
 
@@ -195,7 +195,7 @@ def decide(evidence: Evidence) -> Verification:
     is_unsettled = pending or not observation.is_final
     return replace(
         verification,
-        place=f"{verification.place}, at {short(target.commit)}" if target else verification.place,
+        place=f"{verification.place}, at {abbreviate_sha(target.commit)}" if target else verification.place,
         colour="red"
         if new_problems or failed_command
         else "unknown"
@@ -272,9 +272,9 @@ def compare(
     )
 
 
-def _merge_by_change(problems: Iterable[Entry]) -> tuple[Entry, ...]:
+def _merge_by_change(problems: Iterable[DigestEntry]) -> tuple[DigestEntry, ...]:
     """Merge websites that fail for the same reason after the same change, if no object is at fault."""
-    groups: dict[object, list[Entry]] = {}
+    groups: dict[object, list[DigestEntry]] = {}
     for number, entry in enumerate(problems):
         cause = entry.cause
         is_of_a_website = cause.change and cause.affects and Ref.read(cause.object).kind in _WEBSITE_KINDS
@@ -282,7 +282,7 @@ def _merge_by_change(problems: Iterable[Entry]) -> tuple[Entry, ...]:
     return tuple(map(_merge_entries, groups.values()))
 
 
-def _merge_entries(entries: Sequence[Entry]) -> Entry:
+def _merge_entries(entries: Sequence[DigestEntry]) -> DigestEntry:
     first, *others = entries
     if not others:
         return first
@@ -300,28 +300,30 @@ def _deduplicate_gaps(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:
 
 
 def _find_lost_results(
-    comparison: Comparison, scenarios: Sequence[Scenario], unobserved: Sequence[Entry]
-) -> Iterator[Entry]:
+    comparison: Comparison, scenarios: Sequence[Scenario], unobserved: Sequence[DigestEntry]
+) -> Iterator[DigestEntry]:
     """Report scenarios that passed before but were skipped or unsupported now, and so prove nothing."""
-    decided = {result.id for result in scenarios if evaluate_scenario(result).verdict in DECIDED}
+    decided = {result.id for result in scenarios if evaluate_scenario(result).verdict in CONCLUSIVE_VERDICTS}
     decided.update(scenario for entry in unobserved for scenario in entry.scenarios)
     if lost := tuple(scenario for scenario in comparison.must_pass if scenario not in decided):
-        yield Entry(Cause("", "", "The scenario passed before the change, but has no result after it."), lost)
+        yield DigestEntry(
+            Cause("", "", "The scenario passed before the change, but has no result after it."), lost
+        )
 
 
-def _deduplicate_entries(entries: Iterable[Entry]) -> list[Entry]:
-    unique: dict[object, Entry] = {}
+def _deduplicate_entries(entries: Iterable[DigestEntry]) -> list[DigestEntry]:
+    unique: dict[object, DigestEntry] = {}
     for entry in entries:
-        unique.setdefault(identity(entry.cause) if entry.cause.object else entry.scenarios, entry)
+        unique.setdefault(get_finding_key(entry.cause) if entry.cause.object else entry.scenarios, entry)
     return list(unique.values())
 
 
-def _classify_age(comparison: Comparison, entry: Entry) -> Age:
+def _classify_age(comparison: Comparison, entry: DigestEntry) -> Age:
     if not comparison.must_pass.keys().isdisjoint(entry.scenarios):
         return "new"
     if (
         entry.cause.object
-        and entry.cause.reason != CHANGED
+        and entry.cause.reason != CHANGED_REASON
         and not (entry.cause.suspect or entry.cause.blamed)
     ):
         ages = {comparison.age(scenario, entry.cause) for scenario in entry.scenarios or ("",)}
@@ -329,7 +331,7 @@ def _classify_age(comparison: Comparison, entry: Entry) -> Age:
     return _classify_by_verdicts(comparison, entry)
 
 
-def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
+def _classify_by_verdicts(comparison: Comparison, entry: DigestEntry) -> Age:
     """Classify a failure without a confirmed cause by comparing scenario verdicts."""
     if comparison.earlier is None or (entry.cause.object and not entry.scenarios):
         return comparison.age("", entry.cause)
@@ -353,7 +355,7 @@ def _classify_by_verdicts(comparison: Comparison, entry: Entry) -> Age:
     return "new" if entry.cause.blamed and is_additional_object else "older"
 
 
-def _casts_doubt_on_change(comparison: Comparison, entry: Entry) -> bool:
+def _casts_doubt_on_change(comparison: Comparison, entry: DigestEntry) -> bool:
     """Whether an unknown result casts doubt on the change. It does not if it was always unknown."""
     earlier = comparison.earlier
     if earlier is None or comparison.has_snapshot_check(entry.scenarios):
@@ -363,7 +365,7 @@ def _casts_doubt_on_change(comparison: Comparison, entry: Entry) -> bool:
     )
 
 
-def _convert_to_gap(entry: Entry) -> NotJudged:
+def _convert_to_gap(entry: DigestEntry) -> NotJudged:
     count = len(entry.scenarios)
     return NotJudged(
         count, text.pluralize(count, "scenario"), text.first_line(entry.cause.statement), entry.scenarios
@@ -376,8 +378,10 @@ def _find_resolved(
     """Yield the earlier findings whose objects have settled and no longer have a finding."""
     if comparison.earlier is None:
         return
-    failing = {identity(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)}
-    warning_keys = {identity(cause) for result in scenarios for cause in result.warnings}
+    failing = {
+        get_finding_key(cause)[0] for result in scenarios for cause in (*result.diagnosis, *result.accepted)
+    }
+    warning_keys = {get_finding_key(cause) for result in scenarios for cause in result.warnings}
     resolved: dict[object, Cause] = {}
     for result in scenarios:
         last = (
@@ -386,9 +390,16 @@ def _find_resolved(
             else None
         )
         for cause in last.diagnosis if last else ():
-            is_gone = cause.reason != CHANGED and identity(cause)[0] not in {*failing, *in_progress}
-            if is_gone and identity(cause) not in warning_keys and has_checked_host(result, cause.affects):
-                resolved.setdefault(identity(cause), cause)
+            is_gone = cause.reason != CHANGED_REASON and get_finding_key(cause)[0] not in {
+                *failing,
+                *in_progress,
+            }
+            if (
+                is_gone
+                and get_finding_key(cause) not in warning_keys
+                and has_checked_host(result, cause.affects)
+            ):
+                resolved.setdefault(get_finding_key(cause), cause)
     yield from resolved.values()
 
 

@@ -20,22 +20,30 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health import analysis
 from clusterspec.health.causes import walk
-from clusterspec.health.fields import Pods
+from clusterspec.health.fields import PodIndex
 from clusterspec.health.pods import restarts
 from clusterspec.health.scenarios import verdicts
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import argocd
 from clusterspec.kube.gitops import commit_of
-from clusterspec.kube.rollouts import KINDS, RolloutStatus
+from clusterspec.kube.rollouts import ROLLOUT_KINDS, RolloutStatus
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SILENT, SYSTEM, Clock, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import (
+    NO_PROGRESS,
+    SYSTEM_CLOCK,
+    Clock,
+    NeverHappened,
+    Progress,
+    Timeouts,
+    eventually,
+)
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify import delivery, flux_releases, rollouts
-from clusterspec.verify.change import UNKNOWN, Change
+from clusterspec.verify.change import UNKNOWN_CHANGE, Change
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.delivery import Delivery
-from clusterspec.verify.revision import History, Target
+from clusterspec.verify.revision import GitHistory, TargetCommit
 
 HOLD_SECONDS = 5.0
 """The quiet period before a verdict. Controllers need a moment to restart pods after a config change."""
@@ -48,7 +56,7 @@ _RECENT_RESTART_SECONDS = 30.0
 _LONGEST_GRACE_SECONDS = 300.0
 """Rules with a longer grace period concern schedules rather than startup, and are not waited for."""
 _IN_PROGRESS_STAGES = frozenset({"under way", "waiting", "syncing"})
-_APPLIERS = frozenset({"Kustomization", *argocd.KINDS})
+_APPLIERS = frozenset({"Kustomization", *argocd.APPLICATION_KINDS})
 
 Pending = Mapping[str, str]
 """The reason to keep waiting, by object name."""
@@ -80,7 +88,7 @@ class ClusterObservation:
     stuck: frozenset[Ref] = frozenset()
     deliveries: tuple[Delivery, ...] = ()
     is_final: bool = False
-    change: Change = UNKNOWN
+    change: Change = UNKNOWN_CHANGE
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,7 +108,7 @@ class _State:
         )
 
 
-class Watch:
+class SettleWatcher:
     """Waits for the cluster to settle after one change.
 
     ``compare`` compares a snapshot with the baseline run. With ``any_start``, every starting workload is waited for,
@@ -111,13 +119,13 @@ class Watch:
     def __init__(
         self,
         cluster: ClusterReader,
-        target: Target | None,
+        target: TargetCommit | None,
         compare: Callable[[Snapshot, Fingerprint], Comparison],
         accepted: Sequence[Acceptance] = (),
         *,
         any_start: bool = False,
-        clock: Clock = SYSTEM,
-        history: History | None = None,
+        clock: Clock = SYSTEM_CLOCK,
+        history: GitHistory | None = None,
     ) -> None:
         self._cluster, self._target, self._compare, self._accepted = cluster, target, compare, accepted
         self._any_start, self._clock = any_start, clock
@@ -131,7 +139,7 @@ class Watch:
         self._failed_at: dict[str, float] = {}
 
     def settle(
-        self, seconds: float, progress: Progress = SILENT, meanwhile: Callable[[], object] | None = None
+        self, seconds: float, progress: Progress = NO_PROGRESS, meanwhile: Callable[[], object] | None = None
     ) -> ClusterObservation:
         """Wait, and return the last observation, which is not final after a timeout. Raises CannotObserve.
 
@@ -191,7 +199,7 @@ class Watch:
     def _initialize_change(self, polled: Snapshot) -> None:
         """Start the change at the sources' current commits, until the baseline run is known."""
         if self._target:
-            fetched = (commit for source in delivery.sources(polled) for commit in source.commits[:1])
+            fetched = (commit for source in delivery.list_sources(polled) for commit in source.commits[:1])
             self._change = Change.up_to(self._target.commit, self._target.history, fetched)
         self._change.asked = polled.taken
 
@@ -203,14 +211,16 @@ class Watch:
         )
         attempted = {commit_of(revision.attempted) for revision in revisions_before} - {""}
         if attempted and self._history and not self._target:
-            self._target = Target.find_newly_fetched(delivery.sources(snapshot), self._history, attempted)
+            self._target = TargetCommit.find_newly_fetched(
+                delivery.list_sources(snapshot), self._history, attempted
+            )
         if attempted and self._target and (previous_change.comparison is None or not previous_change.commit):
             self._change = Change.up_to(self._target.commit, self._target.history, attempted)
         self._change.comparison, self._change.asked = comparison, previous_change.asked
 
     def _find_unfetched_sources(self, polled: Snapshot) -> Pending:
         """Return the sources to wait for until one has the commit. Slower sources then delay their consumers."""
-        sources, target = delivery.sources(polled), self._target
+        sources, target = delivery.list_sources(polled), self._target
         if target is None or any(
             candidate.has_failed or any(map(target.is_in, candidate.commits)) for candidate in sources
         ):
@@ -221,13 +231,13 @@ class Watch:
             if candidate.commits and target.history.resolve_commit(candidate.commits[0])
         ]
         return {
-            source.name: f"it is at {source.revision}, and has not fetched {delivery.short(target.commit)} yet"
+            source.name: f"it is at {source.revision}, and has not fetched {delivery.abbreviate_sha(target.commit)} yet"
             for source in known_sources or sources
             if not source.is_suspended
         }
 
     def _list_deliveries(self, snapshot: Snapshot, stuck: Collection[Ref]) -> list[Delivery]:
-        states = delivery.deliveries(
+        states = delivery.list_sync_states(
             snapshot, self._target.is_in if self._target else None, stuck, self._change
         )
         deadline = snapshot.taken + timedelta(seconds=self._deadline - self._clock.now())
@@ -262,7 +272,7 @@ class Watch:
         snapshot, fingerprint = self._cluster.take()
         comparison = self._compare(snapshot, fingerprint)
         self._update_change(snapshot, comparison)
-        scenarios = verdicts.scenarios(snapshot, self._accepted, datetime.now(UTC).date())
+        scenarios = verdicts.evaluate_scenarios(snapshot, self._accepted, datetime.now(UTC).date())
         introduced = [
             cause
             for result in scenarios
@@ -308,7 +318,7 @@ class Watch:
         """Return the affected HelmReleases in progress that have no new failure. Helm may still roll them back."""
         if all(ref.kind != "HelmRelease" for ref in stuck):
             return set()
-        appliers = revisions.appliers(snapshot)
+        appliers = revisions.map_gitops_owners(snapshot)
         failing = {Ref.read(name) for cause in introduced for name in (cause.object, *cause.effects)}
         running = {
             state.object
@@ -319,7 +329,7 @@ class Watch:
 
     def _may_be_repaired(self, observation: ClusterObservation, cause: Cause) -> bool:
         """Whether an attempted fix may still take effect, because its controller is in back-off."""
-        ref, now, rule = Ref.read(cause.object), self._clock.now(), findings_catalogue.rule_of(cause.reason)
+        ref, now, rule = Ref.read(cause.object), self._clock.now(), findings_catalogue.find_rule(cause.reason)
         if (rule and (rule.permanent or rule.check == "references")) or not observation.comparison.touches(
             ref
         ):
@@ -350,14 +360,18 @@ class Watch:
         ):
             return True
         observed_seconds = now - self._failed_at.setdefault(cause.object, now)
-        failure_age = observation.snapshot.age(cause.since) if text.moment(cause.since) else 0
+        failure_age = observation.snapshot.age(cause.since) if text.parse_utc_time(cause.since) else 0
         return observed_seconds < _RETRY_SECONDS and failure_age < _PERSISTENT_FAILURE_SECONDS
 
 
 def _find_stuck(snapshot: Snapshot) -> frozenset[Ref]:
     """Return the objects that failed with their current spec, and the releases that wait for them."""
-    failed = {finding.object for finding in walk.findings(snapshot) if _fails_rollout(snapshot, finding)}
-    appliers = revisions.appliers(snapshot)
+    failed = {
+        finding.object
+        for finding in walk.list_confirmed_findings(snapshot)
+        if _fails_rollout(snapshot, finding)
+    }
+    appliers = revisions.map_gitops_owners(snapshot)
     releases = {appliers[ref] for ref in failed if ref in appliers}
     # Only a Kustomization's or an Application's own stage says whether it has failed at this revision.
     failed_objects = {ref for ref in failed if ref.kind not in _APPLIERS}
@@ -374,17 +388,17 @@ def _fails_rollout(snapshot: Snapshot, finding: Finding) -> bool:
 
 def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
     """Yield unready objects within their grace period, and workloads whose containers just restarted."""
-    for finding in walk.within_grace(snapshot):
+    for finding in walk.list_findings_in_grace(snapshot):
         is_brief = finding.rule is None or finding.rule.grace <= _LONGEST_GRACE_SECONDS
         if is_brief and finding.level == "problem" and finding.object.kind not in _APPLIERS:
             yield finding.object, text.first_line(finding.message or finding.reason, 160)
-    for pod, workload in snapshot.derived(Pods).workload.items():
+    for pod, workload in snapshot.derived(PodIndex).workload.items():
         terminations = (
             restarts.get_last_termination(status)
-            for status in restarts.statuses(snapshot.get(pod))
+            for status in restarts.list_container_statuses(snapshot.get(pod))
             if status.get("restartCount")
         )
-        if workload.kind in KINDS and any(
+        if workload.kind in ROLLOUT_KINDS and any(
             snapshot.age(termination.get("finishedAt")) < _RECENT_RESTART_SECONDS
             for termination in terminations
         ):
@@ -392,7 +406,7 @@ def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
 
 def _is_permanent(snapshot: Snapshot, cause: Cause) -> bool:
-    rule = findings_catalogue.rule_of(cause.reason)
+    rule = findings_catalogue.find_rule(cause.reason)
     object_findings = snapshot.derived(analysis.collect_findings).get(Ref.read(cause.object), ())
     # A finding about a condition has the controller's own reason, which no rule is named after.
     matching = (

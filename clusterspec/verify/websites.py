@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 from clusterspec.health.ingress.hosts import ROUTE_KINDS
-from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import NO_PROGRESS, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.regressions.rules import NEW_ERROR_LOGGED, SIGNAL_LOST
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify.comparison import Comparison
@@ -26,7 +26,7 @@ _NEW_HOST_TIMEOUTS = Timeouts(within=180, every=10)
 def check_until_stable(
     observation: ClusterObservation,
     check_websites: Callable[[], Iterable[Scenario]],
-    progress: Progress = SILENT,
+    progress: Progress = NO_PROGRESS,
 ) -> tuple[Scenario, ...]:
     """Repeat the website checks until new failures clear or time runs out. Return the last results."""
     comparison, attempts = observation.comparison, [tuple(check_websites())]

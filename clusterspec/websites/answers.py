@@ -1,9 +1,9 @@
 """Check that the application itself responds for every published host at every IP address.
 
-A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
-`Undecided` (it could not be performed) or a `Finding`. A `Visit` is the result of contacting one IP address. A `Path`
-is one rule of an Ingress or route: its ``sample`` is a URL path that matches it, and its ``guards`` are the access
-controls that the proxy enforces.
+A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
+passed), `HostNotChecked` (it could not be performed) or a `Finding`. A `Visit` is the result of contacting one IP
+address. A `Path` is one rule of an Ingress or route: its ``sample`` is a URL path that matches it, and its ``guards``
+are the access controls that the proxy enforces.
 
 After a failure, the request is repeated directly at a pod to tell application errors from proxy errors. A suspect is
 a possible but unconfirmed cause.
@@ -36,16 +36,16 @@ from clusterspec.probes.web.pages import Page
 from clusterspec.tracing import answers, gateways, requests
 from clusterspec.tracing.requests import FailedRequest, attach_request_path
 from clusterspec.websites.browser import (
-    Answer,
+    PageResult,
     describe_response,
     has_internal_redirect,
     is_similar_page,
     is_unusable,
     looks_like_a_proxy,
 )
-from clusterspec.websites.outcome import Kept, Result, Undecided
-from clusterspec.websites.pods import POD_NOT_COMPARED, Pod
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.outcome import HostNotChecked, HostPassed, HostResult
+from clusterspec.websites.pods import POD_NOT_COMPARED, BackendPod
+from clusterspec.websites.survey import WebsiteSurvey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import CONNECT_SECONDS, Visit, front_page, has_route
 
@@ -53,14 +53,14 @@ _MAX_EXTRA_PATHS = 8
 _REFUSALS = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_REQUESTS}
 
 
-def check_responses(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_responses(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield the results of each address of a host, and of its paths that lead to other Services."""
     name, visits = survey.names[host.name], survey.visits[host.name]
     if not name.addresses:
-        yield Undecided(host.name, "the hostname does not resolve", blocked=True)
+        yield HostNotChecked(host.name, "the hostname does not resolve", blocked=True)
     for address in (address for address in name.addresses if address not in visits):
         version = "IPv6" if ":" in address else "IPv4"
-        yield Undecided(
+        yield HostNotChecked(
             host.name, f"{name.vantage.name} has no route to the host's {version} address", blocked=True
         )
     by_address = {address: list(_check_visit(survey, host, visit)) for address, visit in visits.items()}
@@ -78,7 +78,7 @@ def check_responses(survey: Survey, host: PublishedHost) -> Iterator[Result]:
             yield from _check_response(survey, host, endpoint, path, survey.page(endpoint, path.sample))
 
 
-def _is_problem(result: Result) -> bool:
+def _is_problem(result: HostResult) -> bool:
     return isinstance(result, Finding) and not result.warning
 
 
@@ -106,7 +106,7 @@ def _select_extra_paths(host: PublishedHost) -> list[Path]:
     return [path for path in distinct.values() if path != front][:_MAX_EXTRA_PATHS]
 
 
-def _check_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[Result]:
+def _check_visit(survey: WebsiteSurvey, host: PublishedHost, visit: Visit) -> Iterator[HostResult]:
     endpoint, path = visit.endpoint, front_page(host)[0] or host.served[0]
     if visit.no_connection:
         yield from _explain_connection_failure(
@@ -117,8 +117,8 @@ def _check_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[
     elif visit.failure is not None:
         yield from _check_response(survey, host, endpoint, path, visit.failure)
     else:
-        yield Kept(host.name, f"{endpoint} accepts a connection")
-        yield Undecided(
+        yield HostPassed(host.name, f"{endpoint} accepts a connection")
+        yield HostNotChecked(
             host.name, "only the connection was tested, because no plain GET reaches the application"
         )
     if visit.earlier is not None and visit.failure is None:
@@ -126,7 +126,7 @@ def _check_visit(survey: Survey, host: PublishedHost, visit: Visit) -> Iterator[
         yield Finding.of(FAILS_SOMETIMES, Ref("Host", "", host.name), message)
 
 
-def _explain_connection_failure(survey: Survey, failure: FailedRequest) -> Iterator[Result]:
+def _explain_connection_failure(survey: WebsiteSurvey, failure: FailedRequest) -> Iterator[HostResult]:
     host, endpoint = failure.host, failure.endpoint
     if causes := requests.find_gateway_causes(survey.snapshot, failure):
         yield from causes
@@ -134,7 +134,7 @@ def _explain_connection_failure(survey: Survey, failure: FailedRequest) -> Itera
     is_on_private_network = is_private(endpoint.address) and not ip_address(endpoint.address).is_loopback
     if is_on_private_network and endpoint.vantage is survey.visitor.workstation and not survey.is_at_home:
         reason = f"the address is private, and {endpoint.vantage.name} cannot reach any private address"
-        yield Undecided(host.name, reason, blocked=True)
+        yield HostNotChecked(host.name, reason, blocked=True)
         return
     message = f"port {endpoint.port}, from {endpoint.vantage.name}: {failure.seen}"
     cause = Finding.of(NO_CONNECTION, Ref("Address", "", endpoint.address), message)
@@ -148,7 +148,7 @@ def _explain_connection_failure(survey: Survey, failure: FailedRequest) -> Itera
     yield attach_request_path(cause, failure, connected=False)
 
 
-def _find_working_balancer(survey: Survey, failure: FailedRequest) -> str:
+def _find_working_balancer(survey: WebsiteSurvey, failure: FailedRequest) -> str:
     """Return the host's load balancer address if it accepts connections but DNS points elsewhere."""
     workstation = survey.visitor.workstation
     for address in failure.host.addresses[:1]:
@@ -159,8 +159,8 @@ def _find_working_balancer(survey: Survey, failure: FailedRequest) -> str:
 
 
 def _check_response(
-    survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path, answer: Answer
-) -> Iterator[Result]:
+    survey: WebsiteSurvey, host: PublishedHost, endpoint: Endpoint, path: Path, answer: PageResult
+) -> Iterator[HostResult]:
     status = answer.response.status if isinstance(answer, Page) else 0
     if isinstance(answer, Page) and answer.redirects and (last := urlsplit(answer.url)).hostname == host.name:
         # A redirect may have led to another rule, and so to another application.
@@ -168,15 +168,15 @@ def _check_response(
     has_timed_out = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
     symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if has_timed_out else "http"
     failure = FailedRequest(host, endpoint, path, describe_response(answer), symptom)
-    passed = Kept(host.name, str(failure))
+    passed = HostPassed(host.name, str(failure))
     wants_certificate = isinstance(answer, TlsFailed) and "CERTIFICATE_REQUIRED" in answer.reason
     access_requirements = {guard.demands for guard in path.guards}
     if wants_certificate or (
         access_requirements - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
     ):
-        yield Undecided(host.name, "access is restricted by IP address or client certificate")
+        yield HostNotChecked(host.name, "access is restricted by IP address or client certificate")
     elif is_idle(survey.snapshot, path):
-        yield Undecided(host.name, "the workload is intentionally idle")
+        yield HostNotChecked(host.name, "the workload is intentionally idle")
     elif isinstance(answer, Page) and urlsplit(answer.url).hostname != host.name and not answer.loops:
         # The host that the redirect leads to is checked separately.
         yield passed
@@ -199,7 +199,7 @@ def is_idle(snapshot: Snapshot, path: Path) -> bool:
     )
 
 
-def _explain_error(survey: Survey, failure: FailedRequest, answer: Answer) -> Iterator[Result]:
+def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, answer: PageResult) -> Iterator[HostResult]:
     snapshot, path = survey.snapshot, failure.path
     if causes := requests.find_object_causes(snapshot, failure):
         yield from causes
@@ -249,7 +249,7 @@ def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answer
     """Yield possible causes of a failed request. A direct pod response confirms some and rules out others."""
     path = failure.path
     guards = {guard.object for guard in path.logins if guard.object != path.route}
-    for cause in requests.suspects(snapshot, failure):
+    for cause in requests.find_possible_causes(snapshot, failure):
         if cause.object.kind == "NetworkPolicy":
             yield replace(cause, suspect=not (pod_answers and failure.symptom == "timeout"))
         elif pod_answers and not guards.isdisjoint(link.subject for link in cause.path[:-1]):
@@ -259,11 +259,11 @@ def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answer
             yield replace(cause, suspect=True)
 
 
-def _has_status(answer: Answer, status: int) -> bool:
+def _has_status(answer: PageResult, status: int) -> bool:
     return isinstance(answer, Page) and answer.response.status == status
 
 
-def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -> Iterator[Result]:
+def _check_response_origin(survey: WebsiteSurvey, failure: FailedRequest, page: Page) -> Iterator[HostResult]:
     """Report a response that comes from a server other than the application, such as a default backend."""
     snapshot, host, path, response = survey.snapshot, failure.host, failure.path, page.response
     is_refusal = response.status >= HTTPStatus.BAD_REQUEST
@@ -289,9 +289,9 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
                 f"{failure.url} returns {failure.seen}, apparently from the proxy rather than the application"
             )
             yield attach_request_path(Finding.of(DEFAULT_PAGE, path.route, message, level="warning"), failure)
-            yield Undecided(host.name, POD_NOT_COMPARED)
+            yield HostNotChecked(host.name, POD_NOT_COMPARED)
     elif response.status in _REFUSALS:
-        yield Undecided(host.name, "a proxy or firewall in front of the application rejects this client")
+        yield HostNotChecked(host.name, "a proxy or firewall in front of the application rejects this client")
     elif (
         is_suspicious
         or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
@@ -313,19 +313,19 @@ def _check_response_origin(survey: Survey, failure: FailedRequest, page: Page) -
         )
 
 
-def _request_from_pod(pod: Pod, page: Answer) -> Response | None:
+def _request_from_pod(pod: BackendPod, page: PageResult) -> Response | None:
     """Repeat a page's last request directly at the pod and return the response."""
     if isinstance(page, Page) and page.redirects:
         return pod.ask(urlsplit(page.url)._replace(scheme="", netloc="").geturl())
     return pod.front if isinstance(pod.front, Response) else None
 
 
-def _is_static(pod: Pod, pod_response: Response) -> bool:
+def _is_static(pod: BackendPod, pod_response: Response) -> bool:
     retry = pod.ask("/") if pod_response.status == HTTPStatus.OK else None
     return retry is not None and retry.body == pod_response.body
 
 
-def _is_served_by_unrelated_host(survey: Survey, host: PublishedHost, response: Response) -> bool:
+def _is_served_by_unrelated_host(survey: WebsiteSurvey, host: PublishedHost, response: Response) -> bool:
     """Whether a host with different Services returns the identical page, which suggests a default backend."""
     others = (other for other in survey.hosts.values() if {*other.services}.isdisjoint(host.services))
     pages = (

@@ -10,11 +10,11 @@ from collections import defaultdict
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts
-from clusterspec.jsonobjects import parts
-from clusterspec.kube.fields import place
+from clusterspec.jsonobjects import get_list
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.settings import holdings
-from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.settings.recorded import Settings, flatten_json
 from clusterspec.probes.web import routes
 
 _BACKUPS = {
@@ -26,16 +26,16 @@ _BACKUPS = {
 """Backup schedules. As with CronJobs, nothing fails when one is deleted, so the baseline tracks them."""
 
 
-def held(api: Api) -> Settings:
+def read_current_settings(api: Api) -> Settings:
     """Return the cluster's baseline, extended with routes and backup schedules. Raises CannotObserve."""
-    routing = routes.routing(api, {**routes.PLURALS, **_BACKUPS})
-    baseline = {name: dict(values) for name, values in holdings.held(api).items()}
+    routing = routes.read_routing(api, {**routes.PLURALS, **_BACKUPS})
+    baseline = {name: dict(values) for name, values in holdings.read_tracked_objects(api).items()}
     tracked_kinds = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {
         "Ingress"
     }
     for item in routing.items:
-        if item["kind"] in tracked_kinds and not parts(item, "metadata", "ownerReferences"):
-            baseline[str(Ref(item["kind"], *place(item)))] = {}
+        if item["kind"] in tracked_kinds and not get_list(item, "metadata", "ownerReferences"):
+            baseline[str(Ref(item["kind"], *namespace_and_name(item)))] = {}
     by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
     for host in hosts.find_hosts_in_objects(routing.items).values():
         for path in host.served:
@@ -51,9 +51,9 @@ def held(api: Api) -> Settings:
             )
             route_settings[holdings.GUARDED_BY].update(map(str, path.guards))
     for route in by_route.keys() & baseline.keys():
-        baseline[route] |= flat({key: list(values) for key, values in by_route[route].items()})
+        baseline[route] |= flatten_json({key: list(values) for key, values in by_route[route].items()})
     return (
-        {**baseline, holdings.NOT_LISTED: flat({"kinds": list(routing.forbidden)})}
+        {**baseline, holdings.NOT_LISTED: flatten_json({"kinds": list(routing.forbidden)})}
         if routing.forbidden
         else baseline
     )

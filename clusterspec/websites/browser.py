@@ -18,8 +18,8 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import MAX_REDIRECTS, Page
 
-Answer = Page | NetworkFailure
-AddressOf = Callable[[str], str]
+PageResult = Page | NetworkFailure
+ResolveHost = Callable[[str], str]
 """Returns an address of another published host; "" for any other name."""
 _COOKIE = re.compile(r"(?m)^([!-:<>-~]+)=([ -:<-~]*)")
 _PROXY_DEFAULT_PAGE = re.compile(
@@ -33,7 +33,7 @@ _MAX_WORDS = 300
 _MIN_SIMILARITY = 0.4
 
 
-def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
+def browse(endpoint: Endpoint, path: str, address_of: ResolveHost) -> PageResult:
     """Request a path and follow its redirects.
 
     Stop at a login on another host, at a host that the cluster does not publish, or at a repeated request.
@@ -45,7 +45,7 @@ def browse(endpoint: Endpoint, path: str, address_of: AddressOf) -> Answer:
     if not isinstance(last, NetworkFailure):
         page = replace(Page.at(last), url=browser.url)
         return replace(page, repeats=True) if last.target and (browser.repeats or page.loops) else page
-    if last is redirects.NO_URL or browser.page is None:
+    if last is redirects.INVALID_REDIRECT or browser.page is None:
         return last
     # Another host that does not respond is checked separately.
     if urlsplit(browser.page.url).hostname != browser.endpoint.name:
@@ -63,7 +63,7 @@ class _Browser:
 
     """
 
-    def __init__(self, endpoint: Endpoint, path: str, address_of: AddressOf) -> None:
+    def __init__(self, endpoint: Endpoint, path: str, address_of: ResolveHost) -> None:
         self.endpoint, self._path, self._address_of = endpoint, path, address_of
         self.page: Page | None = None
         self.repeats = False
@@ -116,7 +116,7 @@ def has_internal_redirect(page: Page) -> bool:
     return location.scheme in {"http", "https"} and is_internal_name and ":" not in name
 
 
-def is_unusable(answer: Answer) -> bool:
+def is_unusable(answer: PageResult) -> bool:
     """Whether a response is unusable for any visitor, regardless of which server sent it."""
     return not isinstance(answer, Page) or answer.dead_end or has_internal_redirect(answer)
 
@@ -135,7 +135,7 @@ def is_similar_page(first: Response, second: Response) -> bool:
     return first.status == second.status and similarity >= _MIN_SIMILARITY
 
 
-def describe_response(answer: Answer | Response) -> str:
+def describe_response(answer: PageResult | Response) -> str:
     """Describe a response without its content, which may be private."""
     if isinstance(answer, NetworkFailure):
         return str(answer)

@@ -1,7 +1,7 @@
 """Check that a host presents a valid certificate that is not about to expire, at every IP address.
 
-A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
-`Undecided` (it could not be performed) or a `Finding`.
+A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
+passed), `HostNotChecked` (it could not be performed) or a `Finding`.
 """
 
 from __future__ import annotations
@@ -19,32 +19,32 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.gitops import ownership_conflicts
 from clusterspec.health.ingress.hosts import PublishedHost
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import parse_timestamp
-from clusterspec.jsonobjects import JsonObject, table
-from clusterspec.kube.routes import covers
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.routes import matches_hostname
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.tracing import requests
 from clusterspec.tracing.requests import FailedRequest, attach_request_path
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.outcome import NO_RESPONSE, HostNotChecked, HostPassed, HostResult
+from clusterspec.websites.survey import WebsiteSurvey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page
 
 _MIN_VALIDITY = timedelta(days=10)
 
 
-def check_certificates(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_certificates(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield the result of each address of a host."""
     visits = survey.visits[host.name].values()
     handshakes = {
         visit.endpoint: visit.handshake for visit in visits if isinstance(visit.handshake, Handshake)
     }
     if not handshakes and (host.tls or not survey.answering(host)):
-        yield Undecided(host.name, NO_ANSWER, blocked=True)
+        yield HostNotChecked(host.name, NO_RESPONSE, blocked=True)
     elif not handshakes:
-        yield Undecided(host.name, "the host does not use TLS")
+        yield HostNotChecked(host.name, "the host does not use TLS")
     for endpoint, handshake in handshakes.items():
         has_better_elsewhere = any(
             other.verified and other.not_after > handshake.not_after for other in handshakes.values()
@@ -58,13 +58,13 @@ def check_certificates(survey: Survey, host: PublishedHost) -> Iterator[Result]:
 
 
 def _check_handshake(
-    survey: Survey,
+    survey: WebsiteSurvey,
     host: PublishedHost,
     endpoint: Endpoint,
     handshake: Handshake,
     *,
     has_better_elsewhere: bool,
-) -> Iterator[Result]:
+) -> Iterator[HostResult]:
     """Check the certificate served at one address.
 
     If another address of the host serves a better certificate, a problem is attributed to this address only.
@@ -115,7 +115,7 @@ def _check_handshake(
     if handshake.not_after - now > _MIN_VALIDITY or any(
         _is_renewal_scheduled(item, handshake, now) for item in certificate_objects.values()
     ):
-        yield Kept(host.name, f"{endpoint}: {handshake}")
+        yield HostPassed(host.name, f"{endpoint}: {handshake}")
     else:
         message = f"the certificate of {host.name} at {endpoint} expires at {handshake.not_after:%Y-%m-%d %H:%M} UTC"
         yield replace(
@@ -126,7 +126,7 @@ def _check_handshake(
 def _find_overwritten_secrets(snapshot: Snapshot, failure: FailedRequest, symptom: Finding) -> list[Finding]:
     """Return the host's TLS Secrets that several Certificates write, as the cause of a wrong certificate."""
     secrets = {listener.certificate for listener in failure.host.listeners}
-    references = snapshot.derived(References).of
+    references = snapshot.derived(ReferenceIndex).of
     secrets.update(
         reference.target for route in failure.host.routes for reference in references.get(route, ())
     )
@@ -141,21 +141,23 @@ def _find_certificates(snapshot: Snapshot, host: str) -> dict[Ref, JsonObject]:
     return {
         certificate: item
         for certificate, item in snapshot.of("Certificate").items()
-        if any(covers(str(name), host) for name in table(item, "spec").get("dnsNames") or ())
+        if any(
+            matches_hostname(str(name), host) for name in mapping_or_empty(item, "spec").get("dnsNames") or ()
+        )
     }
 
 
 def _has_private_issuer(snapshot: Snapshot, certificate: Ref) -> bool:
-    references = snapshot.derived(References).of.get(certificate, ())
+    references = snapshot.derived(ReferenceIndex).of.get(certificate, ())
     issuers = (
         snapshot.get(reference.target) for reference in references if "Issuer" in reference.target.kind
     )
-    return any(issuer and "acme" not in table(issuer, "spec") for issuer in issuers)
+    return any(issuer and "acme" not in mapping_or_empty(issuer, "spec") for issuer in issuers)
 
 
 def _is_renewal_scheduled(certificate: JsonObject, handshake: Handshake, now: datetime) -> bool:
     """Whether the served certificate is cert-manager's current one and its renewal is still ahead."""
-    status = table(certificate, "status")
+    status = mapping_or_empty(certificate, "status")
     renewal = parse_timestamp(status.get("renewalTime"))
     return (
         parse_timestamp(status.get("notAfter")) == handshake.not_after

@@ -22,7 +22,7 @@ from clusterspec.reports.model import Application, NotJudged, Observation, Scena
 from clusterspec.text import first_line
 from clusterspec.websites import checks, losses, promises, served, sign_in
 from clusterspec.websites.outcome import Outcome
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.survey import WebsiteSurvey
 
 _FEATURE = "networking/websites.feature"
 
@@ -36,11 +36,11 @@ class SignalComparison:
     gaps: tuple[NotJudged, ...] = ()
 
 
-def check_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
+def check_websites(survey: WebsiteSurvey, accepted: Sequence[Acceptance]) -> Iterator[Scenario]:
     """Yield a scenario record for each website requirement."""
-    records = verdicts.of_feature(_FEATURE)
-    for requirement in checks.PROMISES:
-        outcome = checks.outcome(survey, requirement)
+    records = verdicts.load_feature_scenarios(_FEATURE)
+    for requirement in checks.REQUIREMENTS:
+        outcome = checks.check_requirement(survey, requirement)
         if not outcome.is_decided:
             verdict = Verdict.UNKNOWN if outcome.obstacle else Verdict.UNSUPPORTED
             reason = outcome.obstacle or checks.explain_unsupported(survey, requirement, outcome)
@@ -54,7 +54,7 @@ def check_websites(survey: Survey, accepted: Sequence[Acceptance]) -> Iterator[S
 
 
 def check_websites_and_logins(
-    survey: Survey,
+    survey: WebsiteSurvey,
     accepted: Sequence[Acceptance],
     starts: Mapping[str, Sequence[str]],
     earlier: Scenario | None,
@@ -72,7 +72,7 @@ def check_websites_and_logins(
     """
     website_records = tuple(check_websites(survey, accepted))
     reachability_records = (
-        result for result in website_records if result.id in {promises.RESOLVE, promises.ANSWER}
+        result for result in website_records if result.id in {promises.HOSTS_RESOLVE, promises.HOSTS_RESPOND}
     )
     down_hosts = {
         host
@@ -129,7 +129,7 @@ def check_websites_and_logins(
 def _build_check_scenario(name: str, requirement: str) -> Scenario:
     """Build the record of a scenario that exists only in `check`; a full run uses the inventory instead."""
     return replace(
-        verdicts.of_feature(_FEATURE)[promises.ANSWER],
+        verdicts.load_feature_scenarios(_FEATURE)[promises.HOSTS_RESPOND],
         id=name,
         name=requirement.capitalize(),
         description="",
@@ -142,7 +142,7 @@ def check_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -
     # The feature's own scenario needs an inventory, and demands that there are critical rules.
     step = Step("Then", "no urgent alert fires", Verdict.NOT_RUN)
     record = replace(
-        verdicts.of_feature("observability/alerts.feature")[promises.CRITICAL_ALERTS],
+        verdicts.load_feature_scenarios("observability/alerts.feature")[promises.CRITICAL_ALERTS],
         id=promises.URGENT_ALERTS,
         name="No urgent alert fires",
         steps=(step,),
@@ -152,7 +152,7 @@ def check_alerts(api: Api, snapshot: Snapshot, accepted: Sequence[Acceptance]) -
             record, Verdict.UNSUPPORTED, f"the check is limited to the namespace {snapshot.namespace}"
         )
     try:
-        alerts = firing.firing(api)
+        alerts = firing.read_firing_alerts(api)
     except firing.Refused as error:
         return _with_verdict(
             record, Verdict.UNSUPPORTED, f"the user may not read the alerts: {error.because}"
@@ -180,7 +180,7 @@ def _apply_findings(
     snapshot: Snapshot,
     accepted: Sequence[Acceptance],
 ) -> Scenario:
-    grouped = results.sort(findings, snapshot.expectations, accepted, datetime.now(UTC).date())
+    grouped = results.classify_findings(findings, snapshot.expectations, accepted, datetime.now(UTC).date())
     verdict = Verdict.FAIL if grouped.open else Verdict.PASS
     return verdicts.with_findings(
         _with_verdict(scenario, verdict, "\n".join(map(str, grouped.open)), observations), grouped

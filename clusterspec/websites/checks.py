@@ -1,8 +1,8 @@
 """Lists the requirements that every website of the cluster must meet, and evaluates them.
 
-A published host is a hostname of an Ingress or route. A `Survey` caches the DNS and HTTP results of these hosts. Its
-`Visitor` defines the machines (vantage points) that send the requests: the user's workstation and, optionally, a
-machine on the internet.
+A published host is a hostname of an Ingress or route. A `WebsiteSurvey` caches the DNS and HTTP results of these
+hosts. Its `WebsiteClient` defines the machines (vantage points) that send the requests: the user's workstation and,
+optionally, a machine on the internet.
 """
 
 from __future__ import annotations
@@ -16,26 +16,26 @@ from clusterspec.health.ingress.hosts import ROUTE_KINDS, PublishedHost
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import join_with_and, pluralize
 from clusterspec.websites import answers, certificates, internal, logins, names, passthrough, promises
-from clusterspec.websites.outcome import Outcome, Result, Undecided
-from clusterspec.websites.survey import Survey
-from clusterspec.websites.visitor import Visitor
+from clusterspec.websites.outcome import HostNotChecked, HostResult, Outcome
+from clusterspec.websites.survey import WebsiteSurvey
+from clusterspec.websites.visitor import WebsiteClient
 
 __all__ = [
-    "PROMISES",
-    "Promise",
-    "Survey",
-    "Visitor",
+    "REQUIREMENTS",
+    "WebsiteClient",
+    "WebsiteRequirement",
+    "WebsiteSurvey",
     "check_all_requirements",
+    "check_requirement",
     "explain_unsupported",
-    "findings",
     "list_internet_gaps",
-    "outcome",
+    "list_website_findings",
 ]
 _ANY_HOST = "published host"
 
 
 @dataclass(frozen=True, slots=True)
-class Promise:
+class WebsiteRequirement:
     """A website requirement.
 
     Attributes:
@@ -44,60 +44,64 @@ class Promise:
 
     """
 
-    judge: Callable[[Survey, PublishedHost], Iterable[Result]]
+    judge: Callable[[WebsiteSurvey, PublishedHost], Iterable[HostResult]]
     noun: str = _ANY_HOST
 
 
-PROMISES: Mapping[str, Promise] = {
-    promises.RESOLVE: Promise(names.check_dns),
-    promises.ANSWER: Promise(answers.check_responses),
-    promises.CERTIFICATES: Promise(certificates.check_certificates, "host with TLS"),
-    promises.ENCODED_PATHS: Promise(passthrough.check_encoded_paths, "website"),
-    promises.UPLOADS: Promise(passthrough.check_uploads, "website without a login"),
-    promises.WEBSOCKETS: Promise(
+REQUIREMENTS: Mapping[str, WebsiteRequirement] = {
+    promises.HOSTS_RESOLVE: WebsiteRequirement(names.check_dns),
+    promises.HOSTS_RESPOND: WebsiteRequirement(answers.check_responses),
+    promises.CERTIFICATES: WebsiteRequirement(certificates.check_certificates, "host with TLS"),
+    promises.ENCODED_PATHS: WebsiteRequirement(passthrough.check_encoded_paths, "website"),
+    promises.UPLOADS: WebsiteRequirement(passthrough.check_uploads, "website without a login"),
+    promises.WEBSOCKETS: WebsiteRequirement(
         passthrough.check_websockets, "website that accepts anonymous WebSocket connections"
     ),
-    promises.LOGINS: Promise(logins.check_login_required, "route with a login at the proxy"),
-    promises.INTERNAL_HOSTS: Promise(internal.check_internal_host, "internal host beside a public address"),
+    promises.LOGINS: WebsiteRequirement(logins.check_login_required, "route with a login at the proxy"),
+    promises.INTERNAL_HOSTS: WebsiteRequirement(
+        internal.check_internal_host, "internal host beside a public address"
+    ),
 }
 """The requirements, keyed by scenario id in ``features/networking/websites.feature``."""
 
 
-def outcome(survey: Survey, scenario: str) -> Outcome:
+def check_requirement(survey: WebsiteSurvey, scenario: str) -> Outcome:
     """Check one requirement, given by scenario id, on all hosts. Raises CannotObserve if a client is unreachable."""
     # Fill the cached properties first, because the hosts are checked in threads that share them.
-    _ = survey.names if PROMISES[scenario].judge is names.check_dns else survey.visits
-    results = survey.check_each_host(PROMISES[scenario].judge)
-    results += (Undecided(name, "wildcard hosts are not requested") for name in survey.wildcards)
+    _ = survey.names if REQUIREMENTS[scenario].judge is names.check_dns else survey.visits
+    results = survey.check_each_host(REQUIREMENTS[scenario].judge)
+    results += (HostNotChecked(name, "wildcard hosts are not requested") for name in survey.wildcards)
     unread = [kind for kind in ROUTE_KINDS if kind in survey.snapshot.unread]
     results += (
-        Undecided(f"{kind} hosts", f"{join_with_and(unread)} could not be listed", blocked=True)
+        HostNotChecked(f"{kind} hosts", f"{join_with_and(unread)} could not be listed", blocked=True)
         for kind in unread
     )
     return Outcome.of(results)
 
 
-def findings(snapshot: Snapshot, hosts: Iterable[str] | None, visitor: Visitor) -> tuple[Finding, ...]:
+def list_website_findings(
+    snapshot: Snapshot, hosts: Iterable[str] | None, visitor: WebsiteClient
+) -> tuple[Finding, ...]:
     """Check all requirements on the given hosts (None for all); return the distinct problems and warnings."""
-    return check_all_requirements(Survey(snapshot, visitor, hosts))
+    return check_all_requirements(WebsiteSurvey(snapshot, visitor, hosts))
 
 
-def check_all_requirements(survey: Survey) -> tuple[Finding, ...]:
+def check_all_requirements(survey: WebsiteSurvey) -> tuple[Finding, ...]:
     """Return the problems and warnings of the hosts of a survey, each once."""
     return Outcome.of(
-        finding for scenario in PROMISES for finding in outcome(survey, scenario).findings
+        finding for scenario in REQUIREMENTS for finding in check_requirement(survey, scenario).findings
     ).findings
 
 
-def explain_unsupported(survey: Survey, scenario: str, undecided: Outcome) -> str:
+def explain_unsupported(survey: WebsiteSurvey, scenario: str, undecided: Outcome) -> str:
     """Explain why a requirement applies to no host."""
-    noun = PROMISES[scenario].noun if survey.hosts else _ANY_HOST
+    noun = REQUIREMENTS[scenario].noun if survey.hosts else _ANY_HOST
     return "; ".join(
         (f"there is no {noun}", *(f"{gap.what} not checked: {gap.why}" for gap in undecided.gaps))
     )
 
 
-def list_internet_gaps(survey: Survey) -> tuple[NotJudged, ...]:
+def list_internet_gaps(survey: WebsiteSurvey) -> tuple[NotJudged, ...]:
     """Return a "not checked" entry for possibly public hosts that were requested only from the workstation."""
     hostnames = [
         name

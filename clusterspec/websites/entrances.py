@@ -18,17 +18,17 @@ from clusterspec.probes.oidc.walk import host_of
 _MAX_PATHS = 3
 
 
-def addresses(hosts: Mapping[str, PublishedHost]) -> dict[str, Ref]:
+def list_start_urls(hosts: Mapping[str, PublishedHost]) -> dict[str, Ref]:
     """Return the front page of each host and a few protected paths, each with its route."""
     return {
         f"https://{host.name}{path}": route
         for host in hosts.values()
         if not host.is_wildcard
-        for path, route in paths(host).items()
+        for path, route in list_start_paths(host).items()
     }
 
 
-def websites(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
+def list_provider_logins(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
     """Return the first login URL of each host that uses the given identity provider.
 
     An authentication proxy that receives other hosts' OIDC callbacks is excluded, because it may have no application
@@ -43,17 +43,17 @@ def websites(entrances: Collection[Entrance], provider: str) -> list[Entrance]:
     }
     first_by_host: dict[str, Entrance] = {}
     for entrance in using_provider:
-        is_page = not offers.rank("", entrance.url)
+        is_page = not offers.rank_login_control("", entrance.url)
         if is_page and entrance.host not in proxies:
             first_by_host.setdefault(entrance.host, entrance)
     return list(first_by_host.values())
 
 
-def paths(host: PublishedHost) -> dict[str, Ref]:
+def list_start_paths(host: PublishedHost) -> dict[str, Ref]:
     """Return one host's front page and a few of its protected paths, each with its route."""
 
     def order(path: Path) -> tuple[bool, int]:
-        return bool(offers.rank("", path.sample)), len(path.sample)
+        return bool(offers.rank_login_control("", path.sample)), len(path.sample)
 
     pages = sorted((path for path in host.served if path.sample and path.protocol != "grpc"), key=order)
     route_by_path: dict[str, Ref] = {}

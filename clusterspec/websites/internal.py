@@ -3,8 +3,9 @@
 A proxy selects the route by the hostname in the request, regardless of DNS. Each internal host is therefore requested
 at the addresses of the public hosts.
 
-A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
-`Undecided` (it could not be performed) or a `Finding`. A vantage point is the machine that sends a request.
+A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
+passed), `HostNotChecked` (it could not be performed) or a `Finding`. A vantage point is the machine that sends a
+request.
 """
 
 from __future__ import annotations
@@ -23,8 +24,8 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.tracing.requests import FailedRequest, attach_request_path
 from clusterspec.websites.browser import describe_response, is_similar_page, looks_like_a_proxy
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.outcome import NO_RESPONSE, HostNotChecked, HostPassed, HostResult
+from clusterspec.websites.survey import WebsiteSurvey
 from clusterspec.websites.visitor import is_private
 from clusterspec.websites.visits import front_page, is_internal_only
 
@@ -32,7 +33,7 @@ _MAX_ADDRESSES = 6
 _MAX_PATHS = 3
 
 
-def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_internal_host(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield one result per public endpoint for an internal host; nothing for other hosts."""
     rule = front_page(host)[0]
     has_mixed_listeners = not is_internal_only(host) and _has_only_an_internal_name(survey, host)
@@ -40,12 +41,12 @@ def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]
         return
     if not (host.internal or has_mixed_listeners) and survey.visitor.internet is None:
         why = "testing an allowlist of private addresses needs a vantage point on the internet"
-        yield Undecided(host.name, why)
+        yield HostNotChecked(host.name, why)
         return
     rule, internal_response = _fetch_control_response(survey, host) or (rule, None)
     public_endpoints = _find_public_endpoints(survey, host)
     if not public_endpoints:
-        yield Undecided(host.name, "the host is internal, and no public address of the cluster responds")
+        yield HostNotChecked(host.name, "the host is internal, and no public address of the cluster responds")
     for public_endpoint, is_known_public in list(public_endpoints.items())[:_MAX_ADDRESSES]:
         response = exchange.send_request(public_endpoint, rule.sample)
         failure = FailedRequest(host, public_endpoint, rule, describe_response(response))
@@ -74,19 +75,19 @@ def check_internal_host(survey: Survey, host: PublishedHost) -> Iterator[Result]
                 replace(cause, remediation=advice) if has_mixed_listeners else cause, failure
             )
         elif internal_response:
-            yield Kept(host.name, str(failure))
+            yield HostPassed(host.name, str(failure))
         else:
             # A host that is down proves nothing, because it is not served anywhere.
-            yield Undecided(host.name, NO_ANSWER, blocked=True)
+            yield HostNotChecked(host.name, NO_RESPONSE, blocked=True)
 
 
-def _has_only_an_internal_name(survey: Survey, host: PublishedHost) -> bool:
+def _has_only_an_internal_name(survey: WebsiteSurvey, host: PublishedHost) -> bool:
     """Whether a host has an internal listener and resolves only to private addresses."""
     addresses = survey.names[host.name].addresses
     return any(listener.internal for listener in host.listeners) and all(map(is_private, addresses))
 
 
-def _fetch_control_response(survey: Survey, host: PublishedHost) -> tuple[Path, Response] | None:
+def _fetch_control_response(survey: WebsiteSurvey, host: PublishedHost) -> tuple[Path, Response] | None:
     """Return a rule at which the application responds internally, and its response, as a positive control."""
     rules = [path for path in host.served if path.protocol == "http" and path.sample]
     for endpoint in survey.answering(host)[:1]:
@@ -96,7 +97,7 @@ def _fetch_control_response(survey: Survey, host: PublishedHost) -> tuple[Path, 
     return None
 
 
-def _find_public_endpoints(survey: Survey, host: PublishedHost) -> dict[Endpoint, bool]:
+def _find_public_endpoints(survey: WebsiteSurvey, host: PublishedHost) -> dict[Endpoint, bool]:
     """Return the endpoints of public hosts, each with whether it is known to be internet-reachable."""
     visitor = survey.visitor
     public_endpoints: dict[Endpoint, bool] = {}

@@ -1,10 +1,10 @@
 """Check that every path protected by a policy, middleware or annotation requires a login.
 
-A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
-`Undecided` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its ``sample`` is
-a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces. A `Barrier` says
-whether a response withheld the content: ``evidence`` is set if it certainly did, and ``doubt`` if the response could
-be either a login page or the content.
+A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
+passed), `HostNotChecked` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its
+``sample`` is a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces. A
+`Barrier` says whether a response withheld the content: ``evidence`` is set if it certainly did, and ``doubt`` if the
+response could be either a login page or the content.
 """
 
 from __future__ import annotations
@@ -23,13 +23,13 @@ from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.tracing.requests import FailedRequest, attach_request_path
 from clusterspec.websites.browser import describe_response, is_unusable, looks_like_a_proxy
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.outcome import NO_RESPONSE, HostNotChecked, HostPassed, HostResult
+from clusterspec.websites.survey import WebsiteSurvey
 
 _MAX_PATHS = 20
 
 
-def check_login_required(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_login_required(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield a result for each protected path of a host, and for each rule that bypasses a protected path."""
     public = [Path(host.routes[0], path) for path in survey.visitor.public_paths.get(host.name, ())]
     paths = [
@@ -44,12 +44,12 @@ def check_login_required(survey: Survey, host: PublishedHost) -> Iterator[Result
     ]
     testable = [path for path in paths if path.sample and path.protocol == "http"][:_MAX_PATHS]
     if len(testable) < len(paths):
-        yield Undecided(
+        yield HostNotChecked(
             host.name,
             "some protected paths were skipped because they match on patterns or headers, or there are too many",
         )
     if testable and not survey.answering(host):
-        yield Undecided(host.name, NO_ANSWER, blocked=True)
+        yield HostNotChecked(host.name, NO_RESPONSE, blocked=True)
     for path in testable:
         for endpoint in _list_endpoints(survey, host, path):
             yield from _check_path(survey, host, endpoint, path)
@@ -65,7 +65,7 @@ def _find_bypassed_rule(host: PublishedHost, path: Path) -> Path | None:
     return None if path.guards else next(covering_rules, None)
 
 
-def _list_endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
+def _list_endpoints(survey: WebsiteSurvey, host: PublishedHost, path: Path) -> Iterator[Endpoint]:
     """Yield the endpoints for a path. Plain HTTP listeners count too: they may expose what HTTPS protects."""
     for endpoint in survey.answering(host):
         if path in host.served:
@@ -74,21 +74,23 @@ def _list_endpoints(survey: Survey, host: PublishedHost, path: Path) -> Iterator
             yield from (replace(endpoint, port=listener.port, tls=False) for listener in path.listeners[:1])
 
 
-def _check_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: Path) -> Iterator[Result]:
+def _check_path(
+    survey: WebsiteSurvey, host: PublishedHost, endpoint: Endpoint, path: Path
+) -> Iterator[HostResult]:
     page = survey.page(endpoint, path.sample)
     failure = FailedRequest(host, endpoint, path, describe_response(page))
     bypassed = _find_bypassed_rule(host, path)
     barrier = _find_barrier(page, host.name) if isinstance(page, Page) else NO_BARRIER
     if barrier.evidence:
-        yield Kept(host.name, f"{failure.url} at {endpoint}: {barrier.evidence}")
+        yield HostPassed(host.name, f"{failure.url} at {endpoint}: {barrier.evidence}")
     elif barrier.doubt:
-        yield Undecided(host.name, f"a protected path returns {barrier.doubt}", blocked=True)
+        yield HostNotChecked(host.name, f"a protected path returns {barrier.doubt}", blocked=True)
     elif (
         not isinstance(page, Page)
         or is_unusable(page)
         or not _is_served(survey, endpoint, path, page.response)
     ):
-        yield from () if bypassed else [Undecided(host.name, NO_ANSWER, blocked=True)]
+        yield from () if bypassed else [HostNotChecked(host.name, NO_RESPONSE, blocked=True)]
     elif bypassed:
         message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
         # A separate route for one path is the usual way to make a deliberate exception.
@@ -100,7 +102,9 @@ def _check_path(survey: Survey, host: PublishedHost, endpoint: Endpoint, path: P
             failure,
         )
     elif endpoint.vantage is not survey.visitor.internet and len(path.logins) < len(path.guards):
-        yield Undecided(host.name, "the workstation's IP address may be exempt from the login", blocked=True)
+        yield HostNotChecked(
+            host.name, "the workstation's IP address may be exempt from the login", blocked=True
+        )
     else:
         guard = path.logins[0]
         message = f"{failure.url} returns {failure.seen} to an anonymous user, despite its {guard.setting}"
@@ -117,7 +121,7 @@ def _find_barrier(page: Page, host: str) -> Barrier:
     )
 
 
-def _is_served(survey: Survey, endpoint: Endpoint, path: Path, response: Response) -> bool:
+def _is_served(survey: WebsiteSurvey, endpoint: Endpoint, path: Path, response: Response) -> bool:
     """Whether the request reached the application. The application's own 404 also proves that."""
     if response.status < HTTPStatus.BAD_REQUEST:
         return not looks_like_a_proxy(response)

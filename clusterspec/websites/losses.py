@@ -27,10 +27,10 @@ from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import REDIRECTS
 from clusterspec.probes.web.pages import Page
 from clusterspec.websites import answers, files, served, sign_in
-from clusterspec.websites.browser import Answer, describe_response
+from clusterspec.websites.browser import PageResult, describe_response
 from clusterspec.websites.served import Served, State
-from clusterspec.websites.sign_in import Way
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.sign_in import LoginFlowResult
+from clusterspec.websites.survey import WebsiteSurvey
 from clusterspec.websites.visits import front_page
 
 _MAX_PATHS = 20
@@ -46,14 +46,16 @@ _WORSE_STATES: Mapping[State, Collection[State]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Compared:
+class ServedComparison:
     """The result of a comparison. `served` is the baseline for the next run."""
 
     served: tuple[Served, ...] = ()
     findings: tuple[Finding, ...] = ()
 
 
-def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down: Collection[str]) -> Compared:
+def compare(
+    survey: WebsiteSurvey, ways: Sequence[LoginFlowResult], before: Sequence[Served], down: Collection[str]
+) -> ServedComparison:
     """Request every path of the responding hosts and compare the results with the previous run.
 
     Args:
@@ -82,7 +84,7 @@ def compare(survey: Survey, ways: Sequence[Way], before: Sequence[Served], down:
         for previous in unchecked_entries
         if sees_all_routes and previous.host not in survey.hosts
     )
-    return Compared(
+    return ServedComparison(
         (
             *(entry for host in comparisons.values() for entry in host.served),
             *(previous for previous in unchecked_entries if previous.host not in removed_hosts),
@@ -101,7 +103,11 @@ class _HostComparison:
     """Requests the paths of one host and compares the responses with the previous run."""
 
     def __init__(
-        self, survey: Survey, endpoint: Endpoint, ways: Sequence[Way], before: Sequence[Served]
+        self,
+        survey: WebsiteSurvey,
+        endpoint: Endpoint,
+        ways: Sequence[LoginFlowResult],
+        before: Sequence[Served],
     ) -> None:
         self._survey, self._endpoint, self._host = survey, endpoint, survey.hosts[endpoint.name]
         self._login_flows = [login_flow for login_flow in ways if login_flow.entrance.host == endpoint.name]
@@ -115,11 +121,11 @@ class _HostComparison:
         self._routed_paths = _list_routed_paths(self._host)
         self._now = {entry.key: entry for entry in self._fetch_all()}
 
-    def compare(self) -> Compared:
+    def compare(self) -> ServedComparison:
         taken = self._survey.snapshot.taken
         baseline, findings = dict(self._now), list[Finding]()
         for key, previous in self._before.items():
-            latest, since = self._now.get(key), text.moment(previous.lost)
+            latest, since = self._now.get(key), text.parse_utc_time(previous.lost)
             finding = self._find_regression(previous, latest) if latest else None
             if (
                 latest is None
@@ -133,13 +139,13 @@ class _HostComparison:
                 findings.append(
                     replace(finding, level="warning", affects=(), since=previous.lost) if since else finding
                 )
-                baseline[key] = replace(previous, lost=previous.lost or text.timestamp(taken))
+                baseline[key] = replace(previous, lost=previous.lost or text.format_timestamp(taken))
         retained = (
             entry
             for entry in baseline.values()
             if entry.lost or entry.part != "page" or entry.path in self._routed_paths
         )
-        return Compared(
+        return ServedComparison(
             tuple(retained),
             tuple(replace(host_finding, hosts=(self._host.name,)) for host_finding in findings),
         )
@@ -175,7 +181,7 @@ class _HostComparison:
         if path == self._front_page_path and is_served_by_host and isinstance(answer, Page):
             yield from self._check_assets(answer)
 
-    def _classify_response(self, answer: Answer) -> tuple[State, str]:
+    def _classify_response(self, answer: PageResult) -> tuple[State, str]:
         """Classify a response. Redirects to unpublished sibling hosts are followed, since they may be broken."""
         state, anonymous_client = (
             served.classify_response(answer),
@@ -207,7 +213,7 @@ class _HostComparison:
         is_page = served.hash_title(answer) and path.partition("?")[0].endswith((".js", ".css"))
         return f"{strip_query(path)} returns an HTML page" if is_page else ""
 
-    def _record_login(self, login_flow: Way) -> Iterator[Served]:
+    def _record_login(self, login_flow: LoginFlowResult) -> Iterator[Served]:
         entrance, request, callback = login_flow.entrance, login_flow.entrance.request, login_flow.callback
         host_and_path = self._host.name, urlsplit(entrance.url).path
         is_reported = any(isinstance(result, Finding) for result in login_flow.results)

@@ -1,7 +1,7 @@
 """Checks that every hostname of the cluster's Ingresses and routes resolves in DNS.
 
-A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
-`Undecided` (it could not be performed) or a `Finding`.
+A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
+passed), `HostNotChecked` (it could not be performed) or a `Finding`.
 """
 
 from __future__ import annotations
@@ -15,18 +15,18 @@ from clusterspec.diagnosis.request_rules import NAME_NOT_RESOLVED
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import BROKEN, Link
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers, template
+from clusterspec.health.fields import get_containers, get_pod_template
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.text import join_with_and
 from clusterspec.tracing import answers, gateways, objects
-from clusterspec.websites.outcome import Kept, Result, Undecided
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.outcome import HostNotChecked, HostPassed, HostResult
+from clusterspec.websites.survey import WebsiteSurvey
 from clusterspec.websites.visits import is_internal_only
 
 _DNS_WRITER = re.compile(r"external-dns|k8s[-_]gateway")
 
 
-def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_dns(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield the DNS result of one host.
 
     A hostname without an address is not reported if the resolver does not respond at all, or if the host is internal
@@ -38,13 +38,13 @@ def check_dns(survey: Survey, host: PublishedHost) -> Iterator[Result]:
         survey.hosts[other] for other, resolution in survey.names.items() if resolution.addresses
     ]
     if host_resolution.addresses:
-        yield Kept(host.name, f"{', '.join(host_resolution.addresses)} for {client_name}")
+        yield HostPassed(host.name, f"{', '.join(host_resolution.addresses)} for {client_name}")
     elif not (host_resolution.denied or resolvable_hosts):
-        yield Undecided(host.name, f"the resolver of {client_name} does not respond", blocked=True)
+        yield HostNotChecked(host.name, f"the resolver of {client_name} does not respond", blocked=True)
     elif is_internal_only(host) and not (
         survey.visitor.at_home or any(map(is_internal_only, resolvable_hosts))
     ):
-        yield Undecided(
+        yield HostNotChecked(
             host.name,
             f"the host is internal, and {client_name} cannot resolve any internal hostname",
             blocked=True,
@@ -59,7 +59,7 @@ def _advise_on_record(snapshot: health.Snapshot) -> str:
     writers = [
         str(ref)
         for ref, item in snapshot.of("Deployment").items()
-        if is_dns_writer(ref, (str(spec.get("image")) for spec in containers(template(item))))
+        if is_dns_writer(ref, (str(spec.get("image")) for spec in get_containers(get_pod_template(item))))
     ]
     if writers:
         return f"Check the sources, filters and log of {join_with_and(writers)}, which should publish this DNS record."
@@ -73,7 +73,7 @@ def is_dns_writer(workload: Ref, images: Iterable[str]) -> bool:
 
 def _explain_missing_record(
     snapshot: health.Snapshot, host: PublishedHost, observed: str
-) -> Iterator[Result]:
+) -> Iterator[HostResult]:
     """Explain a missing DNS record.
 
     DNS controllers create records from the address in a route's status. A route that no ingress controller or Gateway

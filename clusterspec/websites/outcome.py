@@ -12,7 +12,7 @@ from clusterspec.text import join_with_and, pluralize
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
+class HostPassed:
     """A host meets the requirement. `seen` is the observation that proves it."""
 
     host: str
@@ -20,7 +20,7 @@ class Kept:
 
 
 @dataclass(frozen=True, slots=True)
-class Undecided:
+class HostNotChecked:
     """A host, or one of its addresses, could not be checked.
 
     Attributes:
@@ -35,8 +35,8 @@ class Undecided:
     blocked: bool = False
 
 
-Result = Kept | Undecided | Finding
-NO_ANSWER = "the host does not respond"
+HostResult = HostPassed | HostNotChecked | Finding
+NO_RESPONSE = "the host does not respond"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,12 +50,12 @@ class Outcome:
 
     """
 
-    kept: tuple[Kept, ...]
-    undecided: tuple[Undecided, ...]
+    kept: tuple[HostPassed, ...]
+    undecided: tuple[HostNotChecked, ...]
     findings: tuple[Finding, ...]
 
     @classmethod
-    def of(cls, results: Iterable[Result]) -> Outcome:
+    def of(cls, results: Iterable[HostResult]) -> Outcome:
         """Group results by type, and merge findings that have the same object and reason."""
         results = tuple(results)
         merged: dict[Finding, Finding] = {}
@@ -69,8 +69,8 @@ class Outcome:
                 evidence=tuple({str(quote): quote for quote in (*first.evidence, *extra_evidence)}.values()),
             )
         return cls(
-            tuple(dict.fromkeys(result for result in results if isinstance(result, Kept))),
-            tuple(dict.fromkeys(result for result in results if isinstance(result, Undecided))),
+            tuple(dict.fromkeys(result for result in results if isinstance(result, HostPassed))),
+            tuple(dict.fromkeys(result for result in results if isinstance(result, HostNotChecked))),
             tuple(merged.values()),
         )
 

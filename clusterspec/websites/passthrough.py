@@ -3,9 +3,9 @@
 Each request is compared with a plain request through the proxy, and with the same request sent directly to a pod.
 Requests use a path that no application has, so that nothing is changed.
 
-A `Survey` caches the DNS and HTTP results of the cluster's hosts. Each result is `Kept` (the check passed),
-`Undecided` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its ``sample`` is
-a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces.
+A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
+passed), `HostNotChecked` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its
+``sample`` is a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from clusterspec.health import Ref, Snapshot
 from clusterspec.health.ingress.hosts import Path, PublishedHost
 from clusterspec.health.ingress.routes import find_controller_services
 from clusterspec.health.network.services import Service
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.outcomes import NetworkFailure, TimedOut
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import exchange
@@ -32,9 +32,9 @@ from clusterspec.probes.web.pages import Page
 from clusterspec.text import join_with_and
 from clusterspec.tracing.requests import FailedRequest, attach_request_path
 from clusterspec.websites.browser import describe_response, is_unusable
-from clusterspec.websites.outcome import NO_ANSWER, Kept, Result, Undecided
+from clusterspec.websites.outcome import NO_RESPONSE, HostNotChecked, HostPassed, HostResult
 from clusterspec.websites.pods import POD_NOT_COMPARED
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.survey import WebsiteSurvey
 
 UPLOAD_BYTES = 5_000_000
 """The size of the test upload, about that of a photo."""
@@ -65,22 +65,22 @@ class _TestTarget:
         return FailedRequest(self.host, self.endpoint, self.path, observed)
 
 
-def _select_target(survey: Survey, host: PublishedHost) -> _TestTarget | Undecided:
+def _select_target(survey: WebsiteSurvey, host: PublishedHost) -> _TestTarget | HostNotChecked:
     paths = [
         path
         for path in host.served
         if path.protocol == "http" and path.backends and path.sample and path.match != "exact"
     ]
     if not paths:
-        return Undecided(host.name, "no route forwards plain HTTP requests")
+        return HostNotChecked(host.name, "no route forwards plain HTTP requests")
     path = min(paths, key=lambda path: (bool(path.guards), len(path.value)))
     for endpoint in survey.answering(host):
         if _is_served(survey, endpoint, path):
             return _TestTarget(host, endpoint, path)
-    return Undecided(host.name, NO_ANSWER, blocked=True)
+    return HostNotChecked(host.name, NO_RESPONSE, blocked=True)
 
 
-def _is_served(survey: Survey, endpoint: Endpoint, path: Path) -> bool:
+def _is_served(survey: WebsiteSurvey, endpoint: Endpoint, path: Path) -> bool:
     """Whether requests reach the application. A response from the proxy's default page would prove nothing."""
     page = survey.page(endpoint, path.sample)
     if not isinstance(page, Page) or is_unusable(page):
@@ -95,9 +95,9 @@ def _get_status(response: Response | NetworkFailure | None) -> int:
     return response.status if isinstance(response, Response) else 0
 
 
-def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_encoded_paths(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield whether the proxy passes encoded characters. They are tried one by one only if it refuses them together."""
-    if isinstance(target := _select_target(survey, host), Undecided):
+    if isinstance(target := _select_target(survey, host), HostNotChecked):
         yield target
         return
     control_response = exchange.send_request(target.endpoint, f"{target.probe_path}-a")
@@ -108,7 +108,7 @@ def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]
         return None if is_usual else response
 
     if not isinstance(control_response, Response):
-        yield Undecided(host.name, NO_ANSWER, blocked=True)
+        yield HostNotChecked(host.name, NO_RESPONSE, blocked=True)
         return
     responses = {code: refusal(code) for code in _ENCODED} if refusal("a".join(_ENCODED)) else {}
     refused = {code: response for code, response in responses.items() if response}
@@ -128,17 +128,17 @@ def check_encoded_paths(survey: Survey, host: PublishedHost) -> Iterator[Result]
             is_confirmed_by_pod=any(map(pod_responses.get, refused)),
         )
     else:
-        yield Kept(host.name, f"{join_with_and(list(_ENCODED))} pass the proxy at {target.endpoint}")
+        yield HostPassed(host.name, f"{join_with_and(list(_ENCODED))} pass the proxy at {target.endpoint}")
 
 
 def _report_rejected_encoding(
-    survey: Survey,
+    survey: WebsiteSurvey,
     target: _TestTarget,
     control_response: Response,
     refused: Mapping[str, Response | NetworkFailure],
     *,
     is_confirmed_by_pod: bool,
-) -> Result:
+) -> HostResult:
     observed = describe_response(next(iter(refused.values())))
     # Envoy Gateway redirects %2F to / by default, which few applications notice.
     only_redirects = all(_get_status(response) in REDIRECTS for response in refused.values())
@@ -163,11 +163,11 @@ def _report_rejected_encoding(
     return attach_request_path(cause, target.failure(observed))
 
 
-def _find_proxy_object(survey: Survey, target: _TestTarget, setting: str) -> Ref:
+def _find_proxy_object(survey: WebsiteSurvey, target: _TestTarget, setting: str) -> Ref:
     """Return the Middleware with a setting, or else the nearest object that stands for the proxy."""
     snapshot = survey.snapshot
     for middleware in target.path.middlewares:
-        if setting in table(snapshot.get(middleware), "spec"):
+        if setting in mapping_or_empty(snapshot.get(middleware), "spec"):
             return middleware
     entry_points = [
         target.path.route,
@@ -193,17 +193,17 @@ def _find_proxy_object(survey: Survey, target: _TestTarget, setting: str) -> Ref
     return next(workloads, None) or next(gateways, target.path.route)
 
 
-def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_uploads(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Check that the proxy passes a large upload.
 
     If the check may not send data, only the request headers are sent, which announce the size of the body.
     """
-    if isinstance(target := _select_target(survey, host), Undecided):
+    if isinstance(target := _select_target(survey, host), HostNotChecked):
         yield target
         return
 
     def announce(endpoint: Endpoint) -> Response | NetworkFailure:
-        return exchange.announce(endpoint, target.probe_path, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
+        return exchange.probe_body_size(endpoint, target.probe_path, UPLOAD_BYTES, _ANNOUNCE_SECONDS)
 
     def send(endpoint: Endpoint) -> Response | NetworkFailure:
         return exchange.send_request(
@@ -226,7 +226,7 @@ def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     pod = survey.pod(target.endpoint, target.path)
     pod_response = pod.attempt(lambda: upload(pod.endpoint)) if pod else None
     if _get_status(pod_response) == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        yield Kept(host.name, "the application itself refuses a large request")
+        yield HostPassed(host.name, "the application itself refuses a large request")
         return
     limit = _find_body_size_limit(survey.snapshot, target.path)
     message = f"{host.name} returns HTTP 413 for a request of {UPLOAD_BYTES // 10**6} MB"
@@ -241,26 +241,28 @@ def check_uploads(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     )
 
 
-def _evaluate_upload(target: _TestTarget, response: Response | NetworkFailure, *, is_sent: bool) -> Result:
+def _evaluate_upload(
+    target: _TestTarget, response: Response | NetworkFailure, *, is_sent: bool
+) -> HostResult:
     if target.path.guards:
-        return Undecided(target.host.name, _BEHIND_A_LOGIN)
+        return HostNotChecked(target.host.name, _BEHIND_A_LOGIN)
     # A server that does not know "100 Continue" waits for the body.
     is_waiting = not is_sent and isinstance(response, TimedOut)
     if is_waiting or 0 < _get_status(response) < HTTPStatus.BAD_GATEWAY:
-        return Kept(
+        return HostPassed(
             target.host.name,
             f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {describe_response(response)}",
         )
-    return Undecided(target.host.name, "the upload timed out or was interrupted", blocked=True)
+    return HostNotChecked(target.host.name, "the upload timed out or was interrupted", blocked=True)
 
 
 def _find_body_size_limit(snapshot: Snapshot, path: Path) -> Ref | None:
     """Return the object that limits the requests of a path to less than the upload."""
     for middleware in path.middlewares:
-        max_bytes = table(snapshot.get(middleware), "spec", "buffering").get("maxRequestBodyBytes")
+        max_bytes = mapping_or_empty(snapshot.get(middleware), "spec", "buffering").get("maxRequestBodyBytes")
         if isinstance(max_bytes, int) and 0 < max_bytes < UPLOAD_BYTES:
             return middleware
-    for key, value in table(snapshot.get(path.route), "metadata", "annotations").items():
+    for key, value in mapping_or_empty(snapshot.get(path.route), "metadata", "annotations").items():
         size = str(value).lower()
         if key.endswith("body-size") and size.rstrip("km").isdigit():
             max_bytes = int(size.rstrip("km")) * {"k": 2**10, "m": 2**20}.get(size[-1], 1)
@@ -268,19 +270,19 @@ def _find_body_size_limit(snapshot: Snapshot, path: Path) -> Ref | None:
     return None
 
 
-def check_websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
+def check_websockets(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield whether the proxy passes a WebSocket, at a path at which the application accepts one."""
     endpoints = survey.answering(host)
     rules = [path for path in host.served if path.protocol == "http" and path.backends and path.sample]
     if rules and not endpoints:
         # Few websites have a WebSocket, so a host that is down does not make the result unknown.
-        yield Undecided(host.name, NO_ANSWER)
+        yield HostNotChecked(host.name, NO_RESPONSE)
         return
     candidates = dict.fromkeys((*(path.sample for path in rules), *_COMMON_WEBSOCKET_PATHS))
     by_path = {path: rule for path in candidates if (rule := host.path_for(path.partition("?")[0])) in rules}
     unguarded = [(path, rule) for path, rule in by_path.items() if rule and not rule.guards]
     if by_path and not unguarded:
-        yield Undecided(host.name, _BEHIND_A_LOGIN)
+        yield HostNotChecked(host.name, _BEHIND_A_LOGIN)
     targets = {path: _TestTarget(host, endpoints[0], rule) for path, rule in unguarded[:_MAX_SOCKET_PATHS]}
     pods = {path: survey.pod(target.endpoint, target.path) for path, target in targets.items()}
     # Test the paths concurrently, because closing each port-forward takes a second after the pod has responded.
@@ -292,10 +294,10 @@ def check_websockets(survey: Survey, host: PublishedHost) -> Iterator[Result]:
     if result := next(filter(None, results.values()), None):
         yield result
     elif targets and not any(pods.values()):
-        yield Undecided(host.name, POD_NOT_COMPARED)
+        yield HostNotChecked(host.name, POD_NOT_COMPARED)
 
 
-def _test_websocket(survey: Survey, target: _TestTarget, path: str) -> Result | None:
+def _test_websocket(survey: WebsiteSurvey, target: _TestTarget, path: str) -> HostResult | None:
     """Test a WebSocket at one path. Without a pod to compare, only success at the route's own path counts."""
     upgrade = {
         "Connection": "Upgrade",
@@ -313,18 +315,18 @@ def _test_websocket(survey: Survey, target: _TestTarget, path: str) -> Result | 
         return None
     response = exchange.send_request(target.endpoint, path, upgrade)
     if _get_status(response) == HTTPStatus.SWITCHING_PROTOCOLS:
-        return Kept(target.host.name, f"{target.endpoint.url(path)} opens a WebSocket")
+        return HostPassed(target.host.name, f"{target.endpoint.url(path)} opens a WebSocket")
     if pod is None:
         return None
     front = survey.page(target.endpoint, target.path.sample)
     if not (isinstance(front, Page) and _is_served(survey, target.endpoint, target.path)):
-        return Undecided(target.host.name, NO_ANSWER)
+        return HostNotChecked(target.host.name, NO_RESPONSE)
     if (
         front.barrier.description
         and _get_status(pod.front) != front.response.status
         and _get_status(response) != HTTPStatus.BAD_REQUEST
     ):
-        return Undecided(target.host.name, _BEHIND_A_LOGIN)
+        return HostNotChecked(target.host.name, _BEHIND_A_LOGIN)
     message = (
         f"a WebSocket at {target.endpoint.url(path)} gets {describe_response(response)}, but {pod} accepts it"
     )

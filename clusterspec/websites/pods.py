@@ -10,14 +10,14 @@ from dataclasses import dataclass, replace
 from http import HTTPStatus
 
 from clusterspec.health import Ref, Snapshot
-from clusterspec.health.causes.graph import endpoints
+from clusterspec.health.causes.graph import iter_ready_endpoints
 from clusterspec.health.ingress.hosts import Path
 from clusterspec.health.network.services import Service
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import exchange
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.http import Response
-from clusterspec.websites.visitor import Visitor
+from clusterspec.websites.visitor import WebsiteClient
 
 POD_NOT_COMPARED = (
     "the response could not be compared with a direct response from the pod, which needs port-forward "
@@ -26,7 +26,7 @@ POD_NOT_COMPARED = (
 
 
 @dataclass(frozen=True, slots=True)
-class Pod:
+class BackendPod:
     """A ready pod that serves one path of an Ingress or route.
 
     Attributes:
@@ -63,7 +63,9 @@ class Pod:
         return f"{self.ref} at port {self.endpoint.port}"
 
 
-def probe_backend_pod(snapshot: Snapshot, visitor: Visitor, front: Endpoint, path: Path) -> Pod | None:
+def probe_backend_pod(
+    snapshot: Snapshot, visitor: WebsiteClient, front: Endpoint, path: Path
+) -> BackendPod | None:
     """Request a path from one of its backend pods. Return None if none is ready or access is denied.
 
     `front` is the proxy's endpoint. Its hostname and scheme are passed to the pod in the request headers.
@@ -71,7 +73,7 @@ def probe_backend_pod(snapshot: Snapshot, visitor: Visitor, front: Endpoint, pat
     ready = (
         (pod, backend.service, port)
         for backend in path.backends
-        for pod, _, port in endpoints(Service(snapshot, backend.service), backend.port)
+        for pod, _, port in iter_ready_endpoints(Service(snapshot, backend.service), backend.port)
     )
     if visitor.in_pod is None or (first := next(ready, None)) is None:
         return None
@@ -88,4 +90,4 @@ def probe_backend_pod(snapshot: Snapshot, visitor: Visitor, front: Endpoint, pat
                 endpoint, response = secure, tls_response
     except CannotObserve:
         return None
-    return Pod(pod, service, endpoint, headers, response)
+    return BackendPod(pod, service, endpoint, headers, response)

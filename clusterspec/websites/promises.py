@@ -1,7 +1,7 @@
 """The ids of the scenarios that ``check --network`` evaluates without pytest."""
 
-RESOLVE = "hosts-resolve"
-ANSWER = "hosts-answer"
+HOSTS_RESOLVE = "hosts-resolve"
+HOSTS_RESPOND = "hosts-answer"
 CERTIFICATES = "hosts-have-certificates"
 ENCODED_PATHS = "proxy-passes-encoded-paths"
 UPLOADS = "proxy-passes-uploads"
@@ -12,8 +12,8 @@ SIGN_IN = "logins-lead-back"
 STILL_SERVED = "still-served"
 HOST_SCENARIOS = frozenset(
     {
-        RESOLVE,
-        ANSWER,
+        HOSTS_RESOLVE,
+        HOSTS_RESPOND,
         CERTIFICATES,
         ENCODED_PATHS,
         UPLOADS,

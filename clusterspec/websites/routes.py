@@ -11,18 +11,18 @@ from collections.abc import Iterable
 from clusterspec.health import Ref
 from clusterspec.health.ingress import hosts as published
 from clusterspec.health.ingress.hosts import Path, PublishedHost
-from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.web import ingresses, routes
 from clusterspec.probes.web.ingresses import Ingress, Route
 
 
-def list_http_routes(api: Api, selector: str = NOT_OURS) -> tuple[Ingress, ...]:
+def list_http_routes(api: Api, selector: str = NON_TEST_SELECTOR) -> tuple[Ingress, ...]:
     """Return the Ingresses that match the label selector, followed by the other routes that serve HTTP.
 
     The default selector excludes objects that clusterspec created. Raises CannotObserve if listing fails.
     """
     hosts = published.find_hosts_in_objects(routes.list_routing_objects(api)).values()
-    return (*ingresses.ingresses(api, selector=selector), *collect_host_routes(hosts))
+    return (*ingresses.list_ingresses(api, selector=selector), *collect_host_routes(hosts))
 
 
 def collect_host_routes(hosts: Iterable[PublishedHost]) -> list[Route]:

@@ -10,15 +10,15 @@ from dataclasses import asdict, dataclass, fields
 from http import HTTPStatus
 from typing import Literal
 
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.web.http import REDIRECTS
 from clusterspec.probes.web.pages import Page
 from clusterspec.reports.model import Observation, Scenario
-from clusterspec.websites.browser import Answer, has_internal_redirect
+from clusterspec.websites.browser import PageResult, has_internal_redirect
 
 State = Literal["open", "login", "refused", "answers", "missing", "fails", "unclear"]
 """The state of a URL. "answers" means an application error, such as for a missing parameter."""
-Part = Literal["page", "files", "login", "callback"]
+UrlAspect = Literal["page", "files", "login", "callback"]
 """The checked aspect of a URL. "files" means the page's scripts and style sheets."""
 _TITLE = re.compile(rb"(?is)<title[^>]*>(.{1,300}?)</title>")
 _STATES: Mapping[int, State] = {
@@ -49,7 +49,7 @@ class Served:
 
     host: str
     path: str
-    part: Part
+    part: UrlAspect
     state: State
     seen: str = ""
     services: str = ""
@@ -57,7 +57,7 @@ class Served:
     lost: str = ""
 
     @property
-    def key(self) -> tuple[str, str, Part]:
+    def key(self) -> tuple[str, str, UrlAspect]:
         """The key that identifies this entry across runs."""
         return self.host, self.path, self.part
 
@@ -74,11 +74,15 @@ def load_served_entries(scenario: Scenario | None) -> Iterator[Served]:
         for observation in step.observations:
             with suppress(TypeError):
                 yield Served(
-                    **{name: value for name, value in table(observation.fact).items() if name in names}
+                    **{
+                        name: value
+                        for name, value in mapping_or_empty(observation.fact).items()
+                        if name in names
+                    }
                 )
 
 
-def classify_response(answer: Answer) -> State:
+def classify_response(answer: PageResult) -> State:
     """Classify a response from a visitor's point of view."""
     if not isinstance(answer, Page) or answer.loops or has_internal_redirect(answer):
         return "fails"
@@ -94,7 +98,7 @@ def classify_status(status: int) -> State:
     return _STATES.get(status, "fails" if status >= HTTPStatus.BAD_GATEWAY else "answers")
 
 
-def hash_title(answer: Answer) -> str:
+def hash_title(answer: PageResult) -> str:
     """Return a digest of the page title, because page content may be private."""
     title_match = _TITLE.search(answer.response.body) if isinstance(answer, Page) and answer.served else None
     return hashlib.sha256(title_match[1]).hexdigest()[:8] if title_match else ""

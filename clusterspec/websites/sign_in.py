@@ -1,7 +1,7 @@
 """Follow each SSO login from the website to the identity provider and back to the callback.
 
 No credentials are sent: the client (`Stranger`) is anonymous. An `Entrance` records where a website's URL sends
-that client to log in. Each check yields a `Finding` (failed), `Kept` (passed) or `Undecided` (not checked).
+that client to log in. Each check yields a `Finding` (failed), `HostPassed` (passed) or `HostNotChecked` (not checked).
 """
 
 from __future__ import annotations
@@ -24,8 +24,8 @@ from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TlsFailed
 from clusterspec.probes.together import map_concurrently
 from clusterspec.websites import entrances
-from clusterspec.websites.outcome import Kept, Result, Undecided
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.outcome import HostNotChecked, HostPassed, HostResult
+from clusterspec.websites.survey import WebsiteSurvey
 
 LOGIN_REJECTED = Rule(
     "LoginRejected",
@@ -55,7 +55,7 @@ _MAX_CONCURRENT_LOGINS = 8
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
+class LoginFlowResult:
     """The result of following the login flow that starts at one URL.
 
     Attributes:
@@ -68,11 +68,13 @@ class Way:
 
     entrance: Entrance
     route: Ref
-    results: tuple[Result, ...] = ()
+    results: tuple[HostResult, ...] = ()
     callback: Page | NetworkFailure | None = None
 
 
-def follow_logins(survey: Survey, starts: Mapping[str, Sequence[str]], down: Collection[str]) -> list[Way]:
+def follow_logins(
+    survey: WebsiteSurvey, starts: Mapping[str, Sequence[str]], down: Collection[str]
+) -> list[LoginFlowResult]:
     """Follow the logins of all hosts that respond over HTTPS.
 
     Args:
@@ -97,23 +99,23 @@ def follow_logins(survey: Survey, starts: Mapping[str, Sequence[str]], down: Col
     return list(flows.values())
 
 
-def create_anonymous_client(survey: Survey, host: PublishedHost) -> Stranger:
+def create_anonymous_client(survey: WebsiteSurvey, host: PublishedHost) -> Stranger:
     """Return an anonymous client that connects from the machine on which the host's DNS name was resolved."""
     return Stranger(survey.names[host.name].vantage, survey.visitor.roots, frozenset(survey.hosts))
 
 
-def client_of(entrance: Entrance) -> Ref:
+def get_oidc_client(entrance: Entrance) -> Ref:
     """Return the website's OIDC client, or the identity provider if the client is unknown."""
     request = entrance.request
     return Ref("Client", "", request.client_id) if request else Ref("IdentityProvider", "", entrance.provider)
 
 
-def rejection(entrance: Entrance, reply: Reply) -> Finding:
+def make_rejection_finding(entrance: Entrance, reply: Reply) -> Finding:
     """Return the finding that the identity provider rejected an authorization request."""
     request = entrance.request
     sent = (f"redirect_uri={request.redirect_uri} scope={' '.join(request.scopes)}",) if request else ()
     message = f"{entrance.provider} rejects the login of {strip_query(entrance.url)} with {reply}"
-    return Finding.of(LOGIN_REJECTED, client_of(entrance), message, *sent, affects=(entrance.host,))
+    return Finding.of(LOGIN_REJECTED, get_oidc_client(entrance), message, *sent, affects=(entrance.host,))
 
 
 def is_internal(entrance: Entrance) -> bool:
@@ -123,65 +125,71 @@ def is_internal(entrance: Entrance) -> bool:
 
 def _list_start_paths(host: PublishedHost, starts: Sequence[str]) -> dict[str, Ref]:
     rules = ((start, host.path_for(strip_query(start))) for start in starts)
-    return entrances.paths(host) | {start: rule.route if rule else host.routes[0] for start, rule in rules}
+    return entrances.list_start_paths(host) | {
+        start: rule.route if rule else host.routes[0] for start, rule in rules
+    }
 
 
-def _follow_login(survey: Survey, host: PublishedHost, url: str, route: Ref, down: Collection[str]) -> Way:
+def _follow_login(
+    survey: WebsiteSurvey, host: PublishedHost, url: str, route: Ref, down: Collection[str]
+) -> LoginFlowResult:
     anonymous_client = create_anonymous_client(survey, host)
     entrance = anonymous_client.entrance(url)
     if isinstance(entrance.answer, TlsFailed) and not entrance.login:
         reason = "the login was not followed because a certificate is not trusted"
-        return Way(entrance, route, (Undecided(host.name, reason),))
+        return LoginFlowResult(entrance, route, (HostNotChecked(host.name, reason),))
     if not entrance.login:
-        return Way(entrance, route, (*_check_missing_provider(entrance, route),))
+        return LoginFlowResult(entrance, route, (*_check_missing_provider(entrance, route),))
     results = [*_check_provider(survey, anonymous_client, entrance, route, down)]
     callback = None
     if not any(isinstance(result, Finding) for result in results):
         callback = _request_callback(anonymous_client, entrance, down)
         results += _check_callback(survey, entrance, route, callback)
     if not any(isinstance(result, Finding) for result in results):
-        results.append(Kept(host.name, f"its login leads to {entrance.provider}"))
-    return Way(entrance, route, tuple(results), callback)
+        results.append(HostPassed(host.name, f"its login leads to {entrance.provider}"))
+    return LoginFlowResult(entrance, route, tuple(results), callback)
 
 
-def _check_missing_provider(entrance: Entrance, route: Ref) -> Iterator[Result]:
+def _check_missing_provider(entrance: Entrance, route: Ref) -> Iterator[HostResult]:
     if entrance.dead_end is not None:
         yield Finding.of(LOGIN_UNAVAILABLE, route, str(entrance), affects=(entrance.host,))
     elif entrance.needs_browser:
-        yield Undecided(
+        yield HostNotChecked(
             entrance.host,
             "the login, if there is one, is started by JavaScript, which this check does not run",
         )
 
 
 def _check_provider(
-    survey: Survey, anonymous_client: Stranger, entrance: Entrance, route: Ref, down: Collection[str]
-) -> Iterator[Result]:
+    survey: WebsiteSurvey, anonymous_client: Stranger, entrance: Entrance, route: Ref, down: Collection[str]
+) -> Iterator[HostResult]:
     host, provider = entrance.host, survey.hosts.get(entrance.provider)
     if entrance.request and is_internal(entrance):
         message = f"{entrance}, which is not a public HTTPS address"
         yield Finding.of(LOGIN_ADDRESS_INTERNAL, route, message, affects=(host,))
         return
     if not anonymous_client.may_ask(entrance.provider):
-        yield Undecided(host, "the identity provider belongs to a third party and is not contacted")
+        yield HostNotChecked(host, "the identity provider belongs to a third party and is not contacted")
         return
     if provider and (provider.name in down or not survey.answering(provider)):
-        yield Undecided(host, "the identity provider does not respond")
+        yield HostNotChecked(host, "the identity provider does not respond")
         return
     try:
-        reply = authorization.reply(anonymous_client, entrance.login)
+        reply = authorization.follow_authorization(anonymous_client, entrance.login)
     except CannotObserve:
-        yield Undecided(host, "a proxy or firewall in front of the identity provider rejects this client")
+        yield HostNotChecked(
+            host, "a proxy or firewall in front of the identity provider rejects this client"
+        )
         return
     if provider and isinstance(reply.page, TlsFailed):
-        yield Undecided(host, "the login was not followed because a certificate is not trusted")
+        yield HostNotChecked(host, "the login was not followed because a certificate is not trusted")
     elif reply.is_outage:
         message = f"the login of {host} at {entrance.provider} ends with {reply}"
         yield _attach_login_path(
-            entrance, Finding.of(LOGIN_UNAVAILABLE, client_of(entrance), message, affects=(host,))
+            entrance, Finding.of(LOGIN_UNAVAILABLE, get_oidc_client(entrance), message, affects=(host,))
         )
     elif reply.refuses:
-        yield _attach_login_path(entrance, rejection(entrance, reply))
+        yield _attach_login_path(entrance, make_rejection_finding(entrance, reply))
 
 
 def _attach_login_path(entrance: Entrance, finding: Finding) -> Finding:
@@ -214,8 +222,8 @@ def _is_unreachable(response: Page | NetworkFailure) -> bool:
 
 
 def _check_callback(
-    survey: Survey, entrance: Entrance, route: Ref, response: Page | NetworkFailure | None
-) -> Iterator[Result]:
+    survey: WebsiteSurvey, entrance: Entrance, route: Ref, response: Page | NetworkFailure | None
+) -> Iterator[HostResult]:
     if not (callback_url := _get_callback_url(entrance)):
         return
     host = survey.hosts.get(host_of(callback_url))
@@ -228,14 +236,16 @@ def _check_callback(
             affects=(entrance.host,),
         )
     elif response is None or (host and not survey.answering(host)):
-        yield Undecided(entrance.host, "the login callback is on a host that was not reached")
+        yield HostNotChecked(entrance.host, "the login callback is on a host that was not reached")
     elif _is_unreachable(response):
         yield Finding.of(
             CALLBACK_NOT_SERVED, route, f"{message_prefix}: {response}", affects=(entrance.host,)
         )
     elif isinstance(response, Page) and response.status == HTTPStatus.NOT_FOUND:
         if host and host.path_for(urlsplit(callback_url).path or "/"):
-            yield Undecided(entrance.host, "the login callback returns 404 without an authorization code")
+            yield HostNotChecked(
+                entrance.host, "the login callback returns 404 without an authorization code"
+            )
         else:
             message = f"{message_prefix}, which no route serves: HTTP 404"
             yield Finding.of(CALLBACK_NOT_SERVED, route, message, affects=(entrance.host,))

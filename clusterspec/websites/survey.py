@@ -15,16 +15,16 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page
 from clusterspec.websites import browser, pods, visits
-from clusterspec.websites.browser import Answer
-from clusterspec.websites.outcome import Result
-from clusterspec.websites.pods import Pod
-from clusterspec.websites.visitor import Visitor, is_private
-from clusterspec.websites.visits import Name, Visit
+from clusterspec.websites.browser import PageResult
+from clusterspec.websites.outcome import HostResult
+from clusterspec.websites.pods import BackendPod
+from clusterspec.websites.visitor import WebsiteClient, is_private
+from clusterspec.websites.visits import DnsResult, Visit
 
 _MAX_CONCURRENT_HOSTS = 16
 
 
-class Survey:
+class WebsiteSurvey:
     """Cached DNS and HTTP results for published hosts. Methods raise CannotObserve if a vantage point is lost.
 
     Attributes:
@@ -33,7 +33,7 @@ class Survey:
 
     """
 
-    def __init__(self, snapshot: Snapshot, visitor: Visitor, only: Iterable[str] | None = None) -> None:
+    def __init__(self, snapshot: Snapshot, visitor: WebsiteClient, only: Iterable[str] | None = None) -> None:
         """Select the hosts to check. `only` limits them by name; unpublished names are ignored."""
         self.snapshot, self.visitor = snapshot, visitor
         self._published = published_hosts(snapshot)
@@ -41,10 +41,12 @@ class Survey:
         selected_hosts = [host for name, host in self._published.items() if name in selected_names]
         self.hosts = {host.name: host for host in selected_hosts if not host.is_wildcard}
         self.wildcards = [host.name for host in selected_hosts if host.is_wildcard and host.services]
-        self._pages: dict[tuple[Endpoint, str], Answer] = {}
-        self._pods: dict[tuple[str, Path], Pod | None] = {}
+        self._pages: dict[tuple[Endpoint, str], PageResult] = {}
+        self._pods: dict[tuple[str, Path], BackendPod | None] = {}
 
-    def check_each_host(self, judge: Callable[[Survey, PublishedHost], Iterable[Result]]) -> list[Result]:
+    def check_each_host(
+        self, judge: Callable[[WebsiteSurvey, PublishedHost], Iterable[HostResult]]
+    ) -> list[HostResult]:
         """Call the check function `judge` for all hosts concurrently and return the combined results."""
         results_by_host = map_concurrently(
             lambda name: list(judge(self, self.hosts[name])), self.hosts, most=_MAX_CONCURRENT_HOSTS
@@ -52,7 +54,7 @@ class Survey:
         return [result for results in results_by_host.values() for result in results]
 
     @cached_property
-    def names(self) -> Mapping[str, Name]:
+    def names(self) -> Mapping[str, DnsResult]:
         """The DNS lookup result of each host, by hostname."""
         return map_concurrently(
             lambda name: visits.resolve(self.hosts[name], self.visitor),
@@ -95,7 +97,7 @@ class Survey:
         """Return the endpoints at which a host sent an HTTP response with any status."""
         return [visit.endpoint for visit in self.visits[host.name].values() if isinstance(visit.answer, Page)]
 
-    def page(self, endpoint: Endpoint, path: str) -> Answer:
+    def page(self, endpoint: Endpoint, path: str) -> PageResult:
         """Return the response for a path after following redirects. A failed request is retried once."""
         first_visit = self.visits.get(endpoint.name, {}).get(endpoint.address)
         is_front_page = (
@@ -113,7 +115,7 @@ class Survey:
             self._pages[endpoint, path] = final_response
         return self._pages[endpoint, path]
 
-    def pod(self, endpoint: Endpoint, path: Path) -> Pod | None:
+    def pod(self, endpoint: Endpoint, path: Path) -> BackendPod | None:
         """Return a ready backend pod of a path with its direct response; None if none is reachable."""
         if (endpoint.name, path) not in self._pods:
             self._pods[endpoint.name, path] = pods.probe_backend_pod(

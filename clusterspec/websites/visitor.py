@@ -31,7 +31,7 @@ Unlike Python's `is_private`, this list omits the documentation ranges, which si
 
 
 @dataclass(frozen=True, slots=True)
-class Visitor:
+class WebsiteClient:
     """The settings of a client that visits websites without logging in.
 
     Attributes:
@@ -55,7 +55,7 @@ class Visitor:
     public_paths: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
 
     @classmethod
-    def of(cls, api: Api, roots: Path | None = None) -> Visitor:
+    def of(cls, api: Api, roots: Path | None = None) -> WebsiteClient:
         """Create a visitor at the API client's vantage point. It port-forwards to pods if RBAC allows that."""
         servers = lookup.addresses(api.vantage, urlsplit(api.server).hostname or "")
         return cls(

@@ -27,15 +27,15 @@ from clusterspec.probes.vantage import DatagramVantage, LocalVantage, Vantage
 from clusterspec.probes.waiting import pause
 from clusterspec.probes.web.exchange import Endpoint
 from clusterspec.probes.web.pages import Page
-from clusterspec.websites.browser import AddressOf, Answer, browse, is_unusable
-from clusterspec.websites.visitor import Visitor, is_private
+from clusterspec.websites.browser import PageResult, ResolveHost, browse, is_unusable
+from clusterspec.websites.visitor import WebsiteClient, is_private
 
 CONNECT_SECONDS = 4.0
 _RETRY_SECONDS = 1.0
 
 
 @dataclass(frozen=True, slots=True)
-class Name:
+class DnsResult:
     """The result of resolving a hostname.
 
     Attributes:
@@ -66,11 +66,11 @@ class Visit:
     endpoint: Endpoint
     no_connection: NetworkFailure | None = None
     handshake: Handshake | NetworkFailure | None = None
-    answer: Answer | None = None
-    earlier: Answer | None = None
+    answer: PageResult | None = None
+    earlier: PageResult | None = None
 
     @property
-    def failure(self) -> Answer | None:
+    def failure(self) -> PageResult | None:
         """The failure that makes this address unusable for visitors, if any."""
         if self.answer is None:
             return self.no_connection or (
@@ -92,7 +92,7 @@ def _admits_only_private(guard: Guard) -> bool:
     )
 
 
-def resolve(host: PublishedHost, visitor: Visitor) -> Name:
+def resolve(host: PublishedHost, visitor: WebsiteClient) -> DnsResult:
     """Resolve a host from the internet, or from the workstation if the host is not public."""
     if visitor.internet and not is_internal_only(host):
         name = _resolve_at(visitor.internet, host.name)
@@ -102,15 +102,15 @@ def resolve(host: PublishedHost, visitor: Visitor) -> Name:
     return _resolve_at(visitor.workstation, host.name)
 
 
-def _resolve_at(vantage: Vantage, name: str) -> Name:
+def _resolve_at(vantage: Vantage, name: str) -> DnsResult:
     if not isinstance(vantage, LocalVantage):
         addresses = lookup.addresses(vantage, name) or lookup.addresses(vantage, name)
-        return Name(vantage, addresses, denied=not addresses)
+        return DnsResult(vantage, addresses, denied=not addresses)
     try:
-        return Name(vantage, tuple(sorted(namespaces.addresses(None, name, 3 * CONNECT_SECONDS, ()))))
+        return DnsResult(vantage, tuple(sorted(namespaces.resolve_host(None, name, 3 * CONNECT_SECONDS, ()))))
     except CannotResolve as error:
         cause = error.__cause__
-        return Name(vantage, (), isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN)
+        return DnsResult(vantage, (), isinstance(cause, socket.gaierror) and cause.errno != socket.EAI_AGAIN)
 
 
 def has_route(vantage: Vantage, address: str) -> bool:
@@ -136,7 +136,7 @@ def front_page(host: PublishedHost) -> tuple[Path | None, str]:
 
 
 def visit_all(
-    host: PublishedHost, name: Name, visitor: Visitor, address_of: AddressOf
+    host: PublishedHost, name: DnsResult, visitor: WebsiteClient, address_of: ResolveHost
 ) -> Mapping[str, Visit]:
     """Visit each routable address of a host, retrying once on failure."""
 
@@ -152,7 +152,7 @@ def visit_all(
     )
 
 
-def visit(host: PublishedHost, at: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
+def visit(host: PublishedHost, at: Endpoint, visitor: WebsiteClient, address_of: ResolveHost) -> Visit:
     """Visit a host at an endpoint's address, using the first port that accepts a connection."""
     endpoints = [replace(at, port=port, tls=secure) for port, secure in _list_candidate_ports(host)]
     connection_errors: list[NetworkFailure] = []
@@ -196,7 +196,9 @@ def _list_candidate_ports(host: PublishedHost) -> list[tuple[int, bool]]:
     return [*plain, (HTTPS_PORT, True), (HTTP_PORT, False)]
 
 
-def _visit_at(host: PublishedHost, endpoint: Endpoint, visitor: Visitor, address_of: AddressOf) -> Visit:
+def _visit_at(
+    host: PublishedHost, endpoint: Endpoint, visitor: WebsiteClient, address_of: ResolveHost
+) -> Visit:
     rule, path = front_page(host)
     answer = browse(endpoint, path, address_of) if rule else None
     if isinstance(answer, Page) and not endpoint.tls:

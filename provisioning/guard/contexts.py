@@ -16,7 +16,7 @@ from pathlib import Path
 from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig, MergedKubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -129,7 +129,7 @@ def read_contexts(files: Sequence[Path]) -> list[Kubeconfig]:
     """Return all usable contexts of the files."""
     contexts: list[Kubeconfig] = []
     with contextlib.suppress(Unusable, OSError):
-        merged = Contexts([file for file in files if file.is_file()])
+        merged = MergedKubeconfigs([file for file in files if file.is_file()])
         for name in merged.contexts:
             with contextlib.suppress(Unusable):
                 contexts.append(merged.select_context(name))

@@ -63,7 +63,7 @@ def isolate(
         Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-", dir=state_directory))
     )
     with contextlib.ExitStack() as stack:
-        if state_directory is None and memory.available():
+        if state_directory is None and memory.has_memory_files():
             # kubectl creates a lock file beside the path, which it cannot do in /proc.
             in_memory = stack.enter_context(contextlib.closing(memory.File("kubeconfig", b"")))
             private_kubeconfig.config.symlink_to(in_memory.path)

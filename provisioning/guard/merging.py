@@ -19,7 +19,7 @@ from typing import Any
 
 import yaml
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import kubefiles
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.provisioning.guard import contexts
@@ -122,7 +122,9 @@ def _delete_context(documents: Sequence[dict[str, Any]], name: str, remaining: J
             continue
         for document in documents:
             if target in _get_entries([document], key):
-                document[f"{key}s"] = [item for item in parts(document, f"{key}s") if item["name"] != target]
+                document[f"{key}s"] = [
+                    item for item in get_list(document, f"{key}s") if item["name"] != target
+                ]
     for document in documents:
         if document.get(_CURRENT_CONTEXT_KEY) == name:
             document[_CURRENT_CONTEXT_KEY] = ""
@@ -154,7 +156,7 @@ def _put_context(
 
 def _is_token_refresh(previous: JsonObject, user: JsonObject) -> bool:
     """Whether only OIDC tokens changed. kubectl stores renewed tokens, and the old refresh token may be invalid."""
-    old, new = (part(entry, "auth-provider", "config") for entry in (previous, user))
+    old, new = (get_mapping(entry, "auth-provider", "config") for entry in (previous, user))
     return bool(old) and all(old.get(key) == new.get(key) for key in ("idp-issuer-url", "client-id"))
 
 
@@ -175,7 +177,9 @@ def _embed_files(user: JsonObject, directory: Path) -> JsonObject:
 
 def _get_entries(documents: Sequence[JsonObject], key: str) -> dict[str, JsonObject]:
     return {
-        item["name"]: part(item, key) for document in documents[::-1] for item in parts(document, f"{key}s")
+        item["name"]: get_mapping(item, key)
+        for document in documents[::-1]
+        for item in get_list(document, f"{key}s")
     }
 
 

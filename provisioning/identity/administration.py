@@ -6,7 +6,12 @@ from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlsplit
 
 from clusterspec.provisioning.identity.authentik import Authentik
-from clusterspec.provisioning.identity.common import SECONDS, Person, Server, build_connection_error
+from clusterspec.provisioning.identity.common import (
+    REQUEST_TIMEOUT_SECONDS,
+    Person,
+    Server,
+    build_connection_error,
+)
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
 
@@ -18,13 +23,13 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 __all__ = [
-    "SECONDS",
+    "REQUEST_TIMEOUT_SECONDS",
     "Administration",
     "Person",
     "Server",
-    "administration",
     "build_connection_error",
-    "origin",
+    "get_public_origin",
+    "make_admin_client",
     "realm_of",
 ]
 
@@ -65,7 +70,7 @@ class Administration(Protocol):
         ...
 
 
-def administration(
+def make_admin_client(
     inventory: Inventory, vantage: Vantage, secret: Secret, roots: Path | None
 ) -> Administration:
     """Return an admin client for the inventory's identity provider. No request is sent yet.
@@ -83,13 +88,13 @@ def administration(
     identity = inventory.identity
     if identity is None:
         raise ValueError("this inventory has no [identity]")
-    base = origin(identity)
+    base = get_public_origin(identity)
     if identity.kind == "authentik":
         return Authentik(vantage, base, secret, roots)
     return Keycloak(vantage, base, realm_of(identity), identity.administrator, secret, roots)
 
 
-def origin(identity: Identity) -> str:
+def get_public_origin(identity: Identity) -> str:
     """Return the provider's public address, without a path: "https://auth.example.org"."""
     parts = urlsplit(identity.issuer)
     return f"{parts.scheme}://{parts.netloc}"

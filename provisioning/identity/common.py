@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
     from clusterspec.probes.web.http import Response
 
-SECONDS = 15.0
+REQUEST_TIMEOUT_SECONDS = 15.0
 """The request timeout in seconds. It is long because a provider responds slowly right after it starts."""
 
 
@@ -46,7 +46,7 @@ class Server:
     vantage: Vantage
     base: str
     roots: Path | None
-    timeout: float = SECONDS
+    timeout: float = REQUEST_TIMEOUT_SECONDS
 
     def send(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None) -> Response:
         """Send a request and return the response, whatever its status. Raises ConnectionError if none arrives."""

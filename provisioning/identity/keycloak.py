@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.identity.keycloak_api import KeycloakApi
 from clusterspec.provisioning.secret import Secret
 
@@ -209,7 +209,7 @@ class Keycloak(KeycloakApi):
         client_settings = {
             key: value for key, value in client.items() if key not in {"secret", "protocolMappers"}
         }
-        attributes = {**part(client_settings, "attributes"), **part(revealed, "attributes")}
+        attributes = {**get_mapping(client_settings, "attributes"), **get_mapping(revealed, "attributes")}
         mappers: list[Mapping[str, Any]] = revealed.pop("protocolMappers", [])
         resource_path = f"/clients/{client['id']}"
         self.call("PUT", resource_path, {**client_settings, **revealed, "attributes": attributes})

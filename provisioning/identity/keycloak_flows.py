@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from clusterspec.jsonobjects import JsonObject
     from clusterspec.provisioning.identity.keycloak import Keycloak
 
-BUILT_IN = "browser"
+BUILT_IN_FLOW = "browser"
 """The built-in flow of every realm."""
-ALLOWED_ONLY = "browser for the allowed"
+RESTRICTED_FLOW = "browser for the allowed"
 """The alias of the browser flow that admits only users with a required role."""
 
 
@@ -41,7 +41,7 @@ class Step:
     settings: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
-def allowed_only(role: str) -> tuple[Step, ...]:
+def make_restricted_flow(role: str) -> tuple[Step, ...]:
     """Return the steps that admit only users with this role; others get an error message.
 
     The role is checked after both cookie and password authentication, so an existing session cannot bypass it.
@@ -73,24 +73,24 @@ def allowed_only(role: str) -> tuple[Step, ...]:
 
 def put_browser_flow(keycloak: Keycloak, alias: str, steps: tuple[Step, ...]) -> None:
     """Use these steps for logins; a flow of this name with other steps is replaced. Raises OSError."""
-    if alias in flows(keycloak) and list(_read_steps(keycloak, alias)) != list(_flatten_steps(steps)):
+    if alias in get_flows(keycloak) and list(_read_steps(keycloak, alias)) != list(_flatten_steps(steps)):
         # The active flow cannot be deleted.
-        keycloak.call("PUT", "", {"browserFlow": BUILT_IN})
-        keycloak.call("DELETE", f"/authentication/flows/{flows(keycloak)[alias]['id']}")
-    if alias not in flows(keycloak):
+        keycloak.call("PUT", "", {"browserFlow": BUILT_IN_FLOW})
+        keycloak.call("DELETE", f"/authentication/flows/{get_flows(keycloak)[alias]['id']}")
+    if alias not in get_flows(keycloak):
         body = {"alias": alias, "providerId": "basic-flow", "topLevel": True, "builtIn": False}
         keycloak.call("POST", "/authentication/flows", body)
         _create_steps(keycloak, alias, alias, steps)
     keycloak.call("PUT", "", {"browserFlow": alias})
 
 
-def flows(keycloak: Keycloak) -> dict[str, JsonObject]:
+def get_flows(keycloak: Keycloak) -> dict[str, JsonObject]:
     """Return the top-level flows by alias. Raises OSError."""
     top_level_flows: list[JsonObject] = keycloak.call("GET", "/authentication/flows")
     return {str(flow["alias"]): flow for flow in top_level_flows}
 
 
-def executions(keycloak: Keycloak, alias: str) -> list[JsonObject]:
+def list_executions(keycloak: Keycloak, alias: str) -> list[JsonObject]:
     """Return a flow's steps in depth-first order. The key "level" holds the nesting depth. Raises OSError."""
     path = f"/authentication/flows/{quote(alias, safe='')}/executions"
     return cast("list[JsonObject]", keycloak.call("GET", path))
@@ -106,7 +106,7 @@ def _create_steps(keycloak: Keycloak, top_level_alias: str, parent: str, steps: 
             keycloak.call("POST", f"{parent_path}/execution", {"provider": step.name})
         created_execution = next(
             execution
-            for execution in executions(keycloak, top_level_alias)
+            for execution in list_executions(keycloak, top_level_alias)
             if _get_execution_name(execution) == step.name
         )
         path = f"/authentication/flows/{quote(top_level_alias, safe='')}/executions"
@@ -123,14 +123,14 @@ def _flatten_steps(steps: tuple[Step, ...], level: int = 0) -> Iterator[tuple[An
 
 
 def _read_steps(keycloak: Keycloak, alias: str) -> Iterator[tuple[Any, ...]]:
-    for execution in executions(keycloak, alias):
+    for execution in list_executions(keycloak, alias):
         config = execution.get("authenticationConfig")
         settings: JsonObject = keycloak.call("GET", f"/authentication/config/{config}") if config else {}
         yield (
             execution["level"],
             _get_execution_name(execution),
             execution["requirement"],
-            part(settings, "config"),
+            get_mapping(settings, "config"),
         )
 
 

@@ -65,12 +65,12 @@ def build(
     (image,) = definitions.load(Path(__file__).parent)
     image = replace(image, environment=(*image.environment, f"CLUSTERSPEC_VERSION={paths.commit()}"))
     stack = (
-        layers.debian(architecture),
-        layers.packages((ROOT / "requirements.lock").read_text(encoding="utf-8"), architecture),
-        layers.checkout(image, ROOT),
+        layers.make_debian_layer(architecture),
+        layers.make_packages_layer((ROOT / "requirements.lock").read_text(encoding="utf-8"), architecture),
+        layers.make_checkout_layer(image, ROOT),
     )
     configuration = (
-        *layout.settings(image, {image.version_of: version}),
+        *layout.build_umoci_options(image, {image.version_of: version}),
         f"--architecture={architecture}",
         f"--config.user={layers.USER}",
         f"--config.workingdir=/{layers.CHECKOUT}",

@@ -112,7 +112,7 @@ def _resolve_versions(command: Sequence[str], suite: str) -> list[tuple[str, str
     return versions
 
 
-def debian(architecture: str = NATIVE) -> Layer:
+def make_debian_layer(architecture: str = NATIVE) -> Layer:
     """Return the layer with current Debian packages. Raises UserError if the mirrors are unreachable."""
     excluded = (pattern.format(machine=MACHINES[architecture]) for pattern in _EXCLUDED_DEBIAN_PATHS)
     argv = (
@@ -167,7 +167,7 @@ def _select_kubectl(architecture: str) -> Layer:
     return Layer("kubectl", {"kubectl": f"{version} {architecture}".encode()}, fill)
 
 
-def packages(lock: str, architecture: str = NATIVE) -> Layer:
+def make_packages_layer(lock: str, architecture: str = NATIVE) -> Layer:
     """Return the layer with kubectl and the runtime Python packages. `lock` is the text of requirements.lock."""
     needed = remove_from_lock(lock, _EXCLUDED_PYTHON_PACKAGES)
     kubectl = _select_kubectl(architecture)
@@ -205,7 +205,7 @@ def remove_from_lock(lock: str, left_out: Collection[str]) -> str:
     return "".join(text for name, text in entries.items() if name not in removed)
 
 
-def checkout(image: definitions.Image, folder: Path) -> Layer:
+def make_checkout_layer(image: definitions.Image, folder: Path) -> Layer:
     """Return the layer with the checkout's tracked files and the image definition's files.
 
     Untracked files are omitted because they may be the user's inventories or credentials.
@@ -224,7 +224,7 @@ def checkout(image: definitions.Image, folder: Path) -> Layer:
     }
 
     def fill(root: Path, log: Path, task: Task) -> None:
-        staging.stage(image, (), root)
+        staging.stage_image(image, (), root)
         for file, content in contents.items():
             destination = root / CHECKOUT / file
             destination.parent.mkdir(parents=True, exist_ok=True)

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ def parse_config_objects(manifest: str) -> list[JsonObject]:
     objects: list[JsonObject] = []
     try:
         for document in filter(None, yaml.load_all(manifest, _LOADER)):
-            if document.get("kind") not in _KINDS or "namespace" not in part(document, "metadata"):
+            if document.get("kind") not in _KINDS or "namespace" not in get_mapping(document, "metadata"):
                 return []
             objects.append(document)
     except yaml.YAMLError:  # the error would quote the line, which may contain a secret
@@ -39,7 +39,7 @@ def apply(api: Api, item: JsonObject) -> str:
         OSError: the API rejected the object; ConnectionError if the API server or etcd did not respond.
 
     """
-    kind, metadata = str(item["kind"]).lower(), part(item, "metadata")
+    kind, metadata = str(item["kind"]).lower(), get_mapping(item, "metadata")
     object_name = f"{kind}/{metadata['name']}"
     path = f"/api/v1/namespaces/{metadata['namespace']}/{kind}s/{metadata['name']}"
     reply = api.unrecorded().request(
@@ -52,6 +52,6 @@ def apply(api: Api, item: JsonObject) -> str:
     if isinstance(reply, NetworkFailure):
         raise ConnectionError(f"{object_name} could not be applied: {reply}")
     if reply.status not in {HTTPStatus.OK, HTTPStatus.CREATED}:
-        message = f"{object_name} could not be applied: {refusal(reply)}"
+        message = f"{object_name} could not be applied: {format_api_error(reply)}"
         raise ConnectionError(message) if "etcdserver:" in message else OSError(message)
     return f"{object_name} serverside-applied"

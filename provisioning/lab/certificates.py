@@ -12,13 +12,13 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from clusterspec.probes.cluster import labs
-from clusterspec.probes.pki.certificates import private_key
+from clusterspec.probes.pki.certificates import parse_private_key
 
 if TYPE_CHECKING:
     from pathlib import Path
 
-Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
-VALID = dt.timedelta(days=365)
+PrivateKey = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
+VALIDITY = dt.timedelta(days=365)
 _BACKDATE = dt.timedelta(minutes=5)
 """How long before its creation a certificate is already valid."""
 
@@ -55,12 +55,12 @@ def add_lab_to_subject(base: Path, lab: str) -> None:
     builder = builder.not_valid_before(old.not_valid_before_utc).not_valid_after(old.not_valid_after_utc)
     for extension in old.extensions:
         builder = builder.add_extension(extension.value, critical=extension.critical)
-    signer = private_key(base.with_suffix(".key").read_bytes())
+    signer = parse_private_key(base.with_suffix(".key").read_bytes())
     new = builder.sign(signer, hashes.SHA256())  # type: ignore[arg-type]
     base.with_suffix(".crt").write_bytes(new.public_bytes(serialization.Encoding.PEM))
 
 
-def sign(
+def issue_certificate(
     authority_at: Path, target: Path, name: str, group: str = "", *, serves: tuple[str, ...] = ()
 ) -> None:
     """Issue a certificate, and write it with its new private key.
@@ -75,7 +75,7 @@ def sign(
 
     """
     issuer = x509.load_pem_x509_certificate(authority_at.with_suffix(".crt").read_bytes())
-    signer = private_key(authority_at.with_suffix(".key").read_bytes())
+    signer = parse_private_key(authority_at.with_suffix(".key").read_bytes())
     key = ec.generate_private_key(ec.SECP256R1())
     names = [x509.NameAttribute(NameOID.COMMON_NAME, name)]
     if group:
@@ -109,7 +109,7 @@ def make_subject(name: str) -> x509.Name:
 
 
 def start_certificate(
-    subject: x509.Name, issuer: x509.Name, key: Key, valid: dt.timedelta = VALID
+    subject: x509.Name, issuer: x509.Name, key: PrivateKey, valid: dt.timedelta = VALIDITY
 ) -> x509.CertificateBuilder:
     """Return a certificate builder with subject, issuer, key and validity set, but no extensions."""
     now = dt.datetime.now(dt.UTC)
@@ -127,7 +127,7 @@ def start_certificate(
 def write(
     target: Path,
     certificate: x509.Certificate,
-    key: Key,
+    key: PrivateKey,
     encoding: serialization.PrivateFormat = serialization.PrivateFormat.PKCS8,
 ) -> None:
     """Write `target`.key, readable only for root, and then `target`.crt, as PEM."""

@@ -12,7 +12,7 @@ from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.variants import composition
 
-DESCRIBED = REPOSITORY.parent / "inventories/lab.toml"
+REFERENCE_INVENTORY = REPOSITORY.parent / "inventories/lab.toml"
 """The reference inventory, whose values match the manifests."""
 
 
@@ -29,7 +29,9 @@ def check(inventory: Inventory) -> None:
             f"the lab does not support Kubernetes {inventory.cluster.kubernetes_version}",
             f"set cluster.kubernetes_version to one of {', '.join(versions)}",
         )
-    expected = _fixed_values(load(composition.inventory(inventory.cluster.variants, DESCRIBED)))
+    expected = _fixed_values(
+        load(composition.compose_inventory(inventory.cluster.variants, REFERENCE_INVENTORY))
+    )
     if mismatches := [
         f"{key} must be {value}" for key, value in expected.items() if actual.get(key) != value
     ]:

@@ -21,17 +21,17 @@ from typing import NamedTuple
 
 GIB = 2**30
 HOME = Path("/var/lib/clusterspec")
-MEMORY = 6 * GIB
+REQUIRED_MEMORY = 6 * GIB
 """The minimum memory. With less, the kernel's OOM killer would stop lab processes."""
-ROOM = 3 * GIB
+DISK_TO_RUN = 3 * GIB
 """Disk space that a running lab may need (logs, etcd, container layers)."""
-ROOM_TO_BUILD = 10 * GIB
+DISK_TO_BUILD = 10 * GIB
 """Disk space for the Debian system, Go's caches and the artifacts, until these are built."""
-MINIMAL_MEMORY, MINIMAL_ROOM_TO_BUILD = 3.5 * GIB, 5 * GIB
-"""`MEMORY` and `ROOM_TO_BUILD` for the minimal lab."""
-CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
+MINIMAL_MEMORY, MINIMAL_DISK_TO_BUILD = 3.5 * GIB, 5 * GIB
+"""`REQUIRED_MEMORY` and `DISK_TO_BUILD` for the minimal lab."""
+CGROUP_CONTROLLERS = ("cpu", "cpuset", "memory", "pids")
 """The cgroup controllers that the kubelet and runc need."""
-LIMITS = {
+SYSCTL_MINIMUMS = {
     # A lab needs 70 instances, and the usual limit of 128 is shared by all of root's processes.
     "fs/inotify/max_user_instances": 1024,
     "fs/inotify/max_user_watches": 32768,
@@ -84,7 +84,7 @@ def _unshare() -> str:
 
 
 @dataclass(frozen=True)
-class System:
+class HostSystem:
     """The machine to examine. Tests can replace each attribute.
 
     Attributes:
@@ -133,7 +133,7 @@ def default_cache() -> Path:
     return Path(base).expanduser().absolute() / "clusterspec"
 
 
-def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False) -> list[Obstacle]:
+def find_obstacles(system: HostSystem, state: Path, cache: Path, *, minimal: bool = False) -> list[Obstacle]:
     """Return every obstacle to running a lab with these folders, except missing tools."""
     if system.kernel != "Linux":
         return [Obstacle(f"the lab needs Linux, and this is {system.kernel}", _USE_VM_ADVICE)]
@@ -150,7 +150,7 @@ def obstacles(system: System, state: Path, cache: Path, *, minimal: bool = False
     ]
 
 
-def _check_distribution(system: System, cache: Path) -> Iterator[Obstacle]:
+def _check_distribution(system: HostSystem, cache: Path) -> Iterator[Obstacle]:
     if system.architecture != "x86_64":
         yield Obstacle(
             f"the lab's programs are for x86-64, and this is {system.architecture}", _USE_VM_ADVICE
@@ -168,7 +168,7 @@ def _check_distribution(system: System, cache: Path) -> Iterator[Obstacle]:
         )
 
 
-def _check_privileges(system: System) -> Iterator[Obstacle]:
+def _check_privileges(system: HostSystem) -> Iterator[Obstacle]:
     def status(key: str) -> str:
         return system.value("proc/self/status", key)
 
@@ -197,7 +197,7 @@ def _check_privileges(system: System) -> Iterator[Obstacle]:
             )
 
 
-def _check_kernel_modules(system: System) -> Iterator[Obstacle]:
+def _check_kernel_modules(system: HostSystem) -> Iterator[Obstacle]:
     folder = f"lib/modules/{system.read('proc/sys/kernel/osrelease')}"
     index = system.read(f"{folder}/modules.dep")
     files = "" if system.read("proc/sys/kernel/modules_disabled") == "1" else index
@@ -217,12 +217,14 @@ def _check_kernel_modules(system: System) -> Iterator[Obstacle]:
         )
 
 
-def _check_cgroups(system: System) -> Iterator[Obstacle]:
+def _check_cgroups(system: HostSystem) -> Iterator[Obstacle]:
     cgroup_root = "sys/fs/cgroup"
     unified = system.has(f"{cgroup_root}/cgroup.controllers")
     offered = system.read(f"{cgroup_root}/cgroup.controllers").split()
     if missing := [
-        name for name in CONTROLLERS if name not in offered and not system.has(f"{cgroup_root}/{name}/tasks")
+        name
+        for name in CGROUP_CONTROLLERS
+        if name not in offered and not system.has(f"{cgroup_root}/{name}/tasks")
     ]:
         yield Obstacle(
             f"/{cgroup_root} lacks the controllers {', '.join(missing)}",
@@ -246,19 +248,22 @@ def _check_cgroups(system: System) -> Iterator[Obstacle]:
         )
 
 
-def low_limits(system: System) -> dict[str, int]:
-    """Return the entries of `LIMITS` that are currently too low. Some limits are not visible in a container."""
+def find_low_limits(system: HostSystem) -> dict[str, int]:
+    """Return the entries of `SYSCTL_MINIMUMS` that are currently too low.
+
+    Some limits are not visible in a container.
+    """
     return {
         name: minimum
-        for name, minimum in LIMITS.items()
+        for name, minimum in SYSCTL_MINIMUMS.items()
         if int(system.read(f"proc/sys/{name}") or minimum) < minimum
     }
 
 
-def _check_kernel_settings(system: System) -> Iterator[Obstacle]:
+def _check_kernel_settings(system: HostSystem) -> Iterator[Obstacle]:
     if "ro" in system.mount(Path("/proc/sys/net")).options:
         yield Obstacle("/proc/sys/net is read-only", _PRIVILEGED_ADVICE)
-    low = low_limits(system)
+    low = find_low_limits(system)
     if read_only_limits := [name for name in low if "ro" in system.mount(Path("/proc/sys", name)).options]:
         settings = " ".join(f"{name.replace('/', '.')}={low[name]}" for name in read_only_limits)
         yield Obstacle(
@@ -268,25 +273,25 @@ def _check_kernel_settings(system: System) -> Iterator[Obstacle]:
         yield Obstacle("/dev/kmsg is missing, and the kubelet cannot start without it", _PRIVILEGED_ADVICE)
 
 
-def _check_memory(system: System, *, minimal: bool) -> Iterator[Obstacle]:
+def _check_memory(system: HostSystem, *, minimal: bool) -> Iterator[Obstacle]:
     sizes = [int(system.value("proc/meminfo", "MemTotal").split()[0]) * 1024]
     limits = (system.read(f"sys/fs/cgroup/{name}") for name in ("memory.max", "memory/memory.limit_in_bytes"))
     sizes += [int(limit) for limit in limits if limit.isdigit()]
-    if min(sizes) < (MINIMAL_MEMORY if minimal else MEMORY):
+    if min(sizes) < (MINIMAL_MEMORY if minimal else REQUIRED_MEMORY):
         yield Obstacle(
             f"this machine has {min(sizes) / GIB:.1f} GiB of memory",
             f"increase the memory to {4 if minimal else 8} GiB",
         )
 
 
-def _check_disks(system: System, state: Path, cache: Path, *, minimal: bool) -> Iterator[Obstacle]:
+def _check_disks(system: HostSystem, state: Path, cache: Path, *, minimal: bool) -> Iterator[Obstacle]:
     artifacts = system.root / cache.relative_to("/") / "artifacts"
     # Both labs have images, but only the full lab has compiled programs such as flannel.
     built = any(artifacts.glob("image-seed-*")) and (minimal or any(artifacts.glob("flannel-*")))
-    room_to_build = MINIMAL_ROOM_TO_BUILD if minimal else ROOM_TO_BUILD
+    room_to_build = MINIMAL_DISK_TO_BUILD if minimal else DISK_TO_BUILD
     needed: dict[Path, int] = {}
     for folder, required_bytes, advice in (
-        (state, ROOM, f"mount a volume with ext4, XFS or Btrfs at {HOME}"),
+        (state, DISK_TO_RUN, f"mount a volume with ext4, XFS or Btrfs at {HOME}"),
         (cache, 0 if built else room_to_build, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
     ):
         mount = system.mount(Path(os.path.realpath(folder)))
@@ -314,5 +319,5 @@ def report(host_obstacles: list[Obstacle]) -> str:
 
 
 if __name__ == "__main__":
-    _obstacles = obstacles(System(), HOME, default_cache(), minimal="--minimal" in sys.argv)
+    _obstacles = find_obstacles(HostSystem(), HOME, default_cache(), minimal="--minimal" in sys.argv)
     sys.exit(report(_obstacles) if _obstacles else 0)

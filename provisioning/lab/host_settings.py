@@ -11,8 +11,8 @@ from clusterspec.provisioning.lab import host_check
 
 def prepare() -> None:
     """Raise the sysctl limits that are too low, and load br_netfilter, which the kernel does not load on demand."""
-    system = host_check.System()
-    for name, minimum in host_check.low_limits(system).items():
+    system = host_check.HostSystem()
+    for name, minimum in host_check.find_low_limits(system).items():
         Path("/proc/sys", name).write_text(str(minimum))
     if not system.has(host_check.BRIDGE_FILTER):
         _load_bridge_filter()

@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.topology import Host, Topology
 
 T = TypeVar("T")
-HOME = Path("/var/lib/clusterspec")
+LABS_DIR = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"
 MANIFESTS = Path(__file__).parent / "manifests"
 REPOSITORY = paths.PLATFORM
@@ -47,9 +47,9 @@ _CONNECTION_ERRORS = re.compile(
 )
 """Errors of kubectl that mean that the API did not answer."""
 _DEFAULT_NODE_COUNT = 5
-MEMORY = 6000 * 2**20
+MEMORY_LIMIT = 6000 * 2**20
 """The default lab's memory limit. Its processes need about 4.2 GiB; the limit keeps the page cache from growing."""
-CRASH_LOOP = 3
+CRASH_LOOP_THRESHOLD = 3
 """A readiness gate fails early once a program has crashed this many times since boot."""
 
 
@@ -62,17 +62,17 @@ class Lab:
     topology: Topology
     artifacts: Artifacts
     forgiven: Mapping[tuple[str, str], int] = field(default_factory=dict[tuple[str, str], int])
-    """The number of crashes per (host, program) before this build. They do not count towards `CRASH_LOOP`."""
+    """The number of crashes per (host, program) before this build. They do not count towards `CRASH_LOOP_THRESHOLD`."""
 
     @property
     def state(self) -> Path:
         """The folder with the lab's runtime state, which is removed when the lab is destroyed."""
-        return HOME / self.name
+        return LABS_DIR / self.name
 
     @property
     def persistent(self) -> Path:
         """The folder of layer 00, which is preserved when the lab is destroyed."""
-        return HOME / "persistent" / self.name
+        return LABS_DIR / "persistent" / self.name
 
     @property
     def workspace(self) -> Path:
@@ -95,7 +95,7 @@ class Lab:
     @property
     def repository(self) -> Path:
         """The platform's repository, with the changes of the lab's variants applied."""
-        return composition.repository(self.variants)
+        return composition.compose_repository(self.variants)
 
     @property
     def _manifests(self) -> list[Path]:
@@ -176,7 +176,7 @@ class Lab:
         nameservers = (str(self.inventory.lab.resolver),)
         uses_cilium = self.inventory.cni.cilium is not None and any(node.name == host for node in self.nodes)
         cgroup = machine.socket_cgroup(self.name, host) if uses_cilium else None
-        return NamespaceVantage(host, network.namespace(self.name, host), nameservers, cgroup=cgroup)
+        return NamespaceVantage(host, network.netns_name(self.name, host), nameservers, cgroup=cgroup)
 
     def api(self) -> Api:
         """Return a cluster-admin API client that connects from the workstation through the API VIP."""
@@ -201,12 +201,12 @@ class Lab:
             system=self.artifacts.system,
         )
         if not self.inventory.cluster.variants and len(self.nodes) <= _DEFAULT_NODE_COUNT:
-            machine.limit_memory(self.name, MEMORY)
+            machine.limit_memory(self.name, MEMORY_LIMIT)
 
     def declare(self, host: str, name: str, *argv: object, **environment: str) -> bool:
         """Declare a supervised program on a machine; return False if it was declared already."""
         program = supervisor.Program(name, tuple(map(str, argv)), environment)
-        return supervisor.declare(self.root(host), program)
+        return supervisor.declare_program(self.root(host), program)
 
     def serve(
         self, host: str, name: str, *argv: object, files: Mapping[str, str], **environment: str
@@ -235,9 +235,9 @@ class Lab:
         """Return a message for each supervised program that keeps crashing; empty if all run."""
         return [
             f"{name} on {host} died {crashes} times (last: {last}); "
-            f"see {supervisor.log_of(self.root(host), name)}"
+            f"see {supervisor.log_path(self.root(host), name)}"
             for (host, name), (crashes, last) in self.crashes().items()
-            if crashes - self.forgiven.get((host, name), 0) >= CRASH_LOOP
+            if crashes - self.forgiven.get((host, name), 0) >= CRASH_LOOP_THRESHOLD
         ]
 
     def crashes(self) -> dict[tuple[str, str], tuple[int, str]]:
@@ -245,7 +245,7 @@ class Lab:
         return {
             (host.name, state.name): (state.crashes, state.last_exit)
             for host in self.machines
-            for state in supervisor.states(self.root(host.name), died=True)
+            for state in supervisor.list_program_states(self.root(host.name), died=True)
         }
 
     def log(self, unit: str) -> Path | None:
@@ -253,7 +253,7 @@ class Lab:
         program = f"kube-{unit.replace('_', '-')}"
         for name in (unit, program, program.removeprefix("kube-")):
             for host in self.machines:
-                file = supervisor.log_of(self.root(host.name), name)
+                file = supervisor.log_path(self.root(host.name), name)
                 if file.exists():
                     return file
         return None
@@ -333,7 +333,7 @@ class Lab:
             # The marker variable lets a later clean-up find the tool's process if clusterspec is killed.
             env={
                 "PATH": f"{self.artifacts.bin}:{tools.folder()}:/usr/sbin:/usr/bin:/sbin:/bin",
-                machine.MARK: self.name,
+                machine.LAB_ENV_VAR: self.name,
                 **(environment or {}),
             },
         )

@@ -34,8 +34,8 @@ _CPU_WEIGHT_V2 = 130
 """The equivalent cgroup v2 weight. There, the test run and its browsers (about 6 processes) share weight 100."""
 _DELEGATED_CONTROLLERS = ("cpu", "cpuset", "hugetlb", "io", "memory", "pids")
 # The environment variables that mark a process as belonging to a lab, and to one of its hosts.
-MARK = "CLUSTERSPEC_LAB"
-HOST_MARK = "CLUSTERSPEC_HOST"
+LAB_ENV_VAR = "CLUSTERSPEC_LAB"
+HOST_ENV_VAR = "CLUSTERSPEC_HOST"
 _EXIT_TIMEOUTS = Timeouts(within=30.0, every=0.02)
 
 
@@ -47,7 +47,7 @@ class RunningMachine:
     pid: int
 
 
-def hierarchies() -> tuple[Path, ...]:
+def list_cgroup_hierarchies() -> tuple[Path, ...]:
     """Return the host's cgroup hierarchies: one with cgroup v2, or one per controller with v1.
 
     A v1 host often also has a v2 hierarchy without controllers. A lab machine needs a cgroup there too; otherwise a
@@ -64,14 +64,14 @@ def hierarchies() -> tuple[Path, ...]:
 
 def cgroups(lab: str, host: str = "") -> tuple[Path, ...]:
     """Return the cgroup folders of a lab, or of one of its hosts, in every hierarchy (existing or not)."""
-    return tuple(hierarchy / "clusterspec" / lab / host for hierarchy in hierarchies())
+    return tuple(hierarchy / "clusterspec" / lab / host for hierarchy in list_cgroup_hierarchies())
 
 
 def socket_cgroup(lab: str, host: str) -> Path | None:
     """Return the group of cgroup v2 in which a machine's supervisor runs; None without such a hierarchy."""
     if (CGROUPS / "cgroup.controllers").exists():
         return cgroups(lab, host)[0] / "init"
-    unified = (top for top in hierarchies() if (top / "cgroup.controllers").exists())
+    unified = (top for top in list_cgroup_hierarchies() if (top / "cgroup.controllers").exists())
     return next((top / "clusterspec" / lab / host for top in unified), None)
 
 
@@ -159,8 +159,8 @@ def read_process_markers(pid: int) -> tuple[str, str] | None:
         return None
     pairs = (entry.partition(b"=") for entry in environment.split(b"\0"))
     variables = {name: value for name, _, value in pairs}
-    lab = variables.get(MARK.encode())
-    return (lab.decode(), variables.get(HOST_MARK.encode(), b"").decode()) if lab else None
+    lab = variables.get(LAB_ENV_VAR.encode())
+    return (lab.decode(), variables.get(HOST_ENV_VAR.encode(), b"").decode()) if lab else None
 
 
 def _pids() -> list[int]:
@@ -176,7 +176,7 @@ def _is_init(pid: int) -> bool:
     return any(len(pids) > 1 and pids[-1] == "1" for pids in namespace_pids)
 
 
-def processes(lab: str) -> tuple[int, ...]:
+def list_lab_pids(lab: str) -> tuple[int, ...]:
     """Return the PIDs of processes that have the lab's name in their environment; those in containers do not."""
     return tuple(
         pid for pid in _pids() if (markers := read_process_markers(pid)) is not None and markers[0] == lab
@@ -235,7 +235,7 @@ def power_on(
                 "--fork",
                 "/bin/sh",
                 str(SCRIPTS / "power_on.sh"),
-                str(network.NETNS / network.namespace(lab, host)),
+                str(network.NETNS / network.netns_name(lab, host)),
                 str(SCRIPTS / "boot.sh"),
                 str(root),
                 *map(str, groups),
@@ -252,8 +252,8 @@ def power_on(
                 "BIN": str(programs),
                 "GIT_STORAGE": str(git or ""),
                 "DISKS": str(disks or ""),
-                MARK: lab,
-                HOST_MARK: host,
+                LAB_ENV_VAR: lab,
+                HOST_ENV_VAR: host,
             },
         )
     try:

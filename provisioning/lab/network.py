@@ -43,12 +43,12 @@ COMMIT
 """
 
 
-def namespace(lab: str, name: str) -> str:
+def netns_name(lab: str, name: str) -> str:
     """Return the name of the network namespace of a host or segment; it contains the lab's name."""
     return f"{lab}-{name}"
 
 
-def namespaces(lab: str) -> tuple[str, ...]:
+def list_netns(lab: str) -> tuple[str, ...]:
     """Return the existing network namespaces of `lab`."""
     if not NETNS.is_dir():
         return ()
@@ -67,7 +67,7 @@ def _run_ip_batch(lines: Iterable[str], within: str | None = None) -> None:
 
 def create_segment(lab: str, network: Network) -> None:
     """Create one segment: a namespace with a bridge."""
-    netns = namespace(lab, network.name)
+    netns = netns_name(lab, network.name)
     _run_ip_batch([f"netns add {netns}"])
     _run_ip_batch(
         [
@@ -81,7 +81,7 @@ def create_segment(lab: str, network: Network) -> None:
 
 def connect_host(lab: str, topology: Topology, host: Host) -> None:
     """Create a host's namespace, interfaces, addresses, routes and kernel settings."""
-    netns = namespace(lab, host.name)
+    netns = netns_name(lab, host.name)
     _run_ip_batch([f"netns add {netns}"])
     # Apply the sysctls first, because an interface copies the defaults when it is created.
     settings = [*_HOST_SETTINGS, *(_NODE_SETTINGS if host.forwards else ())]
@@ -98,7 +98,7 @@ def connect_host(lab: str, topology: Topology, host: Host) -> None:
                 f"link add name {host.name} mtu {network.mtu} type veth peer name {nic.device} netns {netns}",
                 f"link set dev {host.name} master {BRIDGE} up",
             ],
-            namespace(lab, nic.network),
+            netns_name(lab, nic.network),
         )
         _run_ip_batch(
             [
@@ -129,11 +129,11 @@ def disconnect_host(lab: str, host: Host) -> None:
         # The kernel keeps a namespace, and its links, while anything refers to it, such as a closing socket. Removing
         # the other end removes the link, so that the host can be connected again at once.
         subprocess.run(
-            ["ip", "-n", namespace(lab, nic.network), "link", "delete", "dev", host.name],
+            ["ip", "-n", netns_name(lab, nic.network), "link", "delete", "dev", host.name],
             capture_output=True,
             check=False,
         )
-    remove(namespace(lab, host.name))
+    remove(netns_name(lab, host.name))
 
 
 def remove(netns: str) -> None:

@@ -9,9 +9,9 @@ from pathlib import Path
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import host_check
 from clusterspec.provisioning.lab.artifacts import cache
-from clusterspec.provisioning.lab.host_check import ROOM, Obstacle
+from clusterspec.provisioning.lab.host_check import DISK_TO_RUN, Obstacle
 
-__all__ = ["PATH", "ROOM", "TOOLS", "check"]
+__all__ = ["DISK_TO_RUN", "PATH", "TOOLS", "check"]
 
 TOOLS = {
     "bash": "bash",
@@ -32,7 +32,7 @@ def check(state: Path, *, minimal: bool = False) -> None:
 
     """
     obstacles = [
-        *host_check.obstacles(host_check.System(), state, cache.default_root(), minimal=minimal),
+        *host_check.find_obstacles(host_check.HostSystem(), state, cache.default_root(), minimal=minimal),
         *_check_tools(),
     ]
     if obstacles:

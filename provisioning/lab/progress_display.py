@@ -12,8 +12,8 @@ from clusterspec.provisioning import secret
 from clusterspec.provisioning.lab.artifacts import build_display as artifacts
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.terminal import reference, units
-from clusterspec.provisioning.terminal.display import Display
-from clusterspec.provisioning.terminal.forecast import Outlook, Units
+from clusterspec.provisioning.terminal.display import ProgressDisplay
+from clusterspec.provisioning.terminal.forecast import TimeEstimator, UnitsStage
 from clusterspec.redaction.redactor import Redactor
 
 
@@ -23,13 +23,15 @@ def show_lab_progress(provider: LabProvider) -> Generator[Path]:
     unit_count, is_running, redactor = len(provider.units()), bool(provider.generation()), Redactor()
     # The stage counts finished bootstrap steps (units). The outlook estimates the remaining time.
     stage = (
-        Units("converging the running lab", 0.0, {}, unit_count) if is_running else units.stage(unit_count)
+        UnitsStage("converging the running lab", 0.0, {}, unit_count)
+        if is_running
+        else units.create_build_stage(unit_count)
     )
-    outlook = Outlook(slowness=reference.slowness())
+    outlook = TimeEstimator(slowness=reference.estimate_slowness())
     outlook.guessed = is_running
     log_file = artifacts.create_empty_log(f"{provider.name}.log")
-    display = Display(sys.stderr, outlook, details=log_file, redact=redactor.text)
-    provider.options = replace(provider.options, listener=units.Watch(display, stage))
+    display = ProgressDisplay(sys.stderr, outlook, details=log_file, redact=redactor.text)
+    provider.options = replace(provider.options, listener=units.BuildProgressListener(display, stage))
     with (
         secret.notify_of_secrets(redactor.know),
         display,

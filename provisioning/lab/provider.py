@@ -21,13 +21,17 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec import paths
-from clusterspec.inventory import Credential, Inventory, Strict, as_existing, with_roots, write
+from clusterspec.inventory import Credential, Inventory, Strict, as_existing_cluster, with_acme_roots, write
 from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes import deadlines, kubernetes
 from clusterspec.provisioning import vantages
-from clusterspec.provisioning.converge import Lacking, no_missing_artifacts, wait_for_unit_threads
-from clusterspec.provisioning.events import ListenerGroup, Pauses, PhaseLog
-from clusterspec.provisioning.graph import plan
+from clusterspec.provisioning.converge import (
+    FindMissingArtifacts,
+    no_missing_artifacts,
+    wait_for_unit_threads,
+)
+from clusterspec.provisioning.events import ArtifactWaitTimer, ListenerGroup, PhaseLog
+from clusterspec.provisioning.graph import plan_batches
 from clusterspec.provisioning.lab import (
     fixed_settings,
     host_settings,
@@ -42,9 +46,9 @@ from clusterspec.provisioning.lab import (
 )
 from clusterspec.provisioning.lab.artifacts import build as artifacts
 from clusterspec.provisioning.lab.artifacts import progress, tools
-from clusterspec.provisioning.lab.lab import HOME, WORKSPACE, Lab
+from clusterspec.provisioning.lab.lab import LABS_DIR, WORKSPACE, Lab
 from clusterspec.provisioning.lab.layers import rehearsal, workspace
-from clusterspec.provisioning.lab.layers.api import Operations
+from clusterspec.provisioning.lab.layers.api import LabOperations
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.variants.tailnet import control
 from clusterspec.provisioning.target import Target
@@ -54,7 +58,7 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
     from clusterspec.provisioning.graph import Unit
-    from clusterspec.provisioning.provider import Options
+    from clusterspec.provisioning.provider import ProviderOptions
 
 NAME_VARIABLE = "CLUSTERSPEC_LAB_NAME"
 _NAME = re.compile(r"[a-z][a-z0-9-]{1,20}")
@@ -102,7 +106,7 @@ class LabPower:
     def is_on(self, node: str) -> bool:
         """Return whether the machine runs or, for a host without processes such as the gateway, is connected."""
         if self.lab.topology.host(node) not in self.lab.machines:
-            return network.namespace(self.lab.name, node) in network.namespaces(self.lab.name)
+            return network.netns_name(self.lab.name, node) in network.list_netns(self.lab.name)
         return any(running_machine.host == node for running_machine in machine.list_running(self.lab.name))
 
     def hosts(self) -> tuple[str, ...]:
@@ -139,18 +143,18 @@ class LabProvider:
     A lock file in the lab's persistent folder prevents two runs from building or destroying the same lab at once.
     """
 
-    def __init__(self, inventory: Inventory, options: Options) -> None:
+    def __init__(self, inventory: Inventory, options: ProviderOptions) -> None:
         tools.use()
         self.options = options
         self._artifacts: artifacts.Artifacts | None = None
         self.name = lab_name()
-        self.state = HOME / self.name
-        self.persistent = HOME / "persistent" / self.name
-        names = {name: network.namespace(self.name, name) for name in inventory.vantages}
+        self.state = LABS_DIR / self.name
+        self.persistent = LABS_DIR / "persistent" / self.name
+        names = {name: network.netns_name(self.name, name) for name in inventory.vantages}
         roots = {name: self.state / "acme" / f"{name}-roots.pem" for name in ("production", "staging")}
         self.inventory = replace(
             Strict.of(inventory),
-            acme=with_roots(inventory.acme, roots),
+            acme=with_acme_roots(inventory.acme, roots),
             vantages={
                 name: replace(spec, namespace=names[name]) for name, spec in inventory.vantages.items()
             },
@@ -161,7 +165,7 @@ class LabProvider:
 
     def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
         """Return a cluster owner's credentials: the etcd client certificate, the sealing key pair and the Git keys."""
-        first_node_root = HOME / self.name / "hosts" / inventory.controlplanes[0].name / "root"
+        first_node_root = LABS_DIR / self.name / "hosts" / inventory.controlplanes[0].name / "root"
         etcd = first_node_root / "etc/kubernetes/pki/etcd"
         files = {
             "etcd_ca": etcd / "ca.crt",
@@ -171,7 +175,7 @@ class LabProvider:
             "git-known-hosts": self.state / "git_known_hosts",
             "git-push": self.persistent / "operator",
             "sealing_certificate": self.persistent / "sealing.crt",
-            **(control.files(self.state) if inventory.tailnet else {}),
+            **(control.credential_paths(self.state) if inventory.tailnet else {}),
         }
         if variants.find_subset(inventory.cluster.variants):
             files = {name: file for name, file in files.items() if not name.startswith("git-")}
@@ -197,7 +201,7 @@ class LabProvider:
     @property
     def has_layers(self) -> bool:
         """Whether OpenTofu and `bootstrap.sh` build this lab. Otherwise its units run directly."""
-        return not (variants.standalone(self.variants) or variants.find_subset(self.variants))
+        return not (variants.find_standalone(self.variants) or variants.find_subset(self.variants))
 
     def units(self) -> tuple[Unit[Lab], ...]:
         """Return the lab's bootstrap units."""
@@ -238,7 +242,7 @@ class LabProvider:
         self.check()
         with self._lock_lab():
             if not self.generation():
-                sweep.sweep(self.name)
+                sweep.remove_lab(self.name)
             if not self.has_layers:
                 self._operations().converge_all()
             elif self.variants or self.generation():
@@ -264,10 +268,10 @@ class LabProvider:
                 workspace.bootstrap(self._operations(pending_artifacts, background_build.poll_pending))
         except Exception as error:
             if background_build and error is background_build.failure:
-                sweep.sweep(self.name)
+                sweep.remove_lab(self.name)
             raise
 
-    def begin_rebuild(self, say: rehearsal.Say = rehearsal.discard_message) -> None:
+    def begin_rebuild(self, say: rehearsal.MessageCallback = rehearsal.discard_message) -> None:
         """Destroy the running lab with saved Terraform plans, like a real cluster. `say` receives progress messages."""
         self.attach()
         with self.open_rehearsal() as rebuild:
@@ -283,14 +287,14 @@ class LabProvider:
     def open_rehearsal(self) -> Generator[rehearsal.Rehearsal]:
         """Lock the lab and yield a `Rehearsal` that runs the rebuild command against it."""
         self._check_layers()
-        with self._lock_lab(), workspace.shell(self._operations()) as shell:
+        with self._lock_lab(), workspace.open_shell(self._operations()) as shell:
             yield rehearsal.Rehearsal(shell, self.options.listener)
 
     def in_layers(self, argv: Sequence[str]) -> int:
         """Run a command in the folder of `bootstrap.sh`, even if the lab is incomplete; return the exit status."""
         self._check_layers()
         is_bootstrap = any(Path(word).name == "bootstrap.sh" for word in argv)
-        if not is_bootstrap and self.name not in sweep.labs():
+        if not is_bootstrap and self.name not in sweep.list_labs():
             raise self.not_running_error()
         self.check()
         with self._lock_lab():
@@ -304,8 +308,10 @@ class LabProvider:
             )
 
     def _operations(
-        self, pending_artifacts: artifacts.Artifacts | None = None, lacking: Lacking = no_missing_artifacts
-    ) -> Operations:
+        self,
+        pending_artifacts: artifacts.Artifacts | None = None,
+        lacking: FindMissingArtifacts = no_missing_artifacts,
+    ) -> LabOperations:
         """Prepare this machine, validate the units' dependency graph, and return the operations that build the lab.
 
         Args:
@@ -314,17 +320,17 @@ class LabProvider:
 
         """
         self._check_variants()
-        units = {unit.name: unit for batch in plan(self.units()) for unit in batch}
+        units = {unit.name: unit for batch in plan_batches(self.units()) for unit in batch}
         host_settings.prepare()
         deadlines.set_compensation(enabled=True)
         self._artifacts = pending_artifacts or self._artifacts
-        lab, pauses, started_at = self._lab(verified=not pending_artifacts), Pauses(), time.time()
+        lab, pauses, started_at = self._lab(verified=not pending_artifacts), ArtifactWaitTimer(), time.time()
         listener = ListenerGroup((PhaseLog(self.state / "phases.jsonl"), pauses, self.options.listener))
 
         def complete() -> None:
             self._mark_complete(lab, time.time() - started_at - pauses.after(started_at))
 
-        return Operations(lab, units, self.options.build, listener, complete, lacking=lacking)
+        return LabOperations(lab, units, self.options.build, listener, complete, lacking=lacking)
 
     def _mark_complete(self, lab: Lab, seconds: float) -> None:
         """Write the files by which the lab counts as running and can be attached to."""
@@ -333,12 +339,12 @@ class LabProvider:
         atomic.write(self._artifact_record, json.dumps(asdict(lab.artifacts), default=str).encode())
         atomic.write(self.state / "identity", identity.encode())
         atomic.write(self.state / "variants", " ".join(self.variants).encode())
-        if not variants.standalone(self.variants):
-            attached = as_existing(
+        if not variants.find_standalone(self.variants):
+            attached = as_existing_cluster(
                 self.inventory,
                 kubeconfig=lab.kubeconfig,
                 identity=identity,
-                namespaces={name: network.namespace(self.name, name) for name in self.inventory.vantages},
+                namespaces={name: network.netns_name(self.name, name) for name in self.inventory.vantages},
             )
             self.attached_inventory.write_text(write(attached))
         self._record_build(lab, seconds)
@@ -366,7 +372,7 @@ class LabProvider:
         if not self.generation():
             raise self.not_running_error()
         self._check_variants()
-        if not network.namespaces(self.name):  # after a reboot, only the lab's files remain
+        if not network.list_netns(self.name):  # after a reboot, only the lab's files remain
             raise self.not_running_error()
         deadlines.set_compensation(enabled=True)
         lab = self._lab()
@@ -389,13 +395,13 @@ class LabProvider:
 
     def destroy(self) -> None:
         """Remove the lab, complete or not, except layer 00; does nothing if there is no lab."""
-        if self.name in sweep.labs():
+        if self.name in sweep.list_labs():
             with self._lock_lab():
-                sweep.sweep(self.name)
+                sweep.remove_lab(self.name)
 
     def is_begun(self) -> bool:
         """Return whether a build has at least created the networks. Before that, the artifacts may not exist."""
-        return bool(self._artifacts or self._artifact_record.exists() or network.namespaces(self.name))
+        return bool(self._artifacts or self._artifact_record.exists() or network.list_netns(self.name))
 
     def lab(self) -> Lab:
         """Return the context of the lab's units, for the command line and for faults. UserError if there is no lab."""

@@ -14,7 +14,7 @@ from pathlib import Path
 from clusterspec.inventory.problem import Refusal
 from clusterspec.provisioning.lab import sweep
 from clusterspec.provisioning.lab.artifacts import cache
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 
 # A store is a subfolder of the cache whose entries are named NAME-HASH.
 _STORE_NAMES = re.compile(r"artifacts|corpus|variants")
@@ -28,17 +28,17 @@ _REMOVAL_PREFIX = ".removing-"
 _LOST_AND_FOUND = "lost+found"
 
 
-def folders() -> list[Path]:
+def list_data_folders() -> list[Path]:
     """Return the labs' state folder and the cache folder, if they exist."""
-    return [folder for folder in (HOME, cache.default_root()) if folder.exists()]
+    return [folder for folder in (LABS_DIR, cache.default_root()) if folder.exists()]
 
 
 def paths_to_remove() -> list[Path]:
     """Return the paths that `purge` removes: whole folders, or only the cache's entries in a shared folder."""
     root = cache.default_root()
     if paths_to_keep():
-        return [*([HOME] if HOME.exists() else []), *_find_cache_entries(root)]
-    return folders()
+        return [*([LABS_DIR] if LABS_DIR.exists() else []), *_find_cache_entries(root)]
+    return list_data_folders()
 
 
 def paths_to_keep() -> list[Path]:
@@ -99,7 +99,7 @@ def purge() -> None:
         cache.refuse_mounts(folder)
     cache_entries = _find_cache_entries(root)
     locks = [
-        *HOME.glob("persistent/*/lock"),
+        *LABS_DIR.glob("persistent/*/lock"),
         *(lock for entry in cache_entries for lock in entry.glob(f"{_LOCKS_FOLDER}/*")),
     ]
     for file in locks:
@@ -110,15 +110,15 @@ def purge() -> None:
                 raise Refusal(
                     f"another process is building, and holds the lock {file}", "wait for that process to exit"
                 ) from None
-    for lab in sweep.labs():
-        sweep.sweep(lab)
+    for lab in sweep.list_labs():
+        sweep.remove_lab(lab)
     # Remove the stores last. They identify the cache, so an interrupted purge can be repeated.
-    for entry in (*_entries(HOME), *sorted(cache_entries, key=_is_store)):
+    for entry in (*_entries(LABS_DIR), *sorted(cache_entries, key=_is_store)):
         if entry.is_symlink() or entry.is_file():
             entry.unlink()
         else:
             cache.remove(entry)
-    for folder in folders():
+    for folder in list_data_folders():
         # A mount point or a symlink at this path belongs to the host and stays.
         with contextlib.suppress(OSError):
             folder.rmdir()

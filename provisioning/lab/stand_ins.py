@@ -153,7 +153,7 @@ _DEFAULT_SUBSTITUTES = (
 
 def for_variants(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
     """Return the substitutes of a lab with these variants, each with the product it replaces and the reason."""
-    defaults = () if variants.standalone(variant_names) else _DEFAULT_SUBSTITUTES
+    defaults = () if variants.find_standalone(variant_names) else _DEFAULT_SUBSTITUTES
     substitutes = {stand_in.name: (stand_in.stands_for, stand_in.why) for stand_in in defaults}
     if subset := variants.find_subset(variant_names):
         substitutes = {name: substitutes[name] for name in subset.stand_ins}
@@ -165,7 +165,7 @@ def for_variants(variant_names: Sequence[str]) -> dict[str, tuple[str, str]]:
     return substitutes
 
 
-def complete_run(run: Run, attached_variants: Sequence[str] | None) -> Run:
+def classify_substitutes(run: Run, attached_variants: Sequence[str] | None) -> Run:
     """Return a copy of a test run's record in which each substitute has its kind filled in.
 
     A run that attached to the lab as an existing cluster does not know the lab's substitutes. For such a run, pass
@@ -210,12 +210,14 @@ def _is_on_lab(run: Run) -> bool:
 
 
 def _read_cluster_name(variant: variants.Variant) -> str | None:
-    inventory = userfiles.toml(variant.folder / "inventory.toml") if variant.standalone else variant.inventory
+    inventory = (
+        userfiles.read_toml(variant.folder / "inventory.toml") if variant.standalone else variant.inventory
+    )
     return inventory.get("cluster", {}).get("name")
 
 
 def _load_variants() -> list[variants.Variant]:
-    return [variant for name in variants.names() for variant in variants.load([name])]
+    return [variant for name in variants.list_names() for variant in variants.load([name])]
 
 
 @cache

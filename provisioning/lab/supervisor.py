@@ -31,7 +31,7 @@ class Program:
 
 
 @dataclass(frozen=True, slots=True)
-class State:
+class ProgramState:
     """The state of a supervised program. Exits are counted since boot, up to the last 100.
 
     Attributes:
@@ -57,12 +57,12 @@ class State:
     last_exit: str
 
 
-def log_of(root: Path, name: str) -> Path:
+def log_path(root: Path, name: str) -> Path:
     """Return the path of a program's newest log file."""
     return root / "var/log/services" / name / "current"
 
 
-def declare(root: Path, program: Program) -> bool:
+def declare_program(root: Path, program: Program) -> bool:
     """Write a program's definition; it starts at once on a running machine. Return False if nothing changed.
 
     Raises:
@@ -106,7 +106,7 @@ def send_command(root: Path, name: str, *flags: str) -> None:
     _run_command("s6-svc", *flags, str(root / "run/service" / name))
 
 
-def states(root: Path, *, died: bool = False) -> tuple[State, ...]:
+def list_program_states(root: Path, *, died: bool = False) -> tuple[ProgramState, ...]:
     """Return the state of every declared program; empty if the machine is off.
 
     If `died` is True, include only programs that have exited at least once.
@@ -126,10 +126,10 @@ def _has_died(folder: Path) -> bool:
         return False
 
 
-def _read_state(folder: Path) -> State:
+def _read_state(folder: Path) -> ProgramState:
     words = _run_command("s6-svstat", "-o", _STATUS_FIELDS, str(folder), check=False).split()
     if len(words) < len(_STATUS_FIELDS.split(",")):  # the supervisor has not read the folder yet
-        return State(
+        return ProgramState(
             folder.name, up=False, wanted=True, seconds=0, pid=None, deaths=0, crashes=0, last_exit=""
         )
     up, wanted, seconds, pid, code, signal = words[:6]
@@ -139,7 +139,7 @@ def _read_state(folder: Path) -> State:
     last_exit = exit_reasons[-1] if exit_reasons else ""
     if not last_exit and up == "false":
         last_exit = f"signal {signal}" if code == "-1" else f"exit {code}"
-    return State(
+    return ProgramState(
         folder.name,
         up=up == "true",
         wanted=wanted == "true",

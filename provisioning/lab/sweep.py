@@ -12,10 +12,10 @@ import subprocess
 from pathlib import Path
 
 from clusterspec.provisioning.lab import machine, network
-from clusterspec.provisioning.lab.lab import HOME, WORKSPACE
+from clusterspec.provisioning.lab.lab import LABS_DIR, WORKSPACE
 
 
-def sweep(lab: str) -> None:
+def remove_lab(lab: str) -> None:
     """Remove the lab's processes, networks and files, except the keys that survive a rebuild.
 
     Raises:
@@ -24,22 +24,22 @@ def sweep(lab: str) -> None:
 
     """
     # From now on the lab does not count as running, even if the sweep is interrupted.
-    (HOME / lab / "generation").unlink(missing_ok=True)
+    (LABS_DIR / lab / "generation").unlink(missing_ok=True)
     # PID 1 of each machine first: the kernel then kills the rest of the machine.
     machine.kill([running_machine.pid for running_machine in machine.list_running(lab)])
     # Then kill the lab's processes outside the machines; a machine's launcher exits by itself. Skip this process and
     # its ancestors, in case the user exported the marker variable. Repeat, because the script of a killed build may
     # start another process meanwhile.
-    while remaining := [pid for pid in machine.processes(lab) if pid not in _ancestors()]:
+    while remaining := [pid for pid in machine.list_lab_pids(lab) if pid not in _ancestors()]:
         machine.kill(remaining)
-    for netns in network.namespaces(lab):
+    for netns in network.list_netns(lab):
         network.remove(netns)
     machine.remove_cgroups(lab)
     # Each node has 12,000 files, and parallel `rm` processes are four times faster. rmtree reports any leftovers.
-    commands = [["rm", "-rf", "--one-file-system", disk] for disk in (HOME / lab).glob("hosts/*")]
+    commands = [["rm", "-rf", "--one-file-system", disk] for disk in (LABS_DIR / lab).glob("hosts/*")]
     for removal in [subprocess.Popen(command, stderr=subprocess.DEVNULL) for command in commands]:
         removal.wait()
-    for folder in (HOME / "persistent" / lab / WORKSPACE, HOME / lab):
+    for folder in (LABS_DIR / "persistent" / lab / WORKSPACE, LABS_DIR / lab):
         shutil.rmtree(folder, ignore_errors=False, onerror=_ignore_missing)
 
 
@@ -58,14 +58,14 @@ def _ancestors() -> set[int]:
     return pids
 
 
-def labs() -> tuple[str, ...]:
+def list_labs() -> tuple[str, ...]:
     """Return the names of the labs that exist on this machine, complete or not."""
     names: set[str] = set()
-    if HOME.is_dir():
-        names = {entry.name for entry in HOME.iterdir() if entry.is_dir()}
+    if LABS_DIR.is_dir():
+        names = {entry.name for entry in LABS_DIR.iterdir() if entry.is_dir()}
     names -= {"persistent"}
-    names |= {folder.parent.name for folder in HOME.glob(f"persistent/*/{WORKSPACE}")}
-    for top in machine.hierarchies():
+    names |= {folder.parent.name for folder in LABS_DIR.glob(f"persistent/*/{WORKSPACE}")}
+    for top in machine.list_cgroup_hierarchies():
         group = top / "clusterspec"
         if group.is_dir():
             names |= {entry.name for entry in group.iterdir() if entry.is_dir()}

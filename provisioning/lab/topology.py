@@ -144,10 +144,10 @@ class Topology:
         return tuple(host for host in self.hosts if host.role in roles)
 
 
-GATEWAY_TAILNET = "100.64.0.1"
-GATEWAY_PUBLIC = "203.0.113.1"
-TAILNET = "100.64.0.0/24"
-PUBLIC = "203.0.113.0/24"
+GATEWAY_TAILNET_IP = "100.64.0.1"
+GATEWAY_PUBLIC_IP = "203.0.113.1"
+TAILNET_CIDR = "100.64.0.0/24"
+PUBLIC_CIDR = "203.0.113.0/24"
 """The documentation range of RFC 5737, which stands for the public internet."""
 ETHERNET_MSS = LAN_MTU - 40
 """The TCP payload of a packet with the standard MTU (minus 20 bytes each for IPv4 and TCP)."""
@@ -176,8 +176,8 @@ def from_inventory(inventory: Inventory) -> Topology:
     topology = Topology(
         networks=(
             Network("lan", str(lan)),
-            Network("tailnet", TAILNET, TAILNET_MTU),
-            Network("public", PUBLIC),
+            Network("tailnet", TAILNET_CIDR, TAILNET_MTU),
+            Network("public", PUBLIC_CIDR),
         ),
         hosts=(
             *nodes,
@@ -186,8 +186,8 @@ def from_inventory(inventory: Inventory) -> Topology:
                 "gateway",
                 (
                     Nic("eth0", "lan", str(gateway)),
-                    Nic("tailnet0", "tailnet", GATEWAY_TAILNET),
-                    Nic("wan0", "public", GATEWAY_PUBLIC),
+                    Nic("tailnet0", "tailnet", GATEWAY_TAILNET_IP),
+                    Nic("wan0", "public", GATEWAY_PUBLIC_IP),
                 ),
                 forwards=True,
                 hides_behind="wan0",
@@ -197,7 +197,7 @@ def from_inventory(inventory: Inventory) -> Topology:
                 "vps",
                 (Nic("eth0", "public", str(vps_public)), Nic("tailnet0", "tailnet", str(vps_tailnet))),
                 # The tailnet's subnet router advertises this route and the VPS accepts it.
-                (Route(str(inventory.routes.advertised), GATEWAY_TAILNET, advertised_mss),),
+                (Route(str(inventory.routes.advertised), GATEWAY_TAILNET_IP, advertised_mss),),
             ),
             Host("internet", "internet", (Nic("eth0", "public", str(inventory.lab.internet)),)),
             Host("parent", "parent", (Nic("eth0", "public", str(inventory.lab.parent)),)),
@@ -218,7 +218,7 @@ def _without_tailnet_link(topology: Topology) -> Topology:
         replace(
             host,
             nics=tuple(nic for nic in host.nics if nic.network != "tailnet"),
-            routes=tuple(route for route in host.routes if route.via != GATEWAY_TAILNET),
+            routes=tuple(route for route in host.routes if route.via != GATEWAY_TAILNET_IP),
         )
         for host in topology.hosts
     )

@@ -1,8 +1,8 @@
 """Saves a rebuild plan (the agreement) and ties the user's confirmation to its exact content.
 
 A layer is a Terraform root module. The rebuild destroys the ephemeral layers and must not change the persistent
-ones. The `Site` holds the layers, the Git checkout and the other rebuild settings. The agreement is stored next to
-the journal, the on-disk log of one rebuild.
+ones. The `RebuildContext` holds the layers, the Git checkout and the other rebuild settings. The agreement is stored
+next to the journal, the on-disk log of one rebuild.
 """
 
 from __future__ import annotations
@@ -15,18 +15,18 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import Refusal, UserError, refusing_unreadable
+from clusterspec.inventory.problem import Refusal, UserError, reject_unreadable_files
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
 from clusterspec.provisioning.rebuild import commands, gate, recoverability, sentinels, shell
 from clusterspec.provisioning.rebuild.gate import Deletion
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import seal_plan
 from clusterspec.state.formats import Format
 
 FORMAT = Format("agreement", indented=True, private=True)
-Obstacles = Callable[[Path], Sequence[str]]
+ObstacleFinder = Callable[[Path], Sequence[str]]
 """Finds problems in a checkout's files that would make its rebuild fail."""
 _FILE = "agreement.json"
 HEADINGS = {
@@ -45,7 +45,7 @@ _LOSS_BY_DATASTORE = {"etcd": "etcd: every object that is not in Git", "vault": 
 
 
 @dataclass(frozen=True, slots=True)
-class Agreement:
+class RebuildPlan:
     """A rebuild plan that the user reviews and confirms.
 
     Attributes:
@@ -85,7 +85,7 @@ def plan_file(journal: Journal, layer: Layer) -> Path:
     return journal.folder / f"{layer.name}.tfplan"
 
 
-def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Agreement:
+def propose_plan(site: RebuildContext, identity: str, obstacles: ObstacleFinder | None = None) -> RebuildPlan:
     """Create and validate a destroy plan for every ephemeral layer, and save the plans with the known risks.
 
     Raises:
@@ -112,15 +112,15 @@ def propose(site: Site, identity: str, obstacles: Obstacles | None = None) -> Ag
         "kept": persistent_layers,
         "layers": layers,
         "untested": sentinels.list_untested_kinds(site.rebuild),
-        "procedure": shell.remarks(site.rebuild, site.tool.environment),
+        "procedure": shell.describe_procedure(site.rebuild, site.tool.environment),
         "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
         **recoverability.assess(site.inventory),
     }
     return save_agreement(journal, content)
 
 
-def renew(site: Site, journal: Journal) -> Agreement:
-    """Replace a rebuild's agreement with a plan for the remaining resources. Raises as `propose`."""
+def renew_plan(site: RebuildContext, journal: Journal) -> RebuildPlan:
+    """Replace a rebuild's agreement with a plan for the remaining resources. Raises as `propose_plan`."""
     layers, _ = _plan_layers(site, journal)
     # The user has already confirmed the sections about the old cluster.
     before = {key: value for key, value in load_agreement(journal).content.items() if key not in HEADINGS}
@@ -129,7 +129,7 @@ def renew(site: Site, journal: Journal) -> Agreement:
     return save_agreement(journal, {**before, "layers": layers})
 
 
-def require_unchanged(site: Site, agreed: Agreement) -> None:
+def require_unchanged(site: RebuildContext, agreed: RebuildPlan) -> None:
     """Raise Refusal if more would be lost than was agreed to, or something else would be built."""
     changed = [
         f"the state of {layer.name} has changed"
@@ -153,7 +153,7 @@ def require_unchanged(site: Site, agreed: Agreement) -> None:
         raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
 
 
-def _plan_layers(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
+def _plan_layers(site: RebuildContext, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
     """Return each layer's agreement entry and its plan. Planning without a refresh has no side effects."""
     layers: dict[str, Any] = {}
     plans: list[Mapping[str, Any]] = []
@@ -180,26 +180,26 @@ def _plan_layers(site: Site, journal: Journal) -> tuple[dict[str, Any], list[Map
     return layers, plans
 
 
-def save_agreement(journal: Journal, content: Mapping[str, Any]) -> Agreement:
+def save_agreement(journal: Journal, content: Mapping[str, Any]) -> RebuildPlan:
     """Store an agreement, in place of any that the journal has."""
     data = FORMAT.write(journal.folder / _FILE, content)
     journal.write("planned")
-    return Agreement(hashlib.sha256(data).hexdigest(), content)
+    return RebuildPlan(hashlib.sha256(data).hexdigest(), content)
 
 
-def load_agreement(journal: Journal) -> Agreement:
+def load_agreement(journal: Journal) -> RebuildPlan:
     """Return the agreement of a rebuild that has begun."""
     data = (journal.folder / _FILE).read_bytes()
-    return Agreement(hashlib.sha256(data).hexdigest(), _parse_content(journal.folder / _FILE, data))
+    return RebuildPlan(hashlib.sha256(data).hexdigest(), _parse_content(journal.folder / _FILE, data))
 
 
 def _parse_content(file: Path, data: bytes) -> Mapping[str, Any]:
     """Parse bytes that were already read, so that the content matches the digest."""
-    with refusing_unreadable():
+    with reject_unreadable_files():
         return FORMAT.current(json.loads(data), file)
 
 
-def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
+def find(site: RebuildContext, digest: str) -> tuple[Journal, RebuildPlan]:
     """Return the agreement with this digest. Raises UserError if there is none, or if it is not about this cluster."""
     for journal in reversed(Journal.all(site.name)):
         file = journal.folder / _FILE
@@ -213,12 +213,12 @@ def find(site: Site, digest: str) -> tuple[Journal, Agreement]:
                 break
             if set(content["layers"]) != {layer.name for layer in site.ephemeral_layers}:
                 break
-            if site.by_commands and content["commands"] != commands.fingerprint(site, content["salt"]):
+            if site.by_commands and content["commands"] != commands.hash_settings(site, content["salt"]):
                 raise Refusal(
                     "[rebuild] or its commands have changed since the plan was made",
                     f"leave out {PLAN_OPTION}, and read the new plan",
                 )
-            return journal, Agreement(digest, content)
+            return journal, RebuildPlan(digest, content)
     raise Refusal(
         f"{PLAN_OPTION} names no plan of {site.name}", f"leave out {PLAN_OPTION}, and read the new plan"
     )
@@ -235,7 +235,7 @@ def resolve_current_identity(inventory: Inventory) -> str | None:
     return identity
 
 
-def request_confirmation(site: Site, agreement: Agreement) -> UserError:
+def request_confirmation(site: RebuildContext, agreement: RebuildPlan) -> UserError:
     """Build the Refusal that ends a planning run. It shows the plan and how to confirm it."""
     return Refusal(
         f"nothing was destroyed yet. This is the plan for {site.name}:\n{agreement}",

@@ -1,7 +1,7 @@
 """Checks that a rebuilt cluster is new and has all the GitOps resources of the old cluster.
 
 These checks apply when `clusterspec rebuild` uses the user's own destroy command. They compare the cluster with the
-`Agreement`, the plan that the user confirmed. Its "delivered" entry lists the Flux and Argo CD resources that were
+`RebuildPlan`, the plan that the user confirmed. Its "delivered" entry lists the Flux and Argo CD resources that were
 ready before the destroy.
 """
 
@@ -10,21 +10,21 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from clusterspec.inventory.problem import Refusal, UserError
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.objects import ref_of
 from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning.rebuild import live
-from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.provisioning.rebuild.agreement import RebuildPlan
 from clusterspec.provisioning.rebuild.cluster_guard import predates_destroy
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.site import RebuildContext
 
 _GITOPS_KINDS = {
-    (f"kustomize.{flux.GROUP}", "Kustomization"),
-    (f"helm.{flux.GROUP}", "HelmRelease"),
+    (f"kustomize.{flux.FLUX_GROUP}", "Kustomization"),
+    (f"helm.{flux.FLUX_GROUP}", "HelmRelease"),
     (argocd.GROUP, "Application"),
 }
 _POLL_SECONDS = 2.0
@@ -40,12 +40,12 @@ def _is_ready(item: JsonObject) -> bool:
         return False
     if argocd.is_application(item):
         application = argocd.Application(item)
-        healthy = table(item, "status", "health").get("status") == "Healthy"
+        healthy = mapping_or_empty(item, "status", "health").get("status") == "Healthy"
         return healthy and application.stage(lags=False)[0] == "applied"
     return flux.Resource(item).is_ready and not flux.Resource(item).is_suspended
 
 
-def wait_for_new_cluster(site: Site, journal: Journal, agreed: Agreement) -> str:
+def wait_for_new_cluster(site: RebuildContext, journal: Journal, agreed: RebuildPlan) -> str:
     """Wait until the nodes are Ready, and return the identity of their cluster.
 
     Raises UserError if the nodes do not become Ready, or if they belong to another cluster that predates the
@@ -57,23 +57,26 @@ def wait_for_new_cluster(site: Site, journal: Journal, agreed: Agreement) -> str
     return identity
 
 
-def refuse_an_older_cluster(site: Site, journal: Journal) -> None:
+def refuse_an_older_cluster(site: RebuildContext, journal: Journal) -> None:
     """Raise Refusal if the reachable cluster existed before the destroy. Raises CannotObserve."""
-    if predates_destroy(live.api(site.inventory), journal):
+    if predates_destroy(live.connect_api(site.inventory), journal):
         raise Refusal(
-            f"the kubeconfig points to the cluster {live.identity(site.inventory)}, which is older than this rebuild",
+            (
+                f"the kubeconfig points to the cluster {live.query_cluster_identity(site.inventory)}, which "
+                "is older than this rebuild"
+            ),
             "update the kubeconfig to point to the rebuilt cluster",
         )
 
 
-def wait_for_gitops(site: Site, agreed: Agreement, progress: Progress) -> None:
+def wait_for_gitops(site: RebuildContext, agreed: RebuildPlan, progress: Progress) -> None:
     """Wait for the old cluster's GitOps resources, because an empty cluster would look healthy. Raises UserError."""
     wanted, seconds = set(agreed.content["delivered"]), site.rebuild.deadline
     if not wanted:
         return
     try:
         eventually(
-            lambda: sorted(wanted.difference(_fetch_ready_resources(live.api(site.inventory)))),
+            lambda: sorted(wanted.difference(_fetch_ready_resources(live.connect_api(site.inventory)))),
             lambda missing: not missing,
             expected="all GitOps resources of the old cluster are ready",
             timeouts=Timeouts(within=seconds, every=_POLL_SECONDS),

@@ -17,7 +17,7 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 
 from clusterspec.inventory.problem import Refusal
 from clusterspec.inventory.rebuild import Rebuild
-from clusterspec.jsonobjects import part, table
+from clusterspec.jsonobjects import get_mapping, mapping_or_empty
 
 _BACKEND_RECORD_FILE = ".terraform/terraform.tfstate"
 _SKIPPED_FOLDERS = frozenset({".git", ".terraform", ".direnv", ".venv", "node_modules"})
@@ -100,7 +100,7 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
     blocks = [block for text in texts for block in _BACKEND_BLOCK.finditer(text)]
     declared_types = {block["type"] or block["json"] or "cloud" for block in blocks}
     record = (
-        part(json.loads((folder / _BACKEND_RECORD_FILE).read_bytes()), "backend")
+        get_mapping(json.loads((folder / _BACKEND_RECORD_FILE).read_bytes()), "backend")
         if (folder / _BACKEND_RECORD_FILE).exists()
         else {}
     )
@@ -115,9 +115,11 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
         )
     if not (record or declared_types or any(folder.glob("terraform.tfstate*"))):
         return None
-    settings = table(record, "config")
+    settings = mapping_or_empty(record, "config")
     recorded = (
-        section.get(key) for section in (settings, table(settings, "endpoints")) for key in _ADDRESS_KEYS
+        section.get(key)
+        for section in (settings, mapping_or_empty(settings, "endpoints"))
+        for key in _ADDRESS_KEYS
     )
     # A command may run `init -reconfigure` first, so what the files and the variables say counts too.
     addresses = (
@@ -129,7 +131,7 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
         host
         for address in addresses
         if address
-        for host in (_parse_postgres_hosts if backend_type == "pg" else hosts_in)(address)
+        for host in (_parse_postgres_hosts if backend_type == "pg" else parse_hosts)(address)
     ]
     if backend_type == "pg" and not hosts:
         hosts = _parse_host_list(environment.get("PGHOSTADDR") or environment.get("PGHOST") or "localhost")
@@ -138,7 +140,7 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
     return Backend(name, backend_type, workspace, tuple(dict.fromkeys(hosts)), settings)
 
 
-def hosts_in(address: str) -> list[str]:
+def parse_hosts(address: str) -> list[str]:
     """The hosts of a URL, of `host:port` or of Git's `user@host:path`; "" for one that cannot be read."""
     try:
         url = urlsplit(address if "://" in address else f"//{address}")
@@ -157,7 +159,7 @@ def _parse_postgres_hosts(address: str) -> list[str]:
     """
     if "://" in address:
         settings = parse_qsl(address.partition("?")[2])
-        hosts = [] if re.search(r"://(?:[^/@]*@)?(?:[/?]|$)", address) else hosts_in(address)
+        hosts = [] if re.search(r"://(?:[^/@]*@)?(?:[/?]|$)", address) else parse_hosts(address)
     else:
         settings, hosts = _LIBPQ_SETTING.findall(address), []
     host_values = (value.strip("'") for key, value in settings if key in {"host", "hostaddr"})

@@ -1,6 +1,6 @@
 """Starts or resumes a two-command rebuild, which runs the user's destroy command and bootstrap command.
 
-The bootstrap command is called the procedure. Before anything runs, the user confirms an `Agreement`: a saved plan
+The bootstrap command is called the procedure. Before anything runs, the user confirms an `RebuildPlan`: a saved plan
 whose content (the terms) names the cluster, the commands and the data that will be lost. The `Journal` records the
 progress on disk, so that an interrupted rebuild can resume.
 """
@@ -22,15 +22,18 @@ from clusterspec.provisioning.rebuild import (
     teardown,
     terms,
 )
-from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
-from clusterspec.provisioning.rebuild.journal import UNDONE, Journal
-from clusterspec.provisioning.rebuild.run import Run
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.agreement import ObstacleFinder, RebuildPlan
+from clusterspec.provisioning.rebuild.journal import UNDONE_ENTRY, Journal
+from clusterspec.provisioning.rebuild.run import RebuildRun
+from clusterspec.provisioning.rebuild.site import RebuildContext
 
 
-def begin(
-    rebuild_site: Site, consent: Consent, agrees: Callable[[Agreement], bool], obstacles: Obstacles | None
-) -> Run:
+def begin_rebuild(
+    rebuild_site: RebuildContext,
+    consent: Consent,
+    agrees: Callable[[RebuildPlan], bool],
+    obstacles: ObstacleFinder | None,
+) -> RebuildRun:
     """Return a confirmed rebuild that is ready to start or resume. Raises UserError if it is not allowed.
 
     Args:
@@ -65,17 +68,17 @@ def begin(
         )
     terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
     record.write(
-        "consent", plan=digest, server=live.server(rebuild_site.inventory, agreed.content["identity"])
+        "consent", plan=digest, server=live.get_server_url(rebuild_site.inventory, agreed.content["identity"])
     )
-    return Run(rebuild_site, record, agreed)
+    return RebuildRun(rebuild_site, record, agreed)
 
 
-def _check_preconditions(rebuild_site: Site, salt: str = "") -> terms.Terms:
+def _check_preconditions(rebuild_site: RebuildContext, salt: str = "") -> terms.RebuildTerms:
     """Run the preflight checks and return the current terms. The caller has already checked the confirmed name."""
     return terms.collect_terms(rebuild_site, site.run_preflight(rebuild_site, rebuild_site.name), salt)
 
 
-def _was_only_agreed(rebuild_site: Site, consent: Consent) -> bool:
+def _was_only_agreed(rebuild_site: RebuildContext, consent: Consent) -> bool:
     """Whether the rebuild was interrupted after confirmation but before the destroy."""
     return consent.plan is not None and any(
         not record.applied and (record.last("consent") or {}).get("plan") == consent.plan
@@ -83,9 +86,11 @@ def _was_only_agreed(rebuild_site: Site, consent: Consent) -> bool:
     )
 
 
-def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agreement], bool]) -> Run:
+def _resume_rebuild(
+    rebuild_site: RebuildContext, consent: Consent, agrees: Callable[[RebuildPlan], bool]
+) -> RebuildRun:
     interrupted = journal.find_unfinished(rebuild_site.name)
-    if interrupted is None or not interrupted.last(teardown.BEGUN):
+    if interrupted is None or not interrupted.last(teardown.DESTROY_STARTED_ENTRY):
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
 
     def build_refusal(message: str, advice: str = "") -> UserError:
@@ -118,7 +123,7 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Callable[[Agre
     _correct_journal(record, reachable_cluster, again=destroys_again)
     if (consent_entry := record.last("consent") or {}).get("plan") != digest:
         record.write("consent", plan=digest, server=consent_entry.get("server", ""))
-    return Run(rebuild_site, record, agreed, asked=consent.procedure)
+    return RebuildRun(rebuild_site, record, agreed, asked=consent.procedure)
 
 
 def _correct_journal(record: Journal, reachable_cluster: str, *, again: bool) -> None:
@@ -130,11 +135,11 @@ def _correct_journal(record: Journal, reachable_cluster: str, *, again: bool) ->
         if reachable_cluster == "by hand" and not record.done(phase):
             record.write("done", phase=phase, seconds=0.0)
         elif record.done(phase) and (again or (reachable_cluster == "old" and phase == "residue")):
-            record.write(UNDONE, phase=phase)
+            record.write(UNDONE_ENTRY, phase=phase)
 
 
 def _identify_cluster(
-    rebuild_site: Site, interrupted: Journal, consent: Consent
+    rebuild_site: RebuildContext, interrupted: Journal, consent: Consent
 ) -> Literal["old", "by hand", ""]:
     """Determine which cluster the kubeconfig reaches. Raises Refusal for an unrelated cluster.
 
@@ -150,15 +155,15 @@ def _identify_cluster(
             f"the interrupted rebuild belongs to the cluster {old_identity}",
             "set cluster.identity back to that ID until the rebuild is complete",
         )
-    reachable_identity = live.identity(rebuild_site.inventory)
+    reachable_identity = live.query_cluster_identity(rebuild_site.inventory)
     if reachable_identity in {None, old_identity}:
         return "old" if reachable_identity and not interrupted.begun("procedure") else ""
     arrival.refuse_an_older_cluster(rebuild_site, interrupted)
     if interrupted.begun("procedure"):
         return ""
-    if consent.procedure == "skip" and live.api(rebuild_site.inventory).server == journal.server(
-        rebuild_site.name
-    ):
+    if consent.procedure == "skip" and live.connect_api(
+        rebuild_site.inventory
+    ).server == journal.read_last_server_url(rebuild_site.name):
         return "by hand"
     raise Refusal(
         (
@@ -170,10 +175,10 @@ def _identify_cluster(
 
 
 def _renew_agreement(
-    rebuild_site: Site,
+    rebuild_site: RebuildContext,
     interrupted: Journal,
     consent: Consent,
-    agrees: Callable[[Agreement], bool],
+    agrees: Callable[[RebuildPlan], bool],
     *,
     destroys: bool,
 ) -> str:
@@ -196,7 +201,9 @@ def _renew_agreement(
             f"remaining steps in the rebuild of {rebuild_site.name}:\n{proposed}",
             (
                 "to agree, run:\n    "
-                f"{recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}"
+                + recovery_advice.format_rebuild_command(
+                    rebuild_site, consent.inventory, proposed.digest, "--resume"
+                )
             ),
         )
     return proposed.digest

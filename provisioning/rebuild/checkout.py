@@ -10,7 +10,7 @@ from pathlib import Path
 
 from clusterspec.health.snapshots import free_text
 from clusterspec.inventory.problem import UserError
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
 _TIMEOUT_SECONDS = 120
 # https://github.com/fluxcd/terraform-provider-flux: creating and destroying `flux_bootstrap_git` commits its manifests.
@@ -80,7 +80,7 @@ class Checkout:
         """Return the hash and subject of each fetched commit that the checkout lacks. Raises UserError."""
         lines = self._git("log", "--reverse", "--format=%H %s", f"HEAD..{_UPSTREAM}").split("\n")
         return [
-            f"{line[:9]} ({clean(free_text.redact_git_text(line.partition(' ')[2]))})"
+            f"{line[:9]} ({sanitize_text(free_text.redact_git_text(line.partition(' ')[2]))})"
             for line in lines
             if line
         ]

@@ -17,21 +17,21 @@ from pathlib import Path
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
-from clusterspec.probes.cluster.kubeconfig import Contexts, Kubeconfig
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig, MergedKubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.existing import WrongCluster
 from clusterspec.provisioning.guard import contexts, isolation
 from clusterspec.provisioning.guard.contexts import Command, Identities
-from clusterspec.provisioning.rebuild.journal import APPLIES, Journal, private_home
-from clusterspec.provisioning.rebuild.journal import server as former_server
+from clusterspec.provisioning.rebuild.journal import DESTROY_ENTRY_PREFIX, Journal, create_journals_dir
+from clusterspec.provisioning.rebuild.journal import read_last_server_url as former_server
 
 _CLOCK_SKEW = timedelta(minutes=10)
 """How far the clock of a new machine may be behind."""
-REPEATS = "repeats"
+REPEAT_ENTRY = "repeats"
 """The journal entry with the identity of the cluster that a second bootstrap runs on."""
 _CONTEXTS_ENTRY = "contexts"
 """The journal entry with the contexts from before the destroy. Journals of earlier releases lack it."""
@@ -78,7 +78,7 @@ class ClusterGuard:
             command,
             files,
             allowed,
-            state_directory=private_home(self.inventory.cluster.name),
+            state_directory=create_journals_dir(self.inventory.cluster.name),
             follow=builds,
             is_running=lambda: self.journal and self.journal.working,
         ) as environment:
@@ -133,7 +133,7 @@ class ClusterGuard:
     def _read_inventory_context(self) -> Kubeconfig | None:
         server = former_server(self.inventory.cluster.name) if self.journal else ""
         try:
-            return credentials.access(self.inventory, server=server)
+            return credentials.load_kube_context(self.inventory, server=server)
         except UserError:  # the destroy may have removed the file
             return None
 
@@ -214,7 +214,7 @@ class ClusterGuard:
 
     def _get_expected_identity(self) -> str | None:
         journal = self.journal
-        entry = journal.last("built" if journal.done("converge") else REPEATS) if journal else None
+        entry = journal.last("built" if journal.done("converge") else REPEAT_ENTRY) if journal else None
         return entry["identity"] if entry else self.inventory.cluster.identity
 
     def _get_recorded(self, key: str) -> list[str]:
@@ -234,16 +234,18 @@ class ClusterGuard:
 
 def predates_destroy(api: Api, journal: Journal) -> bool:
     """Whether a cluster existed before this rebuild destroyed anything. Raises CannotObserve."""
-    began = next((entry["at"] for entry in journal.entries if entry["what"].startswith(APPLIES)), None)
+    began = next(
+        (entry["at"] for entry in journal.entries if entry["what"].startswith(DESTROY_ENTRY_PREFIX)), None
+    )
     namespace = api.get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
-    created = datetime.fromisoformat(part(namespace, "metadata")["creationTimestamp"])
+    created = datetime.fromisoformat(get_mapping(namespace, "metadata")["creationTimestamp"])
     return began is not None and created < datetime.fromisoformat(began) - _CLOCK_SKEW
 
 
 def _has_only_allowed_contexts(files: Sequence[Path], allowed: Sequence[Kubeconfig]) -> bool:
     existing = [file for file in files if file.is_file() and file.stat().st_size]
     try:
-        return set(Contexts(existing).contexts) <= {context.context for context in allowed}
+        return set(MergedKubeconfigs(existing).contexts) <= {context.context for context in allowed}
     except Unusable:
         # Either there is no context at all, or kubectl may read a file that could not be checked.
         return not any(b"server" in file.read_bytes() for file in existing if os.access(file, os.R_OK))

@@ -11,8 +11,8 @@ from pathlib import Path
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
+from clusterspec.provisioning.rebuild.site import RebuildContext
+from clusterspec.provisioning.rebuild.watch import CommandExit, TimeLimits
 
 # This shell wrapper starts the command only after it reads a line from the pipe $1, so the process is recorded in the
 # journal first. It survives SIGINT and the exit of this process, and writes the exit status to the file $0.
@@ -23,11 +23,11 @@ _WRAPPER_SCRIPT = (
 
 
 def run(
-    site: Site,
+    site: RebuildContext,
     journal: Journal,
     command: Sequence[str],
     log: Path,
-    limits: Limits,
+    limits: TimeLimits,
     begins: Callable[[], None] = lambda: None,
 ) -> CommandExit:
     """Run a command and return how it exited. Raises WrongCluster, and the errors of `watch.run`.
@@ -71,14 +71,14 @@ def run(
     return command_exit
 
 
-def status(log: Path) -> int | None:
+def read_exit_status(log: Path) -> int | None:
     """Return the exit status of the command with this log; None if it never finished."""
     status_file = log.with_suffix(".status")
     status_text = status_file.read_text().strip() if status_file.exists() else ""
     return int(status_text) if status_text.isdecimal() else None
 
 
-def fingerprint(site: Site, salt: str) -> str:
+def hash_settings(site: RebuildContext, salt: str) -> str:
     """Hash all settings that determine the destroy and bootstrap commands and the checks around them."""
     rebuild = site.rebuild
     settings = (

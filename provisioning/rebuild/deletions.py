@@ -8,14 +8,14 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.provisioning.rebuild import valuables
 
-NAMESPACE, DEFINITION = "namespace", "definition of a kind"
+NAMESPACE, CRD = "namespace", "definition of a kind"
 
 
 @dataclass(frozen=True, slots=True)
-class Effect:
+class DeletionEffect:
     """The data loss that deleting a resource causes.
 
     Attributes:
@@ -31,10 +31,10 @@ class Effect:
 
 
 _EFFECT_BY_KIND = {
-    "Namespace": Effect(NAMESPACE, "all its PVCs are deleted with it"),
-    "CustomResourceDefinition": Effect(DEFINITION, "all custom resources of this CRD are deleted with it"),
-    "PersistentVolumeClaim": Effect(valuables.DISK),
-    "PersistentVolume": Effect(valuables.DISK),
+    "Namespace": DeletionEffect(NAMESPACE, "all its PVCs are deleted with it"),
+    "CustomResourceDefinition": DeletionEffect(CRD, "all custom resources of this CRD are deleted with it"),
+    "PersistentVolumeClaim": DeletionEffect(valuables.DISK),
+    "PersistentVolume": DeletionEffect(valuables.DISK),
 }
 _STATELESS_KINDS = """
 Certificate ClusterIssuer ClusterRole ClusterRoleBinding ConfigMap CronJob DaemonSet Deployment Endpoints Gateway
@@ -61,18 +61,18 @@ _DESTRUCTIVE_FLAG = re.compile(
 )
 
 
-def classify_deletion(resource_type: str, before: JsonObject) -> Effect:
+def classify_deletion(resource_type: str, before: JsonObject) -> DeletionEffect:
     """Return what deleting a resource destroys. `before` holds the resource's current attributes from the plan."""
     name = valuables.without_version(resource_type)
     # siderolabs/terraform-provider-talos, docs/resources/machine_configuration_apply.md, 6d1a91c
     if _get_block(before, "on_destroy").get("reset") is True:
-        return Effect(valuables.MACHINE, "on_destroy.reset wipes the node")
+        return DeletionEffect(valuables.MACHINE, "on_destroy.reset wipes the node")
     if before.get("skip_destroy") is True or before.get("deletion_policy") == "ABANDON":
-        return Effect(why="it is only removed from the state")
+        return DeletionEffect(why="it is only removed from the state")
     if name in _MANIFEST_TYPES:
-        manifest = table(before.get("manifest")) or before
+        manifest = mapping_or_empty(before.get("manifest")) or before
         return (
-            Effect()
+            DeletionEffect()
             if before.get("apply_only") is True
             else _classify_object(str(manifest.get("kind")), manifest)
         )
@@ -81,45 +81,50 @@ def classify_deletion(resource_type: str, before: JsonObject) -> Effect:
     return _classify_by_type(name, before)
 
 
-def _classify_by_type(name: str, before: JsonObject) -> Effect:
+def _classify_by_type(name: str, before: JsonObject) -> DeletionEffect:
     if category := valuables.classify_resource(name, before):
-        return Effect(category)
+        return DeletionEffect(category)
     if name == "helm_release":
-        return Effect(why="Helm deletes the PVCs of its chart, which a plan does not show", judged=False)
+        return DeletionEffect(
+            why="Helm deletes the PVCs of its chart, which a plan does not show", judged=False
+        )
     if not (_CONFIGURATION_ONLY_TYPE.search(name) or valuables.is_replaceable(name)):
-        return Effect(why="this resource type may hold data", judged=False)
+        return DeletionEffect(why="this resource type may hold data", judged=False)
     destructive_flags = (
         key for key, value in sorted(before.items()) if value is True and _DESTRUCTIVE_FLAG.search(key)
     )
     return next(
-        (Effect(why=f"the effect of its {key} is unknown", judged=False) for key in destructive_flags),
-        Effect(),
+        (
+            DeletionEffect(why=f"the effect of its {key} is unknown", judged=False)
+            for key in destructive_flags
+        ),
+        DeletionEffect(),
     )
 
 
-def _classify_object(kind: str, attributes: JsonObject) -> Effect:
+def _classify_object(kind: str, attributes: JsonObject) -> DeletionEffect:
     """Return the effect of deleting a Kubernetes object. Manifests use camelCase, typed resources snake_case."""
     spec = _get_block(attributes, "spec")
     if "Retain" in (spec.get("persistentVolumeReclaimPolicy"), spec.get("persistent_volume_reclaim_policy")):
-        return Effect(why="its disk is retained")
+        return DeletionEffect(why="its disk is retained")
     if _deletes_pvcs(spec, "deleted"):
-        return Effect(valuables.DISK, "its retention policy deletes its PVCs")
+        return DeletionEffect(valuables.DISK, "its retention policy deletes its PVCs")
     if kind == "StatefulSet" and not spec:
-        return Effect(why="its PVC retention policy is unknown", judged=False)
+        return DeletionEffect(why="its PVC retention policy is unknown", judged=False)
     version = str(attributes.get("apiVersion") or attributes.get("api_version") or "")
     if kind in _STATELESS_KINDS and _STATELESS_API_VERSIONS.fullmatch(version):
-        return Effect()
+        return DeletionEffect()
     if kind == "Cluster" and version.startswith("postgresql."):
-        return Effect(valuables.DATABASE)
-    return _EFFECT_BY_KIND.get(kind) or Effect(
+        return DeletionEffect(valuables.DATABASE)
+    return _EFFECT_BY_KIND.get(kind) or DeletionEffect(
         why="its controller may delete other resources with it", judged=False
     )
 
 
 def is_scale_down_deleting_pvcs(change: JsonObject) -> bool:
     """Whether an update scales down a StatefulSet that deletes the PVCs of removed replicas."""
-    sides = (table(change, side) for side in ("before", "after"))
-    before, after = (_get_block(table(side, "manifest") or side, "spec") for side in sides)
+    sides = (mapping_or_empty(change, side) for side in ("before", "after"))
+    before, after = (_get_block(mapping_or_empty(side, "manifest") or side, "spec") for side in sides)
     old, new = (str(spec.get("replicas")) for spec in (before, after))
     return old.isdecimal() and new.isdecimal() and int(new) < int(old) and _deletes_pvcs(after, "scaled")
 
@@ -133,4 +138,6 @@ def _deletes_pvcs(spec: JsonObject, when: str) -> bool:
 
 def _get_block(attributes: JsonObject, name: str) -> JsonObject:
     """Return a nested block, which providers write as an object or a single-element list."""
-    return table(attributes.get(name)) or table(next(iter(tables(attributes.get(name))), None))
+    return mapping_or_empty(attributes.get(name)) or mapping_or_empty(
+        next(iter(filter_mappings(attributes.get(name))), None)
+    )

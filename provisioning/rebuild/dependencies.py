@@ -14,15 +14,15 @@ from dataclasses import dataclass
 from clusterspec.health.backups import own_addresses, plans, stores, tools
 from clusterspec.health.backups.model import Backup
 from clusterspec.health.backups.objects import is_redacted, text_at, texts_at
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory.problem import UserError
 from clusterspec.kube import argocd, flux
 from clusterspec.provisioning.rebuild import backends, live
 from clusterspec.provisioning.rebuild.backends import Backend
-from clusterspec.provisioning.rebuild.host_locations import AddressMap, Place
-from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.text import clean
+from clusterspec.provisioning.rebuild.host_locations import AddressMap, HostLocation
+from clusterspec.provisioning.rebuild.site import RebuildContext
+from clusterspec.text import sanitize_text
 
 _REQUIRED_KINDS = (
     "GitRepository",
@@ -48,23 +48,25 @@ class Dependency:
 
     what: str
     name: str
-    place: Place
+    place: HostLocation
 
 
-def find_dependencies(site: Site, snapshot: Snapshot, states: Sequence[Backend]) -> list[Dependency]:
+def find_dependencies(
+    site: RebuildContext, snapshot: Snapshot, states: Sequence[Backend]
+) -> list[Dependency]:
     """Return all dependencies with their locations. Raises UserError or CannotObserve."""
     required_kinds = {
         *own_addresses.KINDS,
         *_REQUIRED_KINDS,
         "PersistentVolumeClaim",
-        *(kind for _, kind in tools.kinds()),
+        *(kind for _, kind in tools.load_kinds()),
     }
     if unread := sorted(kind for kind in snapshot.unread if kind.partition(".")[0] in required_kinds):
         raise UserError(
             f"the cluster does not list {', '.join(unread)}, so the rebuild's dependencies cannot be checked",
             "check the API server, or use a kubeconfig with permission to list all resources",
         )
-    address_map = AddressMap(snapshot, site.inventory, live.api(site.inventory).server)
+    address_map = AddressMap(snapshot, site.inventory, live.connect_api(site.inventory).server)
     dependencies = (
         Dependency("this machine", "this machine", address_map.this_machine()),
         *(dependency for backend in states for dependency in _locate_state(site, address_map, backend)),
@@ -78,10 +80,10 @@ def find_dependencies(site: Site, snapshot: Snapshot, states: Sequence[Backend])
     return [*dict.fromkeys(dependencies)]
 
 
-def find_problems(site: Site, dependencies: Sequence[Dependency]) -> Iterator[UserError]:
+def find_problems(site: RebuildContext, dependencies: Sequence[Dependency]) -> Iterator[UserError]:
     """Yield a UserError for each dependency that may be destroyed with the cluster."""
     for dependency in dependencies:
-        description = clean(f"{dependency.what} {dependency.place.why}")
+        description = sanitize_text(f"{dependency.what} {dependency.place.why}")
         if dependency.place.side == "inside":
             yield UserError(f"{description}: the destroy would delete it", "move it out of the cluster")
         elif dependency.place.side == "doubt" and dependency.name not in (site.rebuild.outside or ()):
@@ -95,39 +97,39 @@ def describe_dependencies(dependencies: Sequence[Dependency]) -> list[str]:
     """Return one line per dependency for the plan, assuming that none is a problem."""
     suffixes = {"doubt": "; NOT CHECKED: listed in rebuild.outside"}
     return [
-        clean(f"{dependency.what} {dependency.place.why}{suffixes.get(dependency.place.side, '')}")
+        sanitize_text(f"{dependency.what} {dependency.place.why}{suffixes.get(dependency.place.side, '')}")
         for dependency in dependencies
     ]
 
 
-def _locate_state(site: Site, address_map: AddressMap, backend: Backend) -> Iterator[Dependency]:
+def _locate_state(site: RebuildContext, address_map: AddressMap, backend: Backend) -> Iterator[Dependency]:
     subject = f"the state of {backend.folder} ({backend.type}, workspace {backend.workspace})"
     if backend.type == "local":
-        yield Dependency(subject, backend.folder, Place("outside", "is on this machine"))
+        yield Dependency(subject, backend.folder, HostLocation("outside", "is on this machine"))
     elif backend.type == "kubernetes":
         # The Terraform kubernetes backend sets these labels.
         selector = f"tfstate=true,tfstateSecretSuffix={backend.settings.get('secret_suffix')}"
-        if live.api(site.inventory).list(
+        if live.connect_api(site.inventory).list(
             "the states", "/api/v1/secrets", metadata=True, labelSelector=selector
         ):
-            yield Dependency(subject, backend.folder, Place("inside", "is a Secret of this cluster"))
+            yield Dependency(subject, backend.folder, HostLocation("inside", "is a Secret of this cluster"))
         else:
             yield Dependency(
-                subject, backend.folder, Place("doubt", "is a Secret in an unidentified cluster")
+                subject, backend.folder, HostLocation("doubt", "is a Secret in an unidentified cluster")
             )
     elif not backend.hosts:
-        yield Dependency(subject, backend.folder, Place("doubt", "has no address in its settings"))
+        yield Dependency(subject, backend.folder, HostLocation("doubt", "has no address in its settings"))
     else:
         yield from (
             Dependency(subject, host or backend.folder, address_map.place(host)) for host in backend.hosts
         )
 
 
-def _locate_git_servers(site: Site, address_map: AddressMap) -> Iterator[Dependency]:
+def _locate_git_servers(site: RebuildContext, address_map: AddressMap) -> Iterator[Dependency]:
     remote = site.checkout.remote()
     # As for Git, it is a path unless a colon comes before the first slash.
     if remote.startswith("file://") or ":" not in remote.partition("/")[0]:
-        yield Dependency("the checkout's remote", "", Place("outside", "is on this machine"))
+        yield Dependency("the checkout's remote", "", HostLocation("outside", "is on this machine"))
     else:
         yield from _locate_address("the checkout's Git server", "remote", remote, address_map, "")
     snapshot = address_map.snapshot
@@ -150,7 +152,11 @@ def _locate_address(
     subject: str, name: str, address: str, address_map: AddressMap, namespace: str
 ) -> Iterator[Dependency]:
     # A snapshot keeps the recognized hostnames of a redacted value.
-    hosts = [host for host, _ in addresses(address)] if is_redacted(address) else backends.hosts_in(address)
+    hosts = (
+        [host for host, _ in extract_addresses(address)]
+        if is_redacted(address)
+        else backends.parse_hosts(address)
+    )
     for host in hosts or [""]:
         yield Dependency(subject, host or name, address_map.place(host, namespace))
 
@@ -162,17 +168,17 @@ def _locate_backup_store(address_map: AddressMap, backup: Backup) -> Iterator[De
     subject = f"the backup store of the {backup.plan}"
     if servers := (*store.services, *store.nodes):
         side = "doubt" if backup.guess else "inside"
-        yield Dependency(subject, name, Place(side, f"is the {servers[0]}"))
+        yield Dependency(subject, name, HostLocation(side, f"is the {servers[0]}"))
     elif store.is_on_node or store.claims:
         # A node's folder or a PVC may be backed by a mount from another machine.
         where = f"is the {store.claims[0]}" if store.claims else "is a folder on a node"
-        yield Dependency(subject, name, Place("doubt", where))
+        yield Dependency(subject, name, HostLocation("doubt", where))
     elif store.hosts:
         yield from (
             Dependency(subject, host, address_map.place(host, backup.plan.namespace)) for host in store.hosts
         )
     elif store.is_elsewhere:
-        yield Dependency(subject, name, Place("outside", "is at a cloud provider"))
+        yield Dependency(subject, name, HostLocation("outside", "is at a cloud provider"))
     else:
-        reason = f"has an unknown address (declare it with the annotation {stores.DECLARATION})"
-        yield Dependency(subject, name, Place("doubt", reason))
+        reason = f"has an unknown address (declare it with the annotation {stores.BACKS_UP_TO_ANNOTATION})"
+        yield Dependency(subject, name, HostLocation("doubt", reason))

@@ -14,19 +14,19 @@ from pathlib import Path
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.events import Listener, Outcome
 from clusterspec.provisioning.rebuild import gate, live, streams
-from clusterspec.provisioning.rebuild.agreement import Agreement, plan_file
+from clusterspec.provisioning.rebuild.agreement import RebuildPlan, plan_file
 from clusterspec.provisioning.rebuild.gate import Deletion, Refused
-from clusterspec.provisioning.rebuild.journal import APPLIES, Journal
+from clusterspec.provisioning.rebuild.journal import DESTROY_ENTRY_PREFIX, Journal
 from clusterspec.provisioning.rebuild.recovery_advice import Outdated, record_command_end
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.streams import Stream
 from clusterspec.provisioning.rebuild.tool import SealedPlan, seal_plan
-from clusterspec.provisioning.rebuild.watch import Limits
+from clusterspec.provisioning.rebuild.watch import TimeLimits
 
 
 @dataclass(frozen=True, slots=True)
-class Destroy:
+class LayerDestroyer:
     """Destroys the layers of one rebuild.
 
     Attributes:
@@ -39,10 +39,10 @@ class Destroy:
 
     """
 
-    site: Site
+    site: RebuildContext
     journal: Journal
-    agreement: Agreement
-    limits: Limits
+    agreement: RebuildPlan
+    limits: TimeLimits
     listener: Listener
     build: str
 
@@ -67,14 +67,14 @@ class Destroy:
                 # Only layers with `forgets` need this check, which is slow if the API server is down.
                 is_api_reachable = bool(layer.spec.forgets) and live.answers(self.site.inventory)
                 with self.site.guard_tool(self.journal) as tool:
-                    self.journal.write(f"{APPLIES}{layer.name}", answers=is_api_reachable)
+                    self.journal.write(f"{DESTROY_ENTRY_PREFIX}{layer.name}", answers=is_api_reachable)
                     command_exit = tool.apply(layer, plan, log, self.limits, self._record_process)
                     self._record_process(0)
-            stream = streams.messages(log)
+            stream = streams.read_messages(log)
             failed_addresses = sorted(
                 address
                 for address in streams.failed_commands(stream)
-                if gate.matches(address, layer.spec.forgets)
+                if gate.matches_any_glob(address, layer.spec.forgets)
             )
             self._report(layer, stream, failed_addresses if self._may_forget(layer) else ())
             record_command_end(self.journal, command_exit, layer.name, [stream])
@@ -124,10 +124,14 @@ class Destroy:
         if unconfirmed := sorted(set(deletes) - allowed):
             raise Refused(layer.name, [f"{deletion.address} was not agreed to" for deletion in unconfirmed])
         # After an interruption, the state may still have machines that were deleted.
-        if machines and not self.journal.last(f"{APPLIES}{layer.name}") and self._is_state_unchanged(layer):
+        if (
+            machines
+            and not self.journal.last(f"{DESTROY_ENTRY_PREFIX}{layer.name}")
+            and self._is_state_unchanged(layer)
+        ):
             undeleted = sorted(deletion.address for deletion in allowed - set(deletes))
             if missing_machines := [
-                address for address in undeleted if gate.matches(address, (machines.resources,))
+                address for address in undeleted if gate.matches_any_glob(address, (machines.resources,))
             ]:
                 raise UserError(
                     (
@@ -139,7 +143,7 @@ class Destroy:
         return deletes
 
     def _report(self, layer: Layer, stream: Stream, forgotten: Sequence[str]) -> None:
-        for event in streams.phases(stream, self.build, layer.name):
+        for event in streams.parse_phase_events(stream, self.build, layer.name):
             # A failure that the inventory expects does not fail the run.
             expected = replace(
                 event,
@@ -154,7 +158,9 @@ class Destroy:
         If the Kubernetes API was down, the cleanup may have left volumes behind. Ignoring the failure then requires
         `rebuild.residue.volumes`, the user's command that finds leftover volumes on the hypervisor.
         """
-        apply_entries = (entry for entry in self.journal.entries if entry["what"] == f"{APPLIES}{layer.name}")
+        apply_entries = (
+            entry for entry in self.journal.entries if entry["what"] == f"{DESTROY_ENTRY_PREFIX}{layer.name}"
+        )
         return (
             any(entry.get("answers", True) for entry in apply_entries)
             or "volumes" in self.site.rebuild.residue
@@ -163,7 +169,7 @@ class Destroy:
     def _forget(self, layer: Layer, failed_addresses: Sequence[str], stream: Stream, log: Path) -> None:
         """Remove command-only resources whose command failed from the state. Raises UserError if there are none."""
         if not failed_addresses:
-            errors = "; ".join(streams.errors(stream)) or "no error message was reported"
+            errors = "; ".join(streams.list_errors(stream)) or "no error message was reported"
             raise UserError(
                 f"{layer.name} was not destroyed: {errors}", f"read {log}, and fix the error that it shows"
             )

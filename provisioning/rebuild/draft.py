@@ -20,8 +20,8 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
 from clusterspec.provisioning.rebuild import gate, journal, shell, states
 from clusterspec.provisioning.rebuild.states import Layer
-from clusterspec.provisioning.rebuild.tool import Tool, seal_plan
-from clusterspec.text import slug
+from clusterspec.provisioning.rebuild.tool import TerraformCli, seal_plan
+from clusterspec.text import make_slug
 
 _MACHINE_ID_ATTRIBUTES = {
     "proxmox_virtual_environment_vm": "vm_id",
@@ -39,7 +39,7 @@ _MAX_LINE_LENGTH = 110
 Change = Mapping[str, Any]
 
 
-def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) -> str:
+def draft_rebuild_section(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) -> str:
     """Return the `[rebuild]` section as TOML, without applying anything or changing any state.
 
     Args:
@@ -54,12 +54,12 @@ def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) ->
     """
     root = root.resolve()
     rebuild = replace(known or _guess_settings(root), root=root, layers=_discover_layers(root, ephemeral))
-    tool = Tool.find(rebuild.binary, shell.variables(rebuild))
+    tool = TerraformCli.find(rebuild.binary, shell.load_environment(rebuild))
     lines = [*_format_header(rebuild)]
     deleted: list[Change] = []
     with (
         journal.lock_directory(root),
-        TemporaryDirectory(prefix="draft-", dir=journal.private_home("drafts")) as folder,
+        TemporaryDirectory(prefix="draft-", dir=journal.create_journals_dir("drafts")) as folder,
     ):
         for layer in states.resolve(rebuild):
             spec = layer.spec
@@ -70,7 +70,7 @@ def draft(root: Path, ephemeral: Sequence[str], known: Rebuild | None = None) ->
             ]
             if spec.lifecycle == "ephemeral":
                 lines += _plan_layer(tool, layer, Path(folder, "plan"), deleted)
-    return "\n".join([*lines, *machines(deleted), ""])
+    return "\n".join([*lines, *draft_machines_section(deleted), ""])
 
 
 def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer, ...]:
@@ -93,10 +93,10 @@ def _discover_layers(root: Path, ephemeral: Sequence[str]) -> tuple[RebuildLayer
             f"these layers have a Terraform state:{folder_list}",
             "pass --ephemeral=FOLDER for each layer that a rebuild destroys; at least one must survive",
         )
-    names = [slug(Path(folder).name) for folder in folders]
+    names = [make_slug(Path(folder).name) for folder in folders]
     return tuple(
         RebuildLayer(
-            name if names.count(name) == 1 else slug(folder),
+            name if names.count(name) == 1 else make_slug(folder),
             folder,
             "ephemeral" if folder in ephemeral_folders else "persistent",
         )
@@ -144,7 +144,7 @@ def _format_header(rebuild: Rebuild) -> Iterator[str]:
     yield "# The layers must be in the order in which the procedure applies them."
 
 
-def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
+def _plan_layer(tool: TerraformCli, layer: Layer, file: Path, deleted: list[Change]) -> list[str]:
     """Return the TOML lines for an ephemeral layer, and append its planned deletions to `deleted`."""
     if layer.state().empty:
         raise UserError(
@@ -162,9 +162,9 @@ def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> 
     deleted += managed_changes
     lines = [*(f"# {remark}" for remark in gate.list_unchecked_commands(plan_json))]
     lines += _format_keys(
-        deletes=globs(change["address"] for change in managed_changes), most=len(managed_changes)
+        deletes=addresses_to_globs(change["address"] for change in managed_changes), most=len(managed_changes)
     )
-    if volatile := globs(tool.changes(layer, file)):
+    if volatile := addresses_to_globs(tool.changes(layer, file)):
         lines += [
             "# These resources have pending changes. Keep only the ones that change in every plan.",
             *_format_keys(volatile=volatile),
@@ -172,7 +172,7 @@ def _plan_layer(tool: Tool, layer: Layer, file: Path, deleted: list[Change]) -> 
     return lines
 
 
-def machines(deleted: Sequence[Change]) -> list[str]:
+def draft_machines_section(deleted: Sequence[Change]) -> list[str]:
     """Return the lines of `[rebuild.machines]`; none unless these deletions have one known type of machine."""
     kinds = {change["type"] for change in deleted} & _MACHINE_ID_ATTRIBUTES.keys()
     if len(kinds) != 1:
@@ -190,7 +190,7 @@ def machines(deleted: Sequence[Change]) -> list[str]:
     ]
 
 
-def globs(addresses: Iterable[str]) -> list[str]:
+def addresses_to_globs(addresses: Iterable[str]) -> list[str]:
     """Replace each resource or module index in Terraform addresses with `[*]`, and return the unique patterns."""
     return sorted({_INDEX.sub("[*]", address) for address in addresses})
 

@@ -14,7 +14,7 @@ from typing import Any, cast
 
 from clusterspec import userfiles
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.provisioning.rebuild import deletions, gate, updates, valuables
 
 _MAX_PLAN_BYTES = 256 * 2**20
@@ -82,7 +82,7 @@ def load(file: Path) -> JsonObject:
     if len(content) > _MAX_PLAN_BYTES:
         raise UserError(f"{file} is above the limit of {_MAX_PLAN_BYTES >> 20} MiB", "plan fewer resources")
     try:
-        plan = table(json.loads(userfiles.decode_text(content)))
+        plan = mapping_or_empty(json.loads(userfiles.decode_text(content)))
     except (ValueError, RecursionError):
         raise UserError(f"{file} is not one JSON document", _SHOW_JSON_ADVICE) from None
     # The JSON of a state has a format_version too, and would pass as a plan without changes.
@@ -105,9 +105,9 @@ def evaluate_plan(
     doubts = list(_list_doubts(plan))
     losses: list[Loss] = []
     changes = 0
-    provisioned = set(_find_provisioner_addresses(table(plan, "configuration", "root_module"), ""))
-    for resource in tables(plan.get("resource_changes")):
-        address, actions = resource.get("address"), table(resource, "change").get("actions")
+    provisioned = set(_find_provisioner_addresses(mapping_or_empty(plan, "configuration", "root_module"), ""))
+    for resource in filter_mappings(plan.get("resource_changes")):
+        address, actions = resource.get("address"), mapping_or_empty(resource, "change").get("actions")
         if not (isinstance(address, str) and resource.get("type") and actions and isinstance(actions, list)):
             doubts.append("a change has no address, type or actions")
             continue
@@ -141,24 +141,24 @@ def _list_doubts(plan: JsonObject) -> Iterator[str]:
     if plan.get("action_invocations"):
         yield "the plan invokes provider actions"
     changes: Any = plan.get("resource_changes") or []
-    if not isinstance(changes, list) or tables(cast("object", changes)) != changes:
+    if not isinstance(changes, list) or filter_mappings(cast("object", changes)) != changes:
         yield "the plan's resource_changes are not a list of changes"
 
 
 def _find_provisioner_addresses(module: JsonObject, prefix: str) -> Iterator[str]:
     """The addresses, without indexes, of the resources that run commands."""
-    for resource in tables(module.get("resources")):
+    for resource in filter_mappings(module.get("resources")):
         if resource.get("provisioners"):
             yield f"{prefix}{resource.get('address')}"
-    for name, call in table(module, "module_calls").items():
-        yield from _find_provisioner_addresses(table(call, "module"), f"{prefix}module.{name}.")
+    for name, call in mapping_or_empty(module, "module_calls").items():
+        yield from _find_provisioner_addresses(mapping_or_empty(call, "module"), f"{prefix}module.{name}.")
 
 
 def _get_declared_category(address: str, protected: Sequence[str], machines: Sequence[str]) -> str:
     """Return the category that the inventory assigns to a resource address, or ""."""
-    if gate.matches(address, machines):
+    if gate.matches_any_glob(address, machines):
         return valuables.MACHINE
-    return _PROTECTED if gate.matches(address, protected) else ""
+    return _PROTECTED if gate.matches_any_glob(address, protected) else ""
 
 
 def _evaluate_deletion(
@@ -167,23 +167,25 @@ def _evaluate_deletion(
     declared_category: str,
     runs_commands: bool,  # noqa: FBT001
 ) -> Loss:
-    effect = deletions.classify_deletion(str(resource["type"]), table(resource, "change", "before"))
+    effect = deletions.classify_deletion(
+        str(resource["type"]), mapping_or_empty(resource, "change", "before")
+    )
     category = (
         declared_category if declared_category == valuables.MACHINE else effect.what or declared_category
     )
     if runs_commands and not category:
-        effect = deletions.Effect(why="the effect of its provisioners is unknown", judged=False)
+        effect = deletions.DeletionEffect(why="the effect of its provisioners is unknown", judged=False)
     remark = effect.why if effect.what == category else ""
     reason = "; ".join(filter(None, (_explain_action(resource), remark)))
     return Loss(resource["address"], category, action, reason, effect.judged or bool(category))
 
 
 def _evaluate_update(resource: JsonObject, declared_category: str) -> Iterator[Loss]:
-    change = table(resource, "change")
+    change = mapping_or_empty(resource, "change")
     category = (
         declared_category
         if declared_category == valuables.MACHINE
-        else valuables.classify_resource(str(resource["type"]), table(change, "before"))
+        else valuables.classify_resource(str(resource["type"]), mapping_or_empty(change, "before"))
     )
     if deletions.is_scale_down_deleting_pvcs(change):
         reason = "its retention policy deletes the PVCs of removed replicas"
@@ -193,7 +195,7 @@ def _evaluate_update(resource: JsonObject, declared_category: str) -> Iterator[L
 
 
 def _explain_action(resource: JsonObject) -> str:
-    paths: Any = table(resource, "change").get("replace_paths")
+    paths: Any = mapping_or_empty(resource, "change").get("replace_paths")
     # Later path elements may be map keys, which could be secret.
     first_steps = (
         str(cast("list[Any]", path)[0])

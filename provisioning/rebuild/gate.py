@@ -58,7 +58,7 @@ class Deletion:
 
 
 @dataclass(frozen=True, slots=True)
-class Rules:
+class DeletionRules:
     """The deletions allowed in one layer.
 
     Attributes:
@@ -75,7 +75,7 @@ class Rules:
     machines: Machines | None = None
 
 
-def validate_destroy_plan(plan: object, rules: Rules) -> tuple[Deletion, ...]:
+def validate_destroy_plan(plan: object, rules: DeletionRules) -> tuple[Deletion, ...]:
     """Return what a destroy plan deletes, sorted.
 
     Raises:
@@ -114,7 +114,7 @@ def _find_format_problems(plan: Mapping[str, Any]) -> Iterator[str]:
             yield f"it has {key}"
 
 
-def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion | None]:
+def _validate_change(change: object, rules: DeletionRules) -> tuple[list[str], Deletion | None]:
     """Return why one change is refused, and what it deletes if it is a deletion."""
     try:
         resource = cast("Mapping[str, Any]", change)
@@ -127,9 +127,9 @@ def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion 
     if actions != _DELETE_ACTIONS or mode != "managed":
         return [f"{address}: {mode} {actions}, and only deletions are allowed"], None
     reasons: list[str] = []
-    if not matches(address, rules.layer.deletes):
+    if not matches_any_glob(address, rules.layer.deletes):
         reasons.append(f"{address} is not among the layer's `deletes`")
-    if matches(address, rules.protected):
+    if matches_any_glob(address, rules.protected):
         reasons.append(f"{address} is protected")
     if not isinstance(before, dict):
         return [*reasons, f"{address} has no earlier value (`before`) in the plan"], None
@@ -137,14 +137,14 @@ def _validate_change(change: object, rules: Rules) -> tuple[list[str], Deletion 
     managed_object = ManagedObject(kind, str(values.get("id")))
     if managed_object in rules.kept:
         reasons.append(f"{address} is an object that a persistent layer holds")
-    if rules.machines and matches(address, (rules.machines.resources,)):
+    if rules.machines and matches_any_glob(address, (rules.machines.resources,)):
         machine_id = str(values.get(rules.machines.attribute))
         if machine_id not in rules.machines.ids:
             reasons.append(f"{address} is the machine {machine_id}, which the inventory does not name")
     return reasons, Deletion(address, hashlib.sha256(managed_object.id.encode()).hexdigest()[:16])
 
 
-def matches(address: str, globs: Iterable[str]) -> bool:
+def matches_any_glob(address: str, globs: Iterable[str]) -> bool:
     """Whether an address matches one of the globs. Only `*` is special, as addresses contain brackets."""
     return any(_compile_glob(glob).fullmatch(address) for glob in globs)
 
@@ -161,7 +161,7 @@ def missing_machines(plans: Iterable[Mapping[str, Any]], machines: Machines) -> 
         for plan in plans
         for change in plan.get("resource_changes", [])
         if change["change"]["actions"] == _DELETE_ACTIONS
-        and matches(change["address"], (machines.resources,))
+        and matches_any_glob(change["address"], (machines.resources,))
     }
     return [machine_id for machine_id in machines.ids if machine_id not in deleted]
 

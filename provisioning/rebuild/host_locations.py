@@ -25,7 +25,7 @@ _DNS_TIMEOUT_SECONDS = 10.0
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
+class HostLocation:
     """The location of a host relative to the cluster.
 
     Attributes:
@@ -46,13 +46,13 @@ class AddressMap:
     inventory: Inventory
     server: str
 
-    def place(self, host: str, namespace: str = "") -> Place:
+    def place(self, host: str, namespace: str = "") -> HostLocation:
         """Return whether a host is inside or outside the cluster.
 
         `namespace` is the namespace of the pod that resolves the hostname, or "" if this machine resolves it.
         """
         if not host:
-            return Place("doubt", "has an address that cannot be read")
+            return HostLocation("doubt", "has an address that cannot be read")
         service = resolve_service(self.snapshot, host, namespace)
         if service and (external_name := text_at(self.snapshot.get(service), "spec.externalName")):
             host, service = (
@@ -60,13 +60,17 @@ class AddressMap:
                 resolve_service(self.snapshot, external_name, ""),
             )
         if service and (service in self.snapshot.objects or "svc" in host.split(".")[2:]):
-            return Place("inside", f"is at {host}, which is the {service}")
+            return HostLocation("inside", f"is at {host}, which is the {service}")
         addresses = [] if host in self._owners else _resolve_host(host)
         for address in (host, *addresses):
             if owner := self._owners.get(address):
-                return Place("inside", f"is at {host}, which leads to {owner}")
+                return HostLocation("inside", f"is at {host}, which leads to {owner}")
         doubt = next(self._list_doubts(host, addresses), "")
-        return Place("doubt", f"is at {host}, {doubt}") if doubt else Place("outside", f"is at {host}")
+        return (
+            HostLocation("doubt", f"is at {host}, {doubt}")
+            if doubt
+            else HostLocation("outside", f"is at {host}")
+        )
 
     @property
     def is_local(self) -> bool:
@@ -87,18 +91,25 @@ class AddressMap:
                 (self._owners[address] for address in sorted(addresses) if address in self._owners), ""
             )
         wildcards = (pattern for pattern in self._owners if pattern.startswith("*."))
-        return next((self._owners[pattern] for pattern in wildcards if routes.includes(pattern, host)), "")
+        return next(
+            (
+                self._owners[pattern]
+                for pattern in wildcards
+                if routes.matches_gateway_hostname(pattern, host)
+            ),
+            "",
+        )
 
     @cached_property
     def _resolve(self) -> Callable[[str], list[str]]:
         return cache(_resolve_host)
 
-    def this_machine(self) -> Place:
+    def this_machine(self) -> HostLocation:
         """Locate this machine, which holds the journal, the checkout and local states."""
         for address, owner in self._owners.items():
             if (ip := _parse_address(address)) and not ip.is_loopback and _is_local(ip):
-                return Place("doubt", f"has the address of {owner}")
-        return Place("outside", "has none of the cluster's IP addresses")
+                return HostLocation("doubt", f"has the address of {owner}")
+        return HostLocation("outside", "has none of the cluster's IP addresses")
 
     @cached_property
     def _owners(self) -> dict[str, str]:
@@ -107,7 +118,10 @@ class AddressMap:
         return {
             **{str(vip): "a virtual IP" for vip in (vips.api, vips.ingress, vips.dns) if vip},
             **{str(node.address): f"the Node {node.name}" for node in self.inventory.nodes},
-            **{host: f"the {refs[0]}" for host, refs in own_addresses.owners(self.snapshot).items()},
+            **{
+                host: f"the {refs[0]}"
+                for host, refs in own_addresses.map_address_owners(self.snapshot).items()
+            },
         }
 
     def _list_doubts(self, host: str, addresses: list[str]) -> Iterator[str]:
@@ -118,7 +132,7 @@ class AddressMap:
         if any(address.is_loopback or address.is_unspecified for address in ips):
             yield "which may be a tunnel into the cluster"
         for pattern, owner in self._owners.items():
-            if pattern.startswith("*.") and routes.includes(pattern, host):
+            if pattern.startswith("*.") and routes.matches_gateway_hostname(pattern, host):
                 yield f"which {owner} matches"
         networks = filter(None, (inventory.cluster.pod_network, inventory.cluster.service_network))
         if any(address in ip_network(network) for network in networks for address in ips):
@@ -138,7 +152,7 @@ class AddressMap:
 
 def _resolve_host(host: str) -> list[str]:
     try:
-        return namespaces.addresses(None, host, _DNS_TIMEOUT_SECONDS, ())
+        return namespaces.resolve_host(None, host, _DNS_TIMEOUT_SECONDS, ())
     except (OSError, UnicodeError):
         return []
 

@@ -16,32 +16,32 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, cast
 
-from clusterspec.inventory.problem import UserError, refusing_unreadable
+from clusterspec.inventory.problem import UserError, reject_unreadable_files
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.state.formats import Format
 
-Entry = Mapping[str, Any]
+JournalEntry = Mapping[str, Any]
 _PRIVATE_FOLDER_MODE = 0o700
 FORMAT = Format("journal of a rebuild")
 """The format version is stored in the first entry."""
-COMPLETE = "complete"
-UNDONE = "undone"
+COMPLETE_ENTRY = "complete"
+UNDONE_ENTRY = "undone"
 """The entry that marks a completed phase for repetition."""
-APPLIES = "applies "
+DESTROY_ENTRY_PREFIX = "applies "
 """Prefix of the entry written before a layer's destroy plan or the destroy command runs."""
 
 
-def home(cluster: str) -> Path:
+def journals_dir(cluster: str) -> Path:
     """The folder with the journals of one cluster. Its plans and streams contain secrets."""
     base = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
     return Path(base, "clusterspec", "rebuild", cluster)
 
 
-def private_home(cluster: str) -> Path:
+def create_journals_dir(cluster: str) -> Path:
     """Create the cluster's journal folder, readable only by its owner."""
-    home(cluster).mkdir(parents=True, exist_ok=True)
-    home(cluster).chmod(_PRIVATE_FOLDER_MODE)
-    return home(cluster)
+    journals_dir(cluster).mkdir(parents=True, exist_ok=True)
+    journals_dir(cluster).chmod(_PRIVATE_FOLDER_MODE)
+    return journals_dir(cluster)
 
 
 @dataclass(slots=True)
@@ -49,19 +49,19 @@ class Journal:
     """The folder of one rebuild: `journal.jsonl`, and its plans and streams."""
 
     folder: Path
-    entries: list[Entry] = field(default_factory=list[Entry])
+    entries: list[JournalEntry] = field(default_factory=list[JournalEntry])
 
     @classmethod
     def new(cls, cluster: str) -> Journal:
         """Begin a journal."""
-        folder = private_home(cluster) / f"{datetime.now(UTC):%Y%m%dT%H%M%S%f}"
+        folder = create_journals_dir(cluster) / f"{datetime.now(UTC):%Y%m%dT%H%M%S%f}"
         folder.mkdir(mode=_PRIVATE_FOLDER_MODE)
         return cls(folder)
 
     @classmethod
     def all(cls, cluster: str) -> list[Journal]:
         """Every journal of a cluster, oldest first."""
-        return cls.below(home(cluster))
+        return cls.below(journals_dir(cluster))
 
     @classmethod
     def below(cls, folder: Path) -> list[Journal]:
@@ -72,13 +72,13 @@ class Journal:
     def _read(cls, folder: Path) -> Journal:
         # A killed process may leave an incomplete last line.
         complete = (folder / "journal.jsonl").read_text(encoding="utf-8").rpartition("\n")[0]
-        entries: list[Entry] = []
+        entries: list[JournalEntry] = []
         for line in complete.splitlines():
             with contextlib.suppress(
                 json.JSONDecodeError
             ):  # a truncated line that a later process appended to
-                entries.append(cast("Entry", json.loads(line)))
-        with refusing_unreadable():
+                entries.append(cast("JournalEntry", json.loads(line)))
+        with reject_unreadable_files():
             FORMAT.current(entries[0] if entries else {}, folder / "journal.jsonl")
         return cls(folder, entries)
 
@@ -108,14 +108,14 @@ class Journal:
             os.fsync(file)
         self.entries.append(entry)
 
-    def last(self, what: str) -> Entry | None:
+    def last(self, what: str) -> JournalEntry | None:
         """The last entry of this kind."""
         return next((entry for entry in reversed(self.entries) if entry["what"] == what), None)
 
     def done(self, phase: str) -> bool:
         """Whether a phase has completed successfully."""
         entry_types = [entry["what"] for entry in self.entries if entry.get("phase") == phase]
-        return [what for what in entry_types if what in {"done", UNDONE}][-1:] == ["done"]
+        return [what for what in entry_types if what in {"done", UNDONE_ENTRY}][-1:] == ["done"]
 
     def begun(self, phase: str) -> bool:
         """Whether a phase was begun."""
@@ -124,12 +124,12 @@ class Journal:
     @property
     def applied(self) -> bool:
         """Whether a destroy plan or the destroy command was started, so that resources may have been deleted."""
-        return any(entry["what"].startswith(APPLIES) for entry in self.entries)
+        return any(entry["what"].startswith(DESTROY_ENTRY_PREFIX) for entry in self.entries)
 
     @property
     def incomplete(self) -> bool:
         """Whether the destroy was started and the rebuild has not finished all its phases."""
-        return self.applied and self.last(COMPLETE) is None
+        return self.applied and self.last(COMPLETE_ENTRY) is None
 
     @property
     def warnings(self) -> list[str]:
@@ -154,7 +154,7 @@ def find_unconverged(cluster: str) -> Journal | None:
     return None if interrupted is None or interrupted.done("converge") else interrupted
 
 
-def server(cluster: str) -> str:
+def read_last_server_url(cluster: str) -> str:
     """The URL of the API server when the last rebuild began; "" if there was none."""
     entries = (journal.last("consent") or {} for journal in reversed(Journal.all(cluster)))
     return next((entry["server"] for entry in entries if "server" in entry), "")

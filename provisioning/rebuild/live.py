@@ -19,21 +19,21 @@ from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.inventory.services import ASSUMED_BACKUPS
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import backups, storage
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SILENT, NeverHappened, Progress, Timeouts, eventually
+from clusterspec.probes.waiting import NO_PROGRESS, NeverHappened, Progress, Timeouts, eventually
 from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.consent import require_consent
 from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
 from clusterspec.provisioning.rebuild import journal
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
 _DATASTORES = ("etcd", "vault")
 _CONNECT_TIMEOUT_SECONDS = 2.0
@@ -54,7 +54,7 @@ def require_confirmed_identity(inventory: Inventory, confirmed: str | None) -> s
     return target.identity
 
 
-def server(inventory: Inventory, identity: str) -> str:
+def get_server_url(inventory: Inventory, identity: str) -> str:
     """Return the URL of the API server of the cluster with this identity. Raises UserError."""
     pinned = replace(inventory, cluster=replace(inventory.cluster, identity=identity))
     return kubeconfig.load_context(ExistingProvider(pinned).attach().kubeconfig).server
@@ -70,7 +70,7 @@ def require_same_or_unreachable(inventory: Inventory) -> None:
         return
 
 
-def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -> Iterator[UserError]:
+def find_risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -> Iterator[UserError]:
     """Yield an error for each outdated backup, and one if a rebuild would exceed the ACME rate limit.
 
     `rebuilt` holds the times of earlier rebuilds, each of which requested all certificates again.
@@ -85,10 +85,10 @@ def risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -
         return
     # Every rebuild requests each certificate again. For the current cluster, count the Certificate revisions.
     kube_system = api.get("the age of the cluster", "/api/v1/namespaces/kube-system") or {}
-    created_at = datetime.fromisoformat(part(kube_system, "metadata")["creationTimestamp"])
+    created_at = datetime.fromisoformat(get_mapping(kube_system, "metadata")["creationTimestamp"])
     now = datetime.now(UTC)
     recent_rebuild_count = sum(now - _WEEK < rebuilt_at < created_at for rebuilt_at in rebuilt)
-    for certificate in cert_manager.certificate_resources(api):
+    for certificate in cert_manager.list_certificates(api):
         recent = (
             certificate.not_after is not None and certificate.not_after - _CERTIFICATE_LIFETIME > now - _WEEK
         )
@@ -111,7 +111,7 @@ def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iter
     """Yield problems with etcd and Vault backups. They are optional, but must be recent if configured."""
     for store in _DATASTORES:
         namespace, name = inventory.backups.job(store)
-        job = backups.cron_job(api, namespace, name)
+        job = backups.get_cron_job(api, namespace, name)
         if job is None:
             if (namespace, name) != ASSUMED_BACKUPS.job(store):
                 yield UserError(
@@ -129,15 +129,17 @@ def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iter
             )
 
 
-def losses(inventory: Inventory) -> dict[str, list[str]]:
+def list_data_at_risk(inventory: Inventory) -> dict[str, list[str]]:
     """Return the data at risk: PVC names in `volumes`, and the stores `without_backup`. Raises UserError."""
     stores = [store for store in _DATASTORES if store == "etcd" or store in inventory.services]
     try:
         api = _api(inventory)
         return {
-            "volumes": [f"{pvc.namespace}/{pvc.name}" for pvc in storage.claims(api, selector=NOT_OURS)],
+            "volumes": [
+                f"{pvc.namespace}/{pvc.name}" for pvc in storage.list_pvcs(api, selector=NON_TEST_SELECTOR)
+            ],
             "without_backup": [
-                store for store in stores if backups.cron_job(api, *inventory.backups.job(store)) is None
+                store for store in stores if backups.get_cron_job(api, *inventory.backups.job(store)) is None
             ],
         }
     except CannotObserve as error:
@@ -146,31 +148,31 @@ def losses(inventory: Inventory) -> dict[str, list[str]]:
         ) from error
 
 
-def volume_backups(inventory: Inventory) -> list[str]:
+def describe_volume_backups(inventory: Inventory) -> list[str]:
     """Describe the backups of each PVC and database, as in `clusterspec backups`."""
     try:
         # Only a backup's log shows whether it skipped files.
-        snapshot = health.take(_api(inventory), secrets="none")
+        snapshot = health.capture_snapshot(_api(inventory), secrets="none")
     except CannotObserve:
         return ["not known, as the cluster did not list its objects; try `clusterspec backups`"]
-    return backups_in(snapshot, inventory)
+    return describe_backups_in(snapshot, inventory)
 
 
-def backups_in(snapshot: Snapshot, inventory: Inventory) -> list[str]:
-    """Describe backups like `volume_backups`, from an existing snapshot."""
-    return [clean("; ".join(_describe_row(row))) for row in list_backup_rows(snapshot, inventory)]
+def describe_backups_in(snapshot: Snapshot, inventory: Inventory) -> list[str]:
+    """Describe backups like `describe_volume_backups`, from an existing snapshot."""
+    return [sanitize_text("; ".join(_describe_row(row))) for row in list_backup_rows(snapshot, inventory)]
 
 
 def list_backup_rows(snapshot: Snapshot, inventory: Inventory) -> list[table.Row]:
     """Return the rows of `clusterspec backups`, with the saved results of restore tests."""
-    saved = restores.load_results(paths.runs(Path.cwd()))
+    saved = restores.load_results(paths.default_runs_dir(Path.cwd()))
     restore_tests = tuple(
         restore_test for restore_test in saved if restore_test.cluster == inventory.cluster.identity
     )
-    return table.rows(snapshot.with_expectations(replace(snapshot.expectations, drills=restore_tests)))
+    return table.build_rows(snapshot.with_expectations(replace(snapshot.expectations, drills=restore_tests)))
 
 
-def name_row(row: table.Row) -> str:
+def format_row_name(row: table.Row) -> str:
     """Return "KIND NAMESPACE/NAME" for a row of the backup table, as the rebuild plan shows it."""
     return f"{row.kind} {row.namespace}/{row.name}"
 
@@ -180,7 +182,7 @@ def _describe_row(row: table.Row) -> Iterator[str]:
     most_complete_backups = [backup for backup in successful_backups if not backup.part] or successful_backups
     is_in_cluster = most_complete_backups and all(backup.is_in_cluster for backup in most_complete_backups)
     state = "no backup outside this cluster" if is_in_cluster else row.state
-    yield f"{name_row(row)}: {state}"
+    yield f"{format_row_name(row)}: {state}"
     yield from map(_describe_backup, row.backups)
     if row.last_proven_restore:
         yield f"the last proven restore: {row.last_proven_restore.at}"
@@ -222,7 +224,7 @@ def _is_kubelet_reachable(workstation: Vantage, address: str) -> bool:
     return True
 
 
-def state(inventory: Inventory) -> str:
+def describe_cluster_state(inventory: Inventory) -> str:
     """Describe the cluster's current state. The bootstrap command may fail after creating the cluster."""
     try:
         ready = sum(node.ready for node in kubernetes.nodes(_api(inventory)))
@@ -267,7 +269,7 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
         ) from error
 
 
-def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress = SILENT) -> str:
+def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress = NO_PROGRESS) -> str:
     """Wait until all Flux resources are Ready and all workloads are available; return a summary.
 
     Raises:
@@ -303,7 +305,7 @@ def answers(inventory: Inventory) -> bool:
 
 def _require_own_nodes(api: Api, inventory: Inventory) -> None:
     """Raise WrongCluster if the API server URL changed and the node addresses do not match the inventory."""
-    previous_server = journal.server(inventory.cluster.name)
+    previous_server = journal.read_last_server_url(inventory.cluster.name)
     if previous_server in {"", api.server}:
         return
     node_addresses = {node.name: node.internal_addresses for node in kubernetes.nodes(api)}
@@ -320,18 +322,20 @@ def _require_own_nodes(api: Api, inventory: Inventory) -> None:
 def _api(inventory: Inventory) -> Api:
     """Connect with the current kubeconfig, which a rebuild replaces, preferring a context with the previous server."""
     try:
-        context = credentials.access(inventory, server=journal.server(inventory.cluster.name))
+        context = credentials.load_kube_context(
+            inventory, server=journal.read_last_server_url(inventory.cluster.name)
+        )
     except UserError as error:
         raise CannotObserve("the API", "the operator's workstation", str(error)) from error
     return Api(context.path, vantages.open_all(inventory)["workstation"])
 
 
-def api(inventory: Inventory) -> Api:
+def connect_api(inventory: Inventory) -> Api:
     """Connect to the API with the current kubeconfig. Raises CannotObserve."""
     return _api(inventory)
 
 
-def identity(inventory: Inventory) -> str | None:
+def query_cluster_identity(inventory: Inventory) -> str | None:
     """Return the identity of the reachable cluster; None if there is none."""
     try:
         return kubernetes.identity(_api(inventory))

@@ -14,9 +14,9 @@ from pathlib import Path
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import commands, streams, watch
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.provisioning.rebuild.streams import Stream, Streams
-from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
+from clusterspec.provisioning.rebuild.site import RebuildContext
+from clusterspec.provisioning.rebuild.streams import Stream, StreamCollector
+from clusterspec.provisioning.rebuild.watch import CommandExit, TimeLimits
 
 # A shell that outlives an interrupt and this process, and writes the status to the file $0.
 _STATUS_WRAPPER = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
@@ -25,7 +25,7 @@ _TIMEOUT_EXIT_STATUS = 124
 
 
 @dataclass(frozen=True, slots=True)
-class Attempt:
+class BootstrapAttempt:
     """One run of the procedure.
 
     Attributes:
@@ -48,7 +48,7 @@ class Attempt:
     @property
     def errors(self) -> list[str]:
         """The errors of all `apply` commands."""
-        return [error for stream in self.streams for error in streams.errors(stream)]
+        return [error for stream in self.streams for error in streams.list_errors(stream)]
 
     @property
     def built(self) -> bool:
@@ -87,9 +87,9 @@ class Attempt:
         return UserError(f"{self.end}{reason}{timeout_note}", f"read {self.log}, {advice}")
 
 
-def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, CommandExit]:
+def run(site: RebuildContext, journal: Journal, limits: TimeLimits) -> tuple[BootstrapAttempt, CommandExit]:
     """Run the procedure. Raises as `watch.run`."""
-    collector, log = Streams(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
+    collector, log = StreamCollector(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
     if site.by_commands:
         command_exit = commands.run(site, journal, site.rebuild.procedure, log, limits)
         attempt = _build_attempt(site, log, (), command_exit.code, reported=True)
@@ -115,12 +115,12 @@ def run(site: Site, journal: Journal, limits: Limits) -> tuple[Attempt, CommandE
     return attempt, command_exit
 
 
-def record_attempt(journal: Journal, attempt: Attempt) -> None:
+def record_attempt(journal: Journal, attempt: BootstrapAttempt) -> None:
     """Record that the attempt's result was reported to the user."""
     journal.write("ended", code=attempt.code, errors=attempt.errors, log=attempt.log.name)
 
 
-def find_last_attempt(site: Site, journal: Journal) -> Attempt | None:
+def find_last_attempt(site: RebuildContext, journal: Journal) -> BootstrapAttempt | None:
     """The last run in this rebuild, if there was one."""
     log = max(journal.folder.glob("procedure-*.log"), default=None)
     if log is None:
@@ -141,10 +141,10 @@ def _get_status_path(log: Path) -> Path:
 
 
 def _build_attempt(
-    site: Site, log: Path, files: Sequence[Path], code: int | None, *, reported: bool
-) -> Attempt:
+    site: RebuildContext, log: Path, files: Sequence[Path], code: int | None, *, reported: bool
+) -> BootstrapAttempt:
     if site.by_commands:
-        return Attempt(log, code, (), (), reported, opaque=True)
+        return BootstrapAttempt(log, code, (), (), reported, opaque=True)
     apply_streams = [stream for file in files or [log] for stream in streams.split_applies(file)]
     unbuilt = [layer.name for layer in reversed(site.ephemeral_layers) if layer.state().empty]
-    return Attempt(log, code, apply_streams, unbuilt, reported)
+    return BootstrapAttempt(log, code, apply_streams, unbuilt, reported)

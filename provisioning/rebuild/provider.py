@@ -15,14 +15,14 @@ from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.existing import ExistingProvider
 from clusterspec.provisioning.kubeconfig import Kubeconfig
-from clusterspec.provisioning.provider import Options, Residue
+from clusterspec.provisioning.provider import LeftoverResources, ProviderOptions
 from clusterspec.provisioning.rebuild import agreement, journal, run, start, states
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.target import Target
 
 
 @dataclass(frozen=True, slots=True)
-class Built:
+class BuildItem:
     """A phase of the build, or a Terraform resource that the build planned to change.
 
     Attributes:
@@ -38,11 +38,11 @@ class Built:
 class RebuildProvider(ExistingProvider):
     """Attaches like `ExistingProvider`, and destroys the cluster only if the options confirm it."""
 
-    def __init__(self, inventory: Inventory, options: Options) -> None:
+    def __init__(self, inventory: Inventory, options: ProviderOptions) -> None:
         super().__init__(inventory, options)
         self._options = options
         self._consent = options.rebuild or Consent(None)
-        self._built_units: list[Built] = []
+        self._built_units: list[BuildItem] = []
 
     @property
     def inventory(self) -> Inventory:
@@ -59,7 +59,9 @@ class RebuildProvider(ExistingProvider):
         return super().capabilities | {"rebuild", *(["second-bootstrap"] if repeatable else [])}
 
     def _find_context(self) -> Kubeconfig:
-        return credentials.access(self.inventory, server=journal.server(self._described.cluster.name))
+        return credentials.load_kube_context(
+            self.inventory, server=journal.read_last_server_url(self._described.cluster.name)
+        )
 
     def generation(self) -> str:
         """The identity of the cluster; "" while it is destroyed."""
@@ -94,17 +96,17 @@ class RebuildProvider(ExistingProvider):
                 )
             rebuild_run.build, rebuild_run.thorough = self._options.build, True
             phases = [phase.name for phase in rebuild_run.construction]
-            self._built_units = [Built(name, phases[:number]) for number, name in enumerate(phases)]
+            self._built_units = [BuildItem(name, phases[:number]) for number, name in enumerate(phases)]
             try:
                 # A destroy that failed is not completed here: the user has to see why.
                 rebuild_run.run_phases(
                     rebuild_run.construction, after=rebuild_run.destruction if interrupted else ()
                 )
             finally:
-                self._built_units += [Built(address) for address in sorted(rebuild_run.planned)]
+                self._built_units += [BuildItem(address) for address in sorted(rebuild_run.planned)]
         return self.attach()
 
-    def units(self) -> Sequence[Built]:
+    def units(self) -> Sequence[BuildItem]:
         """Return the phases and resources of this provider's last build."""
         return self._built_units
 
@@ -118,6 +120,6 @@ class RebuildProvider(ExistingProvider):
         )
         return {layer.name: layer.state().digest[:16] for layer in layers}
 
-    def residue(self) -> Residue:
+    def residue(self) -> LeftoverResources:
         """Return the resources that remain of the ephemeral layers."""
-        return Residue(run.residue(Site.of(self.inventory)))
+        return LeftoverResources(run.list_leftovers(RebuildContext.of(self.inventory)))

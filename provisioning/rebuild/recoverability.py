@@ -17,7 +17,7 @@ from clusterspec.inventory import Inventory
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import live, restore_needs
 from clusterspec.provisioning.rebuild.host_locations import AddressMap
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
 _BACKUP_STATE_RANKS = {
     "backed up": 3,
@@ -33,7 +33,7 @@ _BACKUP_STATE_RANKS = {
 
 def take_snapshot(inventory: Inventory) -> Snapshot:
     """Read the cluster, including Secret names, which identify backup credentials. Raises CannotObserve."""
-    return health.take(live.api(inventory), secrets="names")
+    return health.capture_snapshot(live.connect_api(inventory), secrets="names")
 
 
 def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, Any]:
@@ -41,18 +41,18 @@ def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, 
 
     Raises UserError if the data cannot be listed.
     """
-    losses = live.losses(inventory)
+    losses = live.list_data_at_risk(inventory)
     try:
         snapshot = take_snapshot(inventory) if snapshot is None else snapshot
-        cluster = AddressMap(snapshot, inventory, live.api(inventory).server)
+        cluster = AddressMap(snapshot, inventory, live.connect_api(inventory).server)
     except CannotObserve:
         unknown = ["NOT CHECKED: the cluster did not list its objects"]
-        return {**losses, "backups": live.volume_backups(inventory), "restore_needs": unknown}
-    rows = {live.name_row(row): row for row in live.list_backup_rows(snapshot, inventory)}
+        return {**losses, "backups": live.describe_volume_backups(inventory), "restore_needs": unknown}
+    rows = {live.format_row_name(row): row for row in live.list_backup_rows(snapshot, inventory)}
     return {
         **losses,
-        "inline_volumes": [clean(name) for name, row in rows.items() if row.kind == INLINE_VOLUME],
-        "backups": live.backups_in(snapshot, inventory),
+        "inline_volumes": [sanitize_text(name) for name, row in rows.items() if row.kind == INLINE_VOLUME],
+        "backups": live.describe_backups_in(snapshot, inventory),
         "backup_states": {name: row.state for name, row in rows.items()},
         "saved": [name for name, row in rows.items() if _has_surviving_backup(row)],
         "restore_needs": restore_needs.list_needs(cluster),

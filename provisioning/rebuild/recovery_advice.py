@@ -16,7 +16,7 @@ from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
 from clusterspec.provisioning.rebuild import agreement, live, procedure, streams
 from clusterspec.provisioning.rebuild.gate import Refused
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.rebuild.streams import Stream
 from clusterspec.provisioning.rebuild.watch import CommandExit
 
@@ -25,7 +25,7 @@ class Outdated(UserError):
     """The confirmed plan no longer applies, so a new plan is needed."""
 
 
-def command(site: Site, file: Path | None, plan: str | None, *options: str) -> str:
+def format_rebuild_command(site: RebuildContext, file: Path | None, plan: str | None, *options: str) -> str:
     """Return a `clusterspec rebuild` command line for the inventory `file` and the plan hash `plan`, if known."""
     target_options = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
     return shlex.join(
@@ -34,7 +34,7 @@ def command(site: Site, file: Path | None, plan: str | None, *options: str) -> s
 
 
 def add_recovery_advice(
-    problem: UserError | CannotObserve, site: Site, journal: Journal, file: Path | None
+    problem: UserError | CannotObserve, site: RebuildContext, journal: Journal, file: Path | None
 ) -> UserError:
     """Add the cluster's state and the command to continue with to a problem."""
     message, advice = (
@@ -46,7 +46,7 @@ def add_recovery_advice(
         state = f"not known, since {unreadable.says}"
         next_step = (
             "continue with:\n    "
-            f"{command(site, file, _get_confirmed_plan(journal), *['--resume'] * journal.applied)}"
+            f"{format_rebuild_command(site, file, _get_confirmed_plan(journal), *['--resume'] * journal.applied)}"
         )
     return UserError(f"{message}\n  state: {state}", "; then ".join(filter(None, (advice, next_step))))
 
@@ -57,9 +57,9 @@ def _get_confirmed_plan(journal: Journal) -> str | None:
     return plan if plan and plan == agreement.load_agreement(journal).digest else None
 
 
-def _describe_state(site: Site, journal: Journal) -> str:
+def _describe_state(site: RebuildContext, journal: Journal) -> str:
     if site.by_commands:
-        return f"{_describe_two_command_progress(journal)}; {live.state(site.inventory)}"
+        return f"{_describe_two_command_progress(journal)}; {live.describe_cluster_state(site.inventory)}"
     resource_counts = ", ".join(
         f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers)
     )
@@ -70,7 +70,7 @@ def _describe_state(site: Site, journal: Journal) -> str:
     else:
         is_destroyed = all(layer.state().empty for layer in site.ephemeral_layers)
         stage = f"the cluster is {'destroyed' if is_destroyed else 'partly destroyed'}"
-    return f"{stage}; resources: {resource_counts}; {live.state(site.inventory)}"
+    return f"{stage}; resources: {resource_counts}; {live.describe_cluster_state(site.inventory)}"
 
 
 def _describe_two_command_progress(journal: Journal) -> str:
@@ -83,14 +83,17 @@ def _describe_two_command_progress(journal: Journal) -> str:
     )
 
 
-def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: Path | None) -> str:
+def _suggest_next_step(problem: Exception, site: RebuildContext, journal: Journal, file: Path | None) -> str:
     plan = _get_confirmed_plan(journal)
     if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to resume
         run_command = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
         return f"update cluster.identity, and test the cluster:\n    {run_command}"
     resume = ["--resume"] * journal.applied
     if plan is None or isinstance(problem, Outdated | Refused):
-        return f"read a new plan (this command destroys nothing):\n    {command(site, file, None, *resume)}"
+        return (
+            "read a new plan (this command destroys nothing):\n    "
+            f"{format_rebuild_command(site, file, None, *resume)}"
+        )
     attempt = None if journal.done("procedure") else procedure.find_last_attempt(site, journal)
     if attempt and attempt.built:
         action = "continue without running the procedure again"
@@ -101,7 +104,7 @@ def _suggest_next_step(problem: Exception, site: Site, journal: Journal, file: P
         )
     else:
         action = "continue"
-    return f"{action}:\n    {command(site, file, plan, *resume)}"
+    return f"{action}:\n    {format_rebuild_command(site, file, plan, *resume)}"
 
 
 def record_command_end(

@@ -15,15 +15,15 @@ from pathlib import Path
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import plans
 from clusterspec.health.backups.objects import is_redacted, text_at, texts_at
-from clusterspec.health.fields import containers, template
-from clusterspec.health.network.addresses import addresses
-from clusterspec.health.references.index import References
+from clusterspec.health.fields import get_containers, get_pod_template
+from clusterspec.health.network.addresses import extract_addresses
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table, tables
+from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd, flux
 from clusterspec.provisioning.rebuild import backends
 from clusterspec.provisioning.rebuild.host_locations import AddressMap
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
 # With systemd-resolved, only the second file has the upstream servers.
 _RESOLVER_FILES = (Path("/etc/resolv.conf"), Path("/run/systemd/resolve/resolv.conf"))
@@ -41,7 +41,7 @@ def list_needs(cluster: AddressMap) -> list[str]:
         _list_registries(cluster),
         _list_resolvers(cluster),
     )
-    return [clean(line) for group in groups for line in sorted(set(group))]
+    return [sanitize_text(line) for group in groups for line in sorted(set(group))]
 
 
 def _list_keys(snapshot: Snapshot) -> Iterator[str]:
@@ -98,7 +98,7 @@ def _list_registries(cluster: AddressMap) -> Iterator[str]:
     images = {
         str(container.get("image"))
         for item in cluster.snapshot.objects.values()
-        for container in containers(template(item))
+        for container in get_containers(get_pod_template(item))
     }
     for registry in {image.partition("/")[0] for image in images if "/" in image}:
         # Without a dot or a port, the first component is a Docker Hub namespace.
@@ -118,24 +118,28 @@ def _list_resolvers(cluster: AddressMap) -> Iterator[str]:
         if owner := cluster.find_owner(address):
             yield f"this machine's DNS resolver {address}, served by {owner}"
     for ref, item in cluster.snapshot.of("Service").items():
-        spec = table(item, "spec")
+        spec = mapping_or_empty(item, "spec")
         is_exposed = spec.get("type") == "LoadBalancer" or spec.get("externalIPs")
-        if is_exposed and any(port.get("port") == _DNS_PORT for port in tables(spec.get("ports"))):
+        if is_exposed and any(port.get("port") == _DNS_PORT for port in filter_mappings(spec.get("ports"))):
             yield f"the DNS server behind {ref}, if your router or your nodes use it as a resolver"
 
 
 def _find_secrets(snapshot: Snapshot, ref: Ref) -> list[Ref]:
-    references = snapshot.derived(References).of.get(ref, ())
+    references = snapshot.derived(ReferenceIndex).of.get(ref, ())
     return [reference.target for reference in references if reference.target.kind == "Secret"]
 
 
 def _describe_secret(snapshot: Snapshot, secret: Ref) -> str:
-    sources = snapshot.derived(References).makers.get(secret)
+    sources = snapshot.derived(ReferenceIndex).makers.get(secret)
     return f"{secret} (from {sources[0]})" if sources else str(secret)
 
 
 def _describe_server(cluster: AddressMap, subject: str, address: str, namespace: str) -> Iterator[str]:
-    hosts = [host for host, _ in addresses(address)] if is_redacted(address) else backends.hosts_in(address)
+    hosts = (
+        [host for host, _ in extract_addresses(address)]
+        if is_redacted(address)
+        else backends.parse_hosts(address)
+    )
     for host in filter(None, hosts):
         if owner := cluster.find_owner(host, namespace):
             yield f"{subject} at {host}, served by {owner}"

@@ -19,7 +19,7 @@ from pathlib import Path
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, Wait
+from clusterspec.provisioning.events import Listener, NullListener, Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.rebuild import (
     arrival,
     gate,
@@ -30,14 +30,14 @@ from clusterspec.provisioning.rebuild import (
     streams,
     teardown,
 )
-from clusterspec.provisioning.rebuild.agreement import Agreement
-from clusterspec.provisioning.rebuild.destroy import Destroy
-from clusterspec.provisioning.rebuild.journal import COMPLETE, UNDONE, Journal, find_unfinished
+from clusterspec.provisioning.rebuild.agreement import RebuildPlan
+from clusterspec.provisioning.rebuild.destroy import LayerDestroyer
+from clusterspec.provisioning.rebuild.journal import COMPLETE_ENTRY, UNDONE_ENTRY, Journal, find_unfinished
 from clusterspec.provisioning.rebuild.recovery_advice import record_command_end
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.streams import Stream
-from clusterspec.provisioning.rebuild.watch import Limits
+from clusterspec.provisioning.rebuild.watch import TimeLimits
 
 LAYER = "rebuild"
 """The layer name in the progress events of phases that do not belong to a Terraform layer."""
@@ -63,7 +63,7 @@ class Phase:
 
 
 @dataclass(slots=True)
-class Run:
+class RebuildRun:
     """The execution of a confirmed rebuild.
 
     Attributes:
@@ -79,9 +79,9 @@ class Run:
 
     """
 
-    site: Site
+    site: RebuildContext
     journal: Journal
-    agreement: Agreement
+    agreement: RebuildPlan
     listener: Listener = field(default_factory=NullListener)
     build: str = LAYER
     grace: float = 900.0
@@ -149,14 +149,14 @@ class Run:
             raise UserError(f"the destroy is not complete: {waiting[0]}", "")
         if self.asked == "repeat":
             for phase in (candidate for candidate in self.construction if self.journal.done(candidate.name)):
-                self.journal.write(UNDONE, phase=phase.name)
+                self.journal.write(UNDONE_ENTRY, phase=phase.name)
         if failed := [*self._collect_failures(phases)]:
             messages, advice = (dict.fromkeys(failure.args[part] for failure in failed) for part in (0, 1))
             raise UserError("\n".join(messages), "; ".join(advice)) if failed[1:] else failed[0]
-        if self.journal.last(COMPLETE) is None and all(
+        if self.journal.last(COMPLETE_ENTRY) is None and all(
             self.journal.done(candidate.name) for candidate in self.construction
         ):
-            self.journal.write(COMPLETE)
+            self.journal.write(COMPLETE_ENTRY)
 
     def _collect_failures(self, phases: Sequence[Phase]) -> Iterator[UserError]:
         for phase in (candidate for candidate in phases if not self.journal.done(candidate.name)):
@@ -195,11 +195,11 @@ class Run:
                 PhaseEvent(self.build, phase.layer, phase.name, started, seconds, outcome, detail)
             )
 
-    def _limits(self) -> Limits:
-        return Limits(self.site.rebuild.deadline, self.site.rebuild.silence, self.grace)
+    def _limits(self) -> TimeLimits:
+        return TimeLimits(self.site.rebuild.deadline, self.site.rebuild.silence, self.grace)
 
     def _plant_sentinels(self) -> str:
-        planted = sentinels.plant(self.site.rebuild, self.site.guard(self.journal).protect)
+        planted = sentinels.write_test_data(self.site.rebuild, self.site.guard(self.journal).protect)
         sentinels.keep_canary_records(self.site.inventory)
         self.journal.write("sentinels", planted=planted)
         return f"{len(planted)} planted"
@@ -209,7 +209,9 @@ class Run:
         return lambda: layer.state().empty
 
     def _destroy(self, layer: Layer) -> str:
-        work = Destroy(self.site, self.journal, self.agreement, self._limits(), self.listener, self.build)
+        work = LayerDestroyer(
+            self.site, self.journal, self.agreement, self._limits(), self.listener, self.build
+        )
         return work.layer(layer)
 
     def _tear_down(self) -> str:
@@ -219,7 +221,7 @@ class Run:
         if self.site.by_commands:
             teardown.wait_for_shutdown(self.site)
         commits = self._follow_upstream()
-        if leftovers := residue(self.site, self.journal):
+        if leftovers := list_leftovers(self.site, self.journal):
             listed = "".join(f"\n  {leftover}" for leftover in leftovers)
             raise UserError(f"the destroy has left:{listed}", "remove it by hand")
         return "; ".join(["nothing", *commits])
@@ -279,7 +281,7 @@ class Run:
             layer = max(
                 addresses_by_layer, key=lambda name: len(addresses_by_layer[name] & unindexed_addresses)
             )
-            events = list(streams.phases(stream, self.build, layer))
+            events = list(streams.parse_phase_events(stream, self.build, layer))
             # An update whose values were unknown may turn out to change nothing, and has no event then.
             self.planned |= {event.unit for event in events} if streams.is_complete(stream) else planned
             for event in events:
@@ -303,7 +305,7 @@ class Run:
         """Wait for the workloads, because the procedure may exit as soon as Flux is installed."""
 
         def waiting(expected: str, observed: object, elapsed: float, within: float) -> None:
-            self.listener.waiting(Wait(LAYER, "services", expected, observed, elapsed, within))
+            self.listener.waiting(WaitEvent(LAYER, "services", expected, observed, elapsed, within))
 
         if self.site.by_commands:
             arrival.wait_for_gitops(self.site, self.agreement, waiting)
@@ -320,7 +322,7 @@ class Run:
             unexpected_changes += [
                 f"{layer.name}: {address}"
                 for address in changed
-                if not gate.matches(address, layer.spec.volatile)
+                if not gate.matches_any_glob(address, layer.spec.volatile)
             ]
         if unexpected_changes:
             raise UserError(
@@ -347,17 +349,17 @@ class Run:
         return "; ".join([f"{len(planted['planted'])} sentinels survived", *slow_phases])
 
 
-def residue(site: Site, journal: Journal | None = None) -> tuple[str, ...]:
+def list_leftovers(site: RebuildContext, journal: Journal | None = None) -> tuple[str, ...]:
     """Describe the resources of the ephemeral layers that remain after a destroy."""
     return (
         *(teardown.find_running_api(site) if site.by_commands else ()),
         *(f"the kubelet of {node} still responds" for node in _list_reachable_nodes(site)),
         *(f"{layer.name} has resources" for layer in site.ephemeral_layers if not layer.state().empty),
-        *sentinels.residue(site.rebuild, site.guard(journal or find_unfinished(site.name)).protect),
+        *sentinels.list_leftovers(site.rebuild, site.guard(journal or find_unfinished(site.name)).protect),
     )
 
 
-def _list_reachable_nodes(site: Site) -> list[str]:
+def _list_reachable_nodes(site: RebuildContext) -> list[str]:
     try:
         return live.list_reachable_nodes(site.inventory)
     except CannotObserve:
@@ -372,6 +374,6 @@ def _compute_median_duration(cluster: str, phase: str) -> float:
     times = sorted(
         journal.seconds[phase]
         for journal in Journal.all(cluster)
-        if journal.last(COMPLETE) and phase in journal.seconds
+        if journal.last(COMPLETE_ENTRY) and phase in journal.seconds
     )
     return times[len(times) // 2] if times else 0.0

@@ -30,7 +30,7 @@ def list_untested_kinds(rebuild: Rebuild) -> list[SentinelName]:
     return [name for name in get_args(SentinelName) if name not in rebuild.sentinels]
 
 
-def plant(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
+def write_test_data(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
     """Plant every sentinel, and return their texts. Raises UserError if a command fails, or the text cannot be read."""
     planted: dict[str, str] = {}
     for name, sentinel in rebuild.sentinels.items():
@@ -52,7 +52,7 @@ def keep_canary_records(inventory: Inventory) -> None:
         # A cluster that is rebuilt because it is broken may not respond.
         with suppress(CannotObserve):
             canaries.copy_records(
-                live.api(inventory), canaries.get_state_folder(cluster.name), cluster.identity
+                live.connect_api(inventory), canaries.get_state_folder(cluster.name), cluster.identity
             )
 
 
@@ -71,7 +71,7 @@ def _read(sentinel: Sentinel, rebuild: Rebuild, variables: Variables) -> str:
     return process.stdout.strip() if process.returncode == 0 else ""
 
 
-def residue(rebuild: Rebuild, variables: Variables = None) -> list[str]:
+def list_leftovers(rebuild: Rebuild, variables: Variables = None) -> list[str]:
     """Return the leftovers that the user's commands find after the destroy, and any command failures."""
     leftovers: list[str] = []
     for name, command in rebuild.residue.items():

@@ -11,7 +11,7 @@ from pathlib import Path
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild
 from clusterspec.provisioning.rebuild import watch
-from clusterspec.provisioning.rebuild.watch import Limits
+from clusterspec.provisioning.rebuild.watch import TimeLimits
 
 ENVIRONMENT_WRAPPERS = {
     ".envrc": ("direnv", "exec", "."),
@@ -28,7 +28,7 @@ _OUTPUT_MARKER = b"\0variables\0"
 _PRINT_ENVIRONMENT = ("sh", "-c", r"printf '\0variables\0'; exec env -0")
 
 
-def variables(rebuild: Rebuild) -> dict[str, str]:
+def load_environment(rebuild: Rebuild) -> dict[str, str]:
     """Return the variables that a command has in the user's environment. Raises UserError."""
     if not rebuild.environment:
         return dict(os.environ)
@@ -81,7 +81,7 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
         return
     log.unlink(missing_ok=True)
     command_exit = watch.run(
-        rebuild.check, rebuild.root, environment, log, Limits(rebuild.deadline, rebuild.silence)
+        rebuild.check, rebuild.root, environment, log, TimeLimits(rebuild.deadline, rebuild.silence)
     )
     if command_exit.code or command_exit.stopped:
         outcome = (
@@ -121,7 +121,7 @@ def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -
     )
 
 
-def remarks(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
+def describe_procedure(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
     """Return notes about the procedure for the plan, after `check` has passed."""
     where = (
         f"by `{rebuild.format_command(rebuild.environment)}`"

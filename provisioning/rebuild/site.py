@@ -21,10 +21,10 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import journal, live, shell, states
 from clusterspec.provisioning.rebuild.checkout import Checkout
 from clusterspec.provisioning.rebuild.cluster_guard import ClusterGuard
-from clusterspec.provisioning.rebuild.gate import Rules
+from clusterspec.provisioning.rebuild.gate import DeletionRules
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.provisioning.rebuild.states import Layer
-from clusterspec.provisioning.rebuild.tool import Tool, environment
+from clusterspec.provisioning.rebuild.tool import TerraformCli, build_environment
 
 _MIN_FREE_BYTES = 2**30
 """Minimum free bytes. If Terraform cannot save its state, it loses track of the resources that it created."""
@@ -32,26 +32,26 @@ _ERRORED_STATE_FILE = "errored.tfstate"
 
 
 @dataclass(frozen=True, slots=True)
-class Site:
+class RebuildContext:
     """The inventory's `[rebuild]` settings, resolved to local layers, tools and the checkout."""
 
     inventory: Inventory
     rebuild: Rebuild
     layers: tuple[Layer, ...]
-    tool: Tool
+    tool: TerraformCli
     checkout: Checkout
 
     @classmethod
-    def of(cls, inventory: Inventory) -> Site:
+    def of(cls, inventory: Inventory) -> RebuildContext:
         """Resolve the inventory's rebuild settings without contacting any server. Raises UserError."""
         rebuild = inventory.rebuild
         if rebuild is None:
             raise UserError("the inventory has no [rebuild]", "add the section; see docs/rebuild.md")
-        variables = shell.variables(rebuild)
+        variables = shell.load_environment(rebuild)
         if rebuild.destroy:  # Terraform is never run, and need not exist
-            tool = Tool(Path(rebuild.binary), environment(variables), streams=False)
+            tool = TerraformCli(Path(rebuild.binary), build_environment(variables), streams=False)
         else:
-            tool = Tool.find(rebuild.binary, variables)
+            tool = TerraformCli.find(rebuild.binary, variables)
         checkout = Checkout(rebuild.root.resolve(), tool.environment)
         return cls(inventory, rebuild, states.resolve(rebuild), tool, checkout)
 
@@ -83,14 +83,14 @@ class Site:
         return ClusterGuard(self.inventory, self.tool.environment, self.checkout.root, record)
 
     @contextlib.contextmanager
-    def guard_tool(self, record: Journal | None = None) -> Generator[Tool]:
+    def guard_tool(self, record: Journal | None = None) -> Generator[TerraformCli]:
         """Yield Terraform for one plan or apply, both of which can run the user's programs. Raises WrongCluster."""
         with self.guard(record).protect() as variables:
             yield replace(self.tool, environment=variables)
 
-    def rules(self, layer: Layer) -> Rules:
+    def rules(self, layer: Layer) -> DeletionRules:
         """Return the rules for this layer's destroy plan."""
-        return Rules(
+        return DeletionRules(
             layer.spec,
             self.rebuild.protected,
             states.list_persistent_objects(self.layers),
@@ -140,7 +140,7 @@ class Site:
         return fingerprints
 
 
-def run_preflight(site: Site, confirmed: str | None) -> str:
+def run_preflight(site: RebuildContext, confirmed: str | None) -> str:
     """Return the cluster's identity, or raise UserError with every reason not to destroy it."""
     identity = live.require_confirmed_identity(site.inventory, confirmed)
     site.guard().check()
@@ -152,9 +152,9 @@ def run_preflight(site: Site, confirmed: str | None) -> str:
     return identity
 
 
-def _find_blockers(site: Site) -> Iterator[UserError]:
+def _find_blockers(site: RebuildContext) -> Iterator[UserError]:
     yield from _find_risks(site)
-    log = journal.private_home(site.name) / "check.log"
+    log = journal.create_journals_dir(site.name) / "check.log"
     run_user_check = partial(_run_check, site, log)
     # Check the checkout last, because the user's check command may run a formatter that changes files.
     checks: tuple[Callable[[], object], ...] = (
@@ -178,19 +178,19 @@ def _find_blockers(site: Site) -> Iterator[UserError]:
             )
 
 
-def _run_check(site: Site, log: Path) -> None:
+def _run_check(site: RebuildContext, log: Path) -> None:
     with site.guard().protect(site.rebuild.check) as variables:
         shell.check(site.rebuild, variables, log)
 
 
-def _find_risks(site: Site) -> Iterator[UserError]:
+def _find_risks(site: RebuildContext) -> Iterator[UserError]:
     rebuild_times = [
         datetime.fromisoformat(record.entries[-1]["at"])
         for record in Journal.all(site.name)
         if record.begun("procedure")
     ]
     try:
-        yield from live.risks(site.inventory, site.rebuild, rebuild_times)
+        yield from live.find_risks(site.inventory, site.rebuild, rebuild_times)
     except CannotObserve as error:
         yield UserError(
             str(error), "restore read access to the Kubernetes API, so that the backups can be checked"

@@ -1,6 +1,6 @@
 """The only entry point to a rebuild. It requires the cluster's name and the hash of the reviewed plan.
 
-`Consent` holds these two values from the command line. An `Agreement` is the saved plan, a `Site` holds the
+`Consent` holds these two values from the command line. An `RebuildPlan` is the saved plan, a `RebuildContext` holds the
 resolved `[rebuild]` settings, and a `Journal` is the on-disk log from which an interrupted rebuild resumes. The
 procedure is the user's bootstrap command.
 """
@@ -25,16 +25,16 @@ from clusterspec.provisioning.rebuild import (
     site,
     teardown,
 )
-from clusterspec.provisioning.rebuild.agreement import Agreement, Obstacles
-from clusterspec.provisioning.rebuild.cluster_guard import REPEATS
+from clusterspec.provisioning.rebuild.agreement import ObstacleFinder, RebuildPlan
+from clusterspec.provisioning.rebuild.cluster_guard import REPEAT_ENTRY
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.provisioning.rebuild.run import Run
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.run import RebuildRun
+from clusterspec.provisioning.rebuild.site import RebuildContext
 
-Agrees = Callable[[Agreement], bool]
+ConfirmCallback = Callable[[RebuildPlan], bool]
 
 
-def _decline(_agreement: Agreement) -> bool:
+def _decline(_agreement: RebuildPlan) -> bool:
     return False
 
 
@@ -43,9 +43,9 @@ def rebuild(
     inventory: Inventory,
     consent: Consent,
     listener: Listener,
-    agrees: Agrees = _decline,
-    obstacles: Obstacles | None = None,
-) -> Generator[Run]:
+    agrees: ConfirmCallback = _decline,
+    obstacles: ObstacleFinder | None = None,
+) -> Generator[RebuildRun]:
     """Lock the cluster, and yield a confirmed rebuild that is ready to start or resume.
 
     Args:
@@ -63,7 +63,7 @@ def rebuild(
     with _lock_rebuild(rebuild_site):
         _refuse_method_change(rebuild_site)
         if rebuild_site.by_commands:
-            run = by_commands.begin(rebuild_site, consent, agrees, obstacles)
+            run = by_commands.begin_rebuild(rebuild_site, consent, agrees, obstacles)
         elif consent.resume:
             run = _resume_rebuild(rebuild_site, consent, agrees)
         else:
@@ -77,31 +77,31 @@ def rebuild(
 
 
 @contextlib.contextmanager
-def repeat_procedure(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[Run]:
+def repeat_procedure(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[RebuildRun]:
     """Yield a run that repeats the procedure on the rebuilt cluster, without destroying it. Raises UserError."""
     rebuild_site = _require_confirmed_name(inventory, consent)
     with _lock_rebuild(rebuild_site):
         _, agreed = agreement.find(rebuild_site, consent.plan or "")
         record = Journal.new(rebuild_site.name)
-        record.write(REPEATS, identity=agreement.resolve_current_identity(inventory))
-        yield Run(rebuild_site, record, agreed, listener, file=consent.inventory)
+        record.write(REPEAT_ENTRY, identity=agreement.resolve_current_identity(inventory))
+        yield RebuildRun(rebuild_site, record, agreed, listener, file=consent.inventory)
 
 
 @contextlib.contextmanager
-def _lock_rebuild(rebuild_site: Site) -> Generator[None]:
+def _lock_rebuild(rebuild_site: RebuildContext) -> Generator[None]:
     """Lock the checkout and the cluster, which two checkouts may share; then clean up after a killed run."""
     with contextlib.ExitStack() as locks:
         locks.enter_context(journal.lock_directory(rebuild_site.checkout.root))
-        locks.enter_context(journal.lock_directory(journal.private_home(rebuild_site.name)))
+        locks.enter_context(journal.lock_directory(journal.create_journals_dir(rebuild_site.name)))
         if not any(record.working for record in Journal.all(rebuild_site.name)):
-            isolation.recover(journal.home(rebuild_site.name))
+            isolation.recover(journal.journals_dir(rebuild_site.name))
         yield
 
 
-def _refuse_method_change(rebuild_site: Site) -> None:
+def _refuse_method_change(rebuild_site: RebuildContext) -> None:
     """Raise Refusal if the inventory switched between `layers` and `destroy` during an unfinished rebuild."""
     interrupted = journal.find_unconverged(rebuild_site.name)
-    if interrupted and bool(interrupted.last(teardown.BEGUN)) != rebuild_site.by_commands:
+    if interrupted and bool(interrupted.last(teardown.DESTROY_STARTED_ENTRY)) != rebuild_site.by_commands:
         key = "layers" if rebuild_site.by_commands else "destroy"
         raise Refusal(
             f"a rebuild of {rebuild_site.name} that was started with `{key}` is not complete",
@@ -109,7 +109,7 @@ def _refuse_method_change(rebuild_site: Site) -> None:
         )
 
 
-def _require_confirmed_name(inventory: Inventory, consent: Consent) -> Site:
+def _require_confirmed_name(inventory: Inventory, consent: Consent) -> RebuildContext:
     """Return the rebuild's Site if the user confirmed the cluster's name."""
     name = inventory.cluster.name
     if consent.name != name:
@@ -118,30 +118,32 @@ def _require_confirmed_name(inventory: Inventory, consent: Consent) -> Site:
             f"this would destroy {name}, and {OPTION} {detail}", f"to allow it, add {OPTION}={name}"
         )
     refuse_outside_its_lab(inventory)
-    return Site.of(inventory)
+    return RebuildContext.of(inventory)
 
 
-def _start_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees, obstacles: Obstacles | None) -> Run:
+def _start_rebuild(
+    rebuild_site: RebuildContext, consent: Consent, agrees: ConfirmCallback, obstacles: ObstacleFinder | None
+) -> RebuildRun:
     if interrupted := journal.find_unconverged(rebuild_site.name):
         message = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
         raise recovery_advice.add_recovery_advice(
             UserError(message, ""), rebuild_site, interrupted, consent.inventory
         )
     identity = site.run_preflight(rebuild_site, consent.name)
-    server = live.server(rebuild_site.inventory, identity)
+    server = live.get_server_url(rebuild_site.inventory, identity)
     digest = consent.plan
     if digest is None:
-        proposed = agreement.propose(rebuild_site, identity, obstacles)
+        proposed = agreement.propose_plan(rebuild_site, identity, obstacles)
         if not agrees(proposed):
             raise agreement.request_confirmation(rebuild_site, proposed)
         digest = proposed.digest
     record, agreed = agreement.find(rebuild_site, digest)
     agreement.require_unchanged(rebuild_site, agreed)
     record.write("consent", plan=digest, server=server)
-    return Run(rebuild_site, record, agreed)
+    return RebuildRun(rebuild_site, record, agreed)
 
 
-def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run:
+def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, agrees: ConfirmCallback) -> RebuildRun:
     interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None:
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
@@ -153,13 +155,15 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
     digest = consent.plan
     if digest is None and not interrupted.working and not interrupted.begun("residue"):
         rebuild_site.require_idle()
-        proposed = agreement.renew(rebuild_site, interrupted)
+        proposed = agreement.renew_plan(rebuild_site, interrupted)
         if not agrees(proposed):
             raise Refusal(
                 f"resources left to destroy in {rebuild_site.name}:\n{proposed}",
                 (
                     "to agree, run:\n    "
-                    f"{recovery_advice.command(rebuild_site, consent.inventory, proposed.digest, '--resume')}"
+                    + recovery_advice.format_rebuild_command(
+                        rebuild_site, consent.inventory, proposed.digest, "--resume"
+                    )
                 ),
             )
         digest = proposed.digest
@@ -169,4 +173,4 @@ def _resume_rebuild(rebuild_site: Site, consent: Consent, agrees: Agrees) -> Run
     record, agreed = agreement.find(rebuild_site, digest or "")
     if (consent_entry := record.last("consent") or {}).get("plan") != digest:
         record.write("consent", plan=digest, server=consent_entry.get("server", ""))
-    return Run(rebuild_site, record, agreed, asked=consent.procedure)
+    return RebuildRun(rebuild_site, record, agreed, asked=consent.procedure)

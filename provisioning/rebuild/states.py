@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild, RebuildLayer
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.secret import Secret
 
 _VERSION = 4
@@ -32,7 +32,7 @@ class ManagedObject(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class State:
+class StateSummary:
     """A summary of one Terraform state file.
 
     Attributes:
@@ -79,7 +79,7 @@ class State:
         }
 
 
-NONE = State("", 0, "", {}, frozenset(), frozenset())
+EMPTY_STATE = StateSummary("", 0, "", {}, frozenset(), frozenset())
 """The state of a layer that was never applied."""
 
 
@@ -96,7 +96,7 @@ class Layer:
         """The layer's name in the inventory."""
         return self.spec.name
 
-    def state(self) -> State:
+    def state(self) -> StateSummary:
         """Read the state. Raises UserError if it is not a plain state of version 4."""
         return read(self.state_file)
 
@@ -121,16 +121,19 @@ class Layer:
         return False
 
 
-def read(path: Path) -> State:
-    """Read a state file, or return `NONE` if it is missing or empty. Sensitive outputs are registered for redaction."""
+def read(path: Path) -> StateSummary:
+    """Read a state file, or return `EMPTY_STATE` if it is missing or empty.
+
+    Sensitive outputs are registered for redaction.
+    """
     try:
         data = path.read_bytes()
     except FileNotFoundError:
-        return NONE
+        return EMPTY_STATE
     except OSError as error:
         raise UserError(f"{path} cannot be read: {error.strerror}", "correct its permissions") from error
     if not data.strip():
-        return NONE
+        return EMPTY_STATE
     try:
         return _parse_state(json.loads(data), hashlib.sha256(data).hexdigest())
     except (AttributeError, KeyError, TypeError, ValueError) as error:
@@ -141,7 +144,7 @@ def read(path: Path) -> State:
         ) from error
 
 
-def _parse_state(document: Mapping[str, Any], digest: str) -> State:
+def _parse_state(document: Mapping[str, Any], digest: str) -> StateSummary:
     if document["version"] != _VERSION:
         raise ValueError
     fingerprints: dict[str, str] = {}
@@ -162,14 +165,14 @@ def _parse_state(document: Mapping[str, Any], digest: str) -> State:
         managed_objects |= {
             ManagedObject(resource["type"], str(instance["attributes"]["id"]))
             for instance in resource["instances"]
-            if part(instance, "attributes").get("id") is not None
+            if get_mapping(instance, "attributes").get("id") is not None
         }
     instance_count = sum(
         len(resource["instances"]) for resource in document["resources"] if resource["mode"] == "managed"
     )
     has_data_source = any(resource["mode"] == "data" for resource in document["resources"])
     fields = (fingerprints, frozenset(addresses), frozenset(managed_objects), instance_count, has_data_source)
-    return State(document["lineage"], document["serial"], digest, *fields)
+    return StateSummary(document["lineage"], document["serial"], digest, *fields)
 
 
 def _fingerprint(value: str) -> str:
@@ -209,13 +212,13 @@ def _resolve_layer(root: Path, spec: RebuildLayer) -> Layer:
             f"run `workspace select default` in {folder}: a rebuild acts on the default workspace only",
         )
     backend_record = _read_optional_text(folder / ".terraform/terraform.tfstate")
-    backend = part(json.loads(backend_record), "backend") if backend_record else {}
+    backend = get_mapping(json.loads(backend_record), "backend") if backend_record else {}
     if backend.get("type", "local") != "local":
         raise UserError(
             f"the state of the layer {spec.name} is in the backend {backend['type']}",
             "a rebuild supports local states only",
         )
-    state_path = part(backend, "config").get("path") or "terraform.tfstate"
+    state_path = get_mapping(backend, "config").get("path") or "terraform.tfstate"
     return Layer(spec, folder, (folder / str(state_path)).resolve())
 
 

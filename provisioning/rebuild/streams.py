@@ -27,7 +27,7 @@ Stream = Sequence[Mapping[str, Any]]
 
 
 @dataclass(slots=True)
-class Streams:
+class StreamCollector:
     """Collects the streams of the user's unmodified bootstrap script, which runs `apply` several times.
 
     Each `apply` truncates the file passed to `-json-into`. The file is therefore renamed as soon as it exists: the
@@ -60,7 +60,7 @@ class Streams:
         return sum(path.stat().st_size for path in self.taken)
 
 
-def messages(log: Path) -> Stream:
+def read_messages(log: Path) -> Stream:
     """Parse a stream's JSON messages, skipping other lines and truncated ones."""
     parsed_messages: list[Mapping[str, Any]] = []
     with log.open(encoding="utf-8", errors="replace") as lines:
@@ -76,13 +76,13 @@ def messages(log: Path) -> Stream:
 
 def split_applies(log: Path) -> Iterator[Stream]:
     """The stream of each `apply` in a log: each begins with the tool's version."""
-    all_messages = messages(log)
+    all_messages = read_messages(log)
     starts = [number for number, message in enumerate(all_messages) if message["type"] == "version"]
     for start, end in pairwise([*starts, len(all_messages)]):
         yield all_messages[start:end]
 
 
-def phases(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
+def parse_phase_events(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
     """Yield an event for each created, changed, replaced or deleted resource, labelled with `build` and `layer`."""
     events: dict[str, PhaseEvent] = {}
     for message in stream:
@@ -98,7 +98,7 @@ def phases(stream: Stream, build: str, layer: str) -> Iterator[PhaseEvent]:
     yield from events.values()
 
 
-def errors(stream: Stream) -> list[str]:
+def list_errors(stream: Stream) -> list[str]:
     """The summaries of the errors, each with its resource. The details stay in the log: they quote commands."""
     summaries: list[str] = []
     for message in stream:

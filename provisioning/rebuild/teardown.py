@@ -1,6 +1,6 @@
 """Runs the user's destroy command: once per confirmation, and only while the confirmed cluster is reachable.
 
-The `Agreement` is the rebuild plan that the user confirmed. The `Journal`, the rebuild's on-disk log, records which
+The `RebuildPlan` is the rebuild plan that the user confirmed. The `Journal`, the rebuild's on-disk log, records which
 agreements have already been used.
 """
 
@@ -15,15 +15,15 @@ from clusterspec.probes.waiting import NeverHappened, eventually
 from clusterspec.probes.web import http
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.rebuild import commands, live
-from clusterspec.provisioning.rebuild.agreement import Agreement
-from clusterspec.provisioning.rebuild.journal import APPLIES, Journal
-from clusterspec.provisioning.rebuild.journal import server as former_server
+from clusterspec.provisioning.rebuild.agreement import RebuildPlan
+from clusterspec.provisioning.rebuild.journal import DESTROY_ENTRY_PREFIX, Journal
+from clusterspec.provisioning.rebuild.journal import read_last_server_url as former_server
 from clusterspec.provisioning.rebuild.recovery_advice import Outdated
-from clusterspec.provisioning.rebuild.site import Site
-from clusterspec.provisioning.rebuild.watch import Limits
+from clusterspec.provisioning.rebuild.site import RebuildContext
+from clusterspec.provisioning.rebuild.watch import TimeLimits
 
 PHASE = "destroy"
-BEGUN = f"{APPLIES}the command"
+DESTROY_STARTED_ENTRY = f"{DESTROY_ENTRY_PREFIX}the command"
 """The journal entry written just before the destroy command starts; it records the hash of the confirmed plan.
 
 Entries for Terraform layers have the same prefix, but no layer can be named "the command".
@@ -31,19 +31,19 @@ Entries for Terraform layers have the same prefix, but no layer can be named "th
 _API_STATUSES = frozenset({HTTPStatus.OK, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 
 
-def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits) -> str:
+def destroy_once(site: RebuildContext, journal: Journal, agreed: RebuildPlan, limits: TimeLimits) -> str:
     """Run the destroy command unless it already ran for this agreement. Raises UserError if it did not succeed."""
     if not agreed.content["destroys"]:
         return "the destroy command is not run again"
     if may_run(journal, agreed):
-        if live.identity(site.inventory) != agreed.content["identity"]:
+        if live.query_cluster_identity(site.inventory) != agreed.content["identity"]:
             raise Outdated(
                 f"the cluster {agreed.content['identity']} does not answer, so no command was run", ""
             )
         log = journal.folder / f"destroy-{time.time_ns()}.log"
 
         def begins() -> None:
-            journal.write(BEGUN, plan=agreed.digest, log=log.name)
+            journal.write(DESTROY_STARTED_ENTRY, plan=agreed.digest, log=log.name)
 
         command_exit = commands.run(site, journal, site.rebuild.destroy or (), log, limits, begins)
         if command_exit.stopped:
@@ -56,16 +56,18 @@ def destroy_once(site: Site, journal: Journal, agreed: Agreement, limits: Limits
     return "the destroy command exited with status 0"
 
 
-def may_run(journal: Journal, agreed: Agreement) -> bool:
+def may_run(journal: Journal, agreed: RebuildPlan) -> bool:
     """Return whether the agreement allows a destroy, is still unused, and the bootstrap has not started yet."""
-    used = any(entry["what"] == BEGUN and entry["plan"] == agreed.digest for entry in journal.entries)
+    used = any(
+        entry["what"] == DESTROY_STARTED_ENTRY and entry["plan"] == agreed.digest for entry in journal.entries
+    )
     return agreed.content["destroys"] and not used and not journal.begun("procedure")
 
 
 def describe_failure(journal: Journal) -> str:
     """Describe the destroy command's last failure, with its log; return "" if it succeeded."""
-    log = journal.folder / (journal.last(BEGUN) or {"log": "none"})["log"]
-    interrupt, code = journal.last("interrupted"), commands.status(log)
+    log = journal.folder / (journal.last(DESTROY_STARTED_ENTRY) or {"log": "none"})["log"]
+    interrupt, code = journal.last("interrupted"), commands.read_exit_status(log)
     # A script may exit with status 0 after an interrupt.
     if interrupt and interrupt["log"] == log.name:
         return f"the destroy command was interrupted: {interrupt['why']} ({log})"
@@ -76,7 +78,7 @@ def describe_failure(journal: Journal) -> str:
     )
 
 
-def wait_for_shutdown(site: Site) -> None:
+def wait_for_shutdown(site: RebuildContext) -> None:
     """Wait until the old cluster stops responding, because machines may shut down after the command exits."""
     with suppress(NeverHappened, CannotObserve):
         eventually(
@@ -88,13 +90,13 @@ def wait_for_shutdown(site: Site) -> None:
         )
 
 
-def find_running_api(site: Site) -> list[str]:
+def find_running_api(site: RebuildContext) -> list[str]:
     """Return evidence that the API server is still running."""
-    if identity := live.identity(site.inventory):
+    if identity := live.query_cluster_identity(site.inventory):
         return [f"the API of the cluster {identity} still answers"]
     server = former_server(site.name)
     with suppress(CannotObserve):
-        if live.api(site.inventory).server == server:
+        if live.connect_api(site.inventory).server == server:
             return []
     # The kubeconfig is gone, but the cluster may still exist. Probe the old URL without credentials.
     response = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)

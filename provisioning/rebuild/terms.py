@@ -1,7 +1,7 @@
 """The terms that a user confirms for a two-command rebuild: the cluster, the commands, and the data to be lost.
 
 A two-command rebuild runs the user's own destroy command and then the user's bootstrap command. The terms are saved
-as an `Agreement`, and are compared with the live cluster again just before the destroy.
+as an `RebuildPlan`, and are compared with the live cluster again just before the destroy.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from clusterspec.inventory.problem import Refusal, UserError
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.consent import PLAN_OPTION
 from clusterspec.provisioning.rebuild import (
@@ -27,12 +27,12 @@ from clusterspec.provisioning.rebuild import (
     shell,
     teardown,
 )
-from clusterspec.provisioning.rebuild.agreement import HEADINGS, Agreement
+from clusterspec.provisioning.rebuild.agreement import HEADINGS, RebuildPlan
 from clusterspec.provisioning.rebuild.backends import Backend
 from clusterspec.provisioning.rebuild.journal import Journal
-from clusterspec.provisioning.rebuild.site import Site
+from clusterspec.provisioning.rebuild.site import RebuildContext
 
-Terms = Mapping[str, Any]
+RebuildTerms = Mapping[str, Any]
 """The content of an agreement.
 
 "destroys" says whether the destroy command may run. "commands" and "states" are salted hashes of the command
@@ -42,7 +42,7 @@ ready. "kept" and "layers" describe Terraform layers, so they are empty in a two
 """
 
 
-def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
+def collect_terms(site: RebuildContext, identity: str, salt: str = "") -> RebuildTerms:
     """Return the terms on which the running cluster may be destroyed. Raises UserError with every reason against it."""
     salt, rebuild = salt or secrets.token_hex(16), site.rebuild
     states = backends.find_backends(rebuild, site.tool.environment)
@@ -79,14 +79,15 @@ def collect_terms(site: Site, identity: str, salt: str = "") -> Terms:
         "states": _fingerprint(states, salt),
         **recoverability.assess(site.inventory, snapshot),
         "uids": {
-            f"{ref.namespace}/{ref.name}": part(item, "metadata").get("uid") for ref, item in pvcs.items()
+            f"{ref.namespace}/{ref.name}": get_mapping(item, "metadata").get("uid")
+            for ref, item in pvcs.items()
         },
         "nodes": len(snapshot.of("Node")),
         "delivered": arrival.list_ready_resources(snapshot.objects.values()),
     }
 
 
-def without_destroy(site: Site, journal: Journal) -> Terms:
+def without_destroy(site: RebuildContext, journal: Journal) -> RebuildTerms:
     """Return the terms for resuming a rebuild whose old cluster no longer exists."""
     previous_terms = {
         key: value for key, value in agreement.load_agreement(journal).content.items() if key not in HEADINGS
@@ -102,7 +103,7 @@ def without_destroy(site: Site, journal: Journal) -> Terms:
     }
 
 
-def require_unchanged(agreed: Agreement, present: Terms) -> None:
+def require_unchanged(agreed: RebuildPlan, present: RebuildTerms) -> None:
     """Raise Refusal if something else would be destroyed or built than was agreed to, or more would be lost."""
     confirmed = agreed.content
     labels = {
@@ -123,12 +124,12 @@ def require_unchanged(agreed: Agreement, present: Terms) -> None:
         raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
 
 
-def _describe_commands(site: Site, salt: str) -> dict[str, Any]:
+def _describe_commands(site: RebuildContext, salt: str) -> dict[str, Any]:
     """Return the entries about the commands. The salt hides their arguments and makes each plan's hash unique."""
     return {
         "salt": salt,
-        "commands": commands.fingerprint(site, salt),
-        "procedure": shell.remarks(site.rebuild, site.tool.environment),
+        "commands": commands.hash_settings(site, salt),
+        "procedure": shell.describe_procedure(site.rebuild, site.tool.environment),
         "untested": sentinels.list_untested_kinds(site.rebuild),
     }
 

@@ -24,7 +24,7 @@ from clusterspec.probes import memory
 from clusterspec.provisioning.rebuild import watch
 from clusterspec.provisioning.rebuild.gate import NO_CHANGE_ACTIONS
 from clusterspec.provisioning.rebuild.states import Layer
-from clusterspec.provisioning.rebuild.watch import CommandExit, Limits
+from clusterspec.provisioning.rebuild.watch import CommandExit, TimeLimits
 
 FORBIDDEN_VARIABLE_PREFIXES = (
     "TF_CLI_ARGS",
@@ -42,7 +42,7 @@ _CHANGES_EXIT_STATUS = 2
 _ADD_SEALS, _ALL_SEALS = 1033, 0x1 | 0x2 | 0x4 | 0x8
 
 
-def environment(variables: Mapping[str, str]) -> dict[str, str]:
+def build_environment(variables: Mapping[str, str]) -> dict[str, str]:
     """The environment of every command of a rebuild.
 
     Raises:
@@ -64,7 +64,7 @@ def environment(variables: Mapping[str, str]) -> dict[str, str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Tool:
+class TerraformCli:
     """The Terraform or OpenTofu executable, by absolute path, and its environment."""
 
     program: Path
@@ -73,12 +73,12 @@ class Tool:
     """Whether the program supports `-json-into` for writing its JSON log to a file (OpenTofu 1.12 and later)."""
 
     @classmethod
-    def find(cls, name: str, variables: Mapping[str, str] | None = None) -> Tool:
+    def find(cls, name: str, variables: Mapping[str, str] | None = None) -> TerraformCli:
         """Locate the executable by name or path, and detect its version. Raises UserError.
 
         `variables` is the environment to run it in; the default is this process's environment.
         """
-        tool_environment = environment(os.environ if variables is None else variables)
+        tool_environment = build_environment(os.environ if variables is None else variables)
         path = shutil.which(name, path=tool_environment.get("PATH"))
         if path is None:
             raise UserError(f"there is no program {name}", "install it, or correct rebuild.binary")
@@ -99,7 +99,7 @@ class Tool:
         _require_ephemeral(layer)
         options = (f"-refresh={str(refresh).lower()}", "-input=false", "-no-color", f"-out={to}")
         self._output(layer.folder, "plan", "-destroy", *options)
-        to.chmod(watch.PRIVATE)
+        to.chmod(watch.PRIVATE_FILE_MODE)
 
     def changes(self, layer: Layer, to: Path) -> list[str]:
         """Plan a layer as it is; return the addresses that would change, and outputs as "output NAME"."""
@@ -126,7 +126,7 @@ class Tool:
         return cast("dict[str, Any]", json.loads(output))
 
     def apply(
-        self, layer: Layer, plan: SealedPlan, log: Path, limits: Limits, started: Callable[[int], None]
+        self, layer: Layer, plan: SealedPlan, log: Path, limits: TimeLimits, started: Callable[[int], None]
     ) -> CommandExit:
         """Apply a plan; its event stream goes to the log."""
         _require_ephemeral(layer)
@@ -194,7 +194,7 @@ class SealedPlan:
     @property
     def path(self) -> str:
         """Its path for a process that inherits the descriptor."""
-        return f"{'/proc/self' if memory.available() else '/dev'}/fd/{self.descriptor}"
+        return f"{'/proc/self' if memory.has_memory_files() else '/dev'}/fd/{self.descriptor}"
 
 
 @contextlib.contextmanager
@@ -205,7 +205,7 @@ def seal_plan(plan: Path) -> Generator[SealedPlan]:
     except OSError as error:
         raise UserError(f"the plan {plan} cannot be read: {error.strerror}", "make a new plan") from error
     descriptor = (
-        _create_sealed_memfd(data) if memory.available() else _create_unlinked_copy(data, plan.parent)
+        _create_sealed_memfd(data) if memory.has_memory_files() else _create_unlinked_copy(data, plan.parent)
     )
     try:
         yield SealedPlan(descriptor, hashlib.sha256(data).hexdigest())

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, cast
 
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 _DISK_BLOCK = re.compile(r"(?:[a-z0-9_]+_)?(?:disks?|block_device|mount_?points?|volumes)|rootfs|tpm_state")
 # The Telmate Proxmox provider nests one list per bus and slot, as in disks.scsi.scsi1.disk. The bpg Proxmox provider
@@ -26,7 +26,7 @@ _OS_IMAGE_ATTRIBUTES = ("image", "image_id", "image_name", "operating_system", "
 
 
 @dataclass(frozen=True, slots=True)
-class Harm:
+class DestructiveEffect:
     """A destructive effect of an update.
 
     Attributes:
@@ -41,24 +41,26 @@ class Harm:
     judged: bool = True
 
 
-def find_harms(change: JsonObject) -> Iterator[Harm]:
+def find_harms(change: JsonObject) -> Iterator[DestructiveEffect]:
     """Yield the certain and possible losses from updating a valuable resource."""
-    before, after, unknown = (table(change.get(key)) for key in ("before", "after", "after_unknown"))
+    before, after, unknown = (
+        mapping_or_empty(change.get(key)) for key in ("before", "after", "after_unknown")
+    )
     yield from _check_attributes(before, after, unknown, "")
     for name in _OS_IMAGE_ATTRIBUTES:
         if before.get(name) and after.get(name) not in (None, before[name]):
-            yield Harm("may be installed anew", f"its {name} changes", judged=False)
+            yield DestructiveEffect("may be installed anew", f"its {name} changes", judged=False)
 
 
 def _check_attributes(
     before: JsonObject, after: JsonObject, unknown: JsonObject, prefix: str
-) -> Iterator[Harm]:
+) -> Iterator[DestructiveEffect]:
     if not prefix and (name := _find_reduced_size(before, after)):
-        yield Harm("shrinks", f"its {name} is smaller")
+        yield DestructiveEffect("shrinks", f"its {name} is smaller")
     for name, old in sorted(before.items()):
         new, path = after.get(name), f"{prefix}{name}"
         if name in _NODE_COUNT_ATTRIBUTES and isinstance(old, int) and isinstance(new, int) and new < old:
-            yield Harm("loses nodes", f"its {path} is smaller")
+            yield DestructiveEffect("loses nodes", f"its {path} is smaller")
         elif _DISK_BLOCK.fullmatch(name):
             yield from _check_disks(old, new, unknown.get(name), path)
         elif name in ("devices", "scaling_config", "default_node_pool", "node_pool"):
@@ -68,13 +70,13 @@ def _check_attributes(
                 )
 
 
-def _check_disks(before: object, after: object, unknown: object, path: str) -> Iterator[Harm]:
+def _check_disks(before: object, after: object, unknown: object, path: str) -> Iterator[DestructiveEffect]:
     old, new = (
         [entry for entry in _list_entries(side) if not _is_removable_medium(entry)]
         for side in (before, after)
     )
     if old and unknown is True:
-        yield Harm("may lose a disk", f"its {path} is known only after the apply", judged=False)
+        yield DestructiveEffect("may lose a disk", f"its {path} is known only after the apply", judged=False)
     elif _get_first_entry(new).get("ignore") is True:
         return
     elif len(old) == 1 and (slots := sorted(filter(_SLOT.fullmatch, old[0]))) and not _parse_sizes(old[0]):
@@ -84,12 +86,12 @@ def _check_disks(before: object, after: object, unknown: object, path: str) -> I
                 old[0][slot], new_block.get(slot), unknown_values.get(slot), f"{path}.{slot}"
             )
     elif len(new) < len(old):
-        yield Harm("loses a disk", f"its {path} has fewer entries")
+        yield DestructiveEffect("loses a disk", f"its {path} has fewer entries")
     else:
         yield from _compare_disks(old, new, path)
 
 
-def _compare_disks(old: list[JsonObject], new: list[JsonObject], path: str) -> Iterator[Harm]:
+def _compare_disks(old: list[JsonObject], new: list[JsonObject], path: str) -> Iterator[DestructiveEffect]:
     """Compare disks, matching them by slot if all have one, and otherwise by order."""
     slot_attribute = next(
         (name for name in _SLOT_ATTRIBUTES if all(entry.get(name) is not None for entry in (*old, *new))), ""
@@ -98,9 +100,11 @@ def _compare_disks(old: list[JsonObject], new: list[JsonObject], path: str) -> I
     for number, disk in enumerate(old):
         successor = new_disks_by_slot.get(str(disk.get(slot_attribute, number)))
         if successor is None:
-            yield Harm("loses a disk", f"its {path} no longer has a disk with the same {slot_attribute}")
+            yield DestructiveEffect(
+                "loses a disk", f"its {path} no longer has a disk with the same {slot_attribute}"
+            )
         elif name := _find_reduced_size(disk, successor):
-            yield Harm("loses a disk", f"the {name} of its {path} is smaller")
+            yield DestructiveEffect("loses a disk", f"the {name} of its {path} is smaller")
 
 
 def _is_removable_medium(entry: JsonObject) -> bool:
@@ -108,11 +112,11 @@ def _is_removable_medium(entry: JsonObject) -> bool:
 
 
 def _list_entries(value: object) -> list[JsonObject]:
-    return [cast("dict[str, Any]", value)] if isinstance(value, dict) else list(tables(value))
+    return [cast("dict[str, Any]", value)] if isinstance(value, dict) else list(filter_mappings(value))
 
 
 def _get_first_entry(value: object) -> JsonObject:
-    return table(next(iter(_list_entries(value)), None))
+    return mapping_or_empty(next(iter(_list_entries(value)), None))
 
 
 def _find_reduced_size(before: JsonObject, after: JsonObject) -> str:

@@ -21,11 +21,11 @@ from clusterspec.inventory.problem import UserError
 
 _POLL_SECONDS = 0.05
 _PROC = Path("/proc")
-PRIVATE = 0o600
+PRIVATE_FILE_MODE = 0o600
 
 
 @dataclass(frozen=True, slots=True)
-class Limits:
+class TimeLimits:
     """The time limits of a command, in seconds.
 
     Attributes:
@@ -68,7 +68,7 @@ def run(
     folder: Path,
     environment: Mapping[str, str],
     log: Path,
-    limits: Limits,
+    limits: TimeLimits,
     *,
     started: Callable[[int], None] = lambda _: None,
     tick: Callable[[], int] = lambda: 0,
@@ -135,7 +135,7 @@ def _wait(command: subprocess.Popen[bytes]) -> int | None:
         return None
 
 
-def _find_stop_reason(interrupted: list[int], elapsed: float, silent: float, limits: Limits) -> str:
+def _find_stop_reason(interrupted: list[int], elapsed: float, silent: float, limits: TimeLimits) -> str:
     if interrupted:
         return signal.Signals(interrupted[0]).name
     if elapsed > limits.deadline:
@@ -172,9 +172,11 @@ def _capture_interrupts() -> Generator[list[int]]:
 @contextlib.contextmanager
 def open_private(path: Path) -> Generator[int]:
     """A descriptor that appends to a file, which only its owner can read."""
-    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC | os.O_NOFOLLOW, PRIVATE)
+    descriptor = os.open(
+        path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC | os.O_NOFOLLOW, PRIVATE_FILE_MODE
+    )
     try:
-        os.fchmod(descriptor, PRIVATE)
+        os.fchmod(descriptor, PRIVATE_FILE_MODE)
         yield descriptor
     finally:
         os.close(descriptor)

@@ -16,13 +16,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Self, TextIO
 
-from clusterspec.provisioning.terminal.forecast import Outlook, Stage, format_time_left
-from clusterspec.provisioning.terminal.status import Row, Status, minutes
+from clusterspec.provisioning.terminal.forecast import Stage, TimeEstimator, format_time_left
+from clusterspec.provisioning.terminal.status import ProgressStatus, TaskRow, format_minutes
 
 if TYPE_CHECKING:
-    from clusterspec.provisioning.terminal.live import Screen
+    from clusterspec.provisioning.terminal.live import StatusArea
 
-EVERY = 60.0
+LOG_INTERVAL_SECONDS = 60.0
 """Seconds between two status lines in a log."""
 _REDRAW_SECONDS = 0.5
 _FORECAST_INTERVAL_SECONDS = 2.0
@@ -43,7 +43,10 @@ class _Task:
 
     since: float
     begun: bool
-    """True if `Display.begins` announced the task, so `Display.ends` will follow. False if only `waits` did."""
+    """True if `ProgressDisplay.begins` announced the task, so `ProgressDisplay.ends` will follow.
+
+    False if only `waits` did.
+    """
     detail: str = ""
     reported: float = 0.0
 
@@ -65,13 +68,13 @@ def escape_control_characters(text: str) -> str:
     )
 
 
-class Display:
+class ProgressDisplay:
     """Shows progress while its ``with`` block runs. Thread-safe, and ignores write errors such as a closed pipe."""
 
     def __init__(
         self,
         stream: TextIO | None,
-        outlook: Outlook,
+        outlook: TimeEstimator,
         *,
         live: bool = True,
         colours: bool = True,
@@ -100,13 +103,13 @@ class Display:
         self._started_at = self._printed_at = clock()
         self._seconds_left, self._estimated_at, self._fraction_done = 0.0, -math.inf, 0.0
         self._tasks: dict[str, _Task] = {}
-        self._screen: Screen | None = None
+        self._screen: StatusArea | None = None
         self._ended = threading.Event()
         self._thread = threading.Thread(target=self._run, name="display", daemon=True)
         if live and stream is not None and is_interactive(stream):
             from clusterspec.provisioning.terminal import live as drawing  # noqa: PLC0415 - a log does not need rich
 
-            self._screen = drawing.Screen(stream, colours=colours)
+            self._screen = drawing.StatusArea(stream, colours=colours)
 
     def __enter__(self) -> Self:
         self._thread.start()
@@ -173,7 +176,7 @@ class Display:
         with self.lock:
             self._tasks.pop(what, None)
 
-    def status(self) -> Status:
+    def status(self) -> ProgressStatus:
         """Return the current progress."""
         with self.lock:
             now, outlook = self._clock(), self.outlook
@@ -189,10 +192,10 @@ class Display:
                     if not work.begun:
                         del self._tasks[what]
             rows = (
-                Row(self._in_one_line(what), now - task.since, task.detail)
+                TaskRow(self._in_one_line(what), now - task.since, task.detail)
                 for what, task in self._tasks.items()
             )
-            return Status(
+            return ProgressStatus(
                 outlook.stage.name if outlook.stage else "starting",
                 outlook.stage.count if outlook.stage else "",
                 elapsed,
@@ -211,7 +214,7 @@ class Display:
             if self._screen is not None:
                 with contextlib.suppress(OSError):
                     self._screen.draw(status)
-            if self._clock() - self._printed_at >= EVERY:
+            if self._clock() - self._printed_at >= LOG_INTERVAL_SECONDS:
                 self._printed_at = self._clock()
                 self._estimated_at = -math.inf
                 (self.note if self.is_live else self.say)(_summarize_status(self.status()))
@@ -226,12 +229,12 @@ class Display:
     def _store(self, line: str) -> None:
         if self.details is not None:
             with contextlib.suppress(OSError), self.details.open("a", encoding="utf-8") as file:
-                file.write(f"{minutes(self._clock() - self._started_at):>6} {line}\n")
+                file.write(f"{format_minutes(self._clock() - self._started_at):>6} {line}\n")
 
 
-def _summarize_status(status: Status) -> str:
+def _summarize_status(status: ProgressStatus) -> str:
     """Summarize the status in one line, with the oldest task; tasks with a wait detail are preferred."""
-    line = f"  … {minutes(status.elapsed)} {status}"
+    line = f"  … {format_minutes(status.elapsed)} {status}"
     if row := min(status.rows, key=lambda task: not task.detail, default=None):
-        line += f"; {row.what} ({minutes(row.seconds)}){f': {row.detail}' if row.detail else ''}"
+        line += f"; {row.what} ({format_minutes(row.seconds)}){f': {row.detail}' if row.detail else ''}"
     return line if len(line) <= _MAX_LINE_LENGTH else f"{line[: _MAX_LINE_LENGTH - 2]} …"

@@ -56,7 +56,7 @@ def compute_slowdown(idle: float, slowness: float) -> float:
 
 
 @dataclass(slots=True, eq=False)
-class Span:
+class TimedStage:
     """A stage of which only the duration is known."""
 
     name: str
@@ -70,7 +70,7 @@ class Span:
 
 
 @dataclass(slots=True, eq=False)
-class Units:
+class UnitsStage:
     """A stage whose progress is measured by the number of provisioning tasks (units) that are ready.
 
     `ends` maps each unit to the seconds after which it was ready in an earlier build. `total` is the number of
@@ -107,7 +107,7 @@ class Units:
         return max(self.expected - reached, 0.0)
 
 
-class Outlook:
+class TimeEstimator:
     """Tracks the stages of a command and estimates the remaining time.
 
     `stage` is the current stage, and `ahead` lists the stages that have not started. This class is not thread-safe;

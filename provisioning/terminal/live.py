@@ -11,14 +11,14 @@ from rich.progress_bar import ProgressBar
 from rich.table import Table
 from rich.text import Text
 
-from clusterspec.provisioning.terminal.status import Status, minutes
+from clusterspec.provisioning.terminal.status import ProgressStatus, format_minutes
 
 _MAX_TASK_ROWS = 6
 _MIN_BAR_WIDTH = 8
 """The narrowest bar that is worth drawing."""
 
 
-class Screen:
+class StatusArea:
     """The status area at the bottom of a terminal, which is redrawn in place. Not thread-safe."""
 
     def __init__(self, stream: TextIO, *, colours: bool = True) -> None:
@@ -39,7 +39,7 @@ class Screen:
             vertical_overflow="crop",
         )
 
-    def draw(self, status: Status) -> None:
+    def draw(self, status: ProgressStatus) -> None:
         """Redraw the status area."""
         self._measure()
         if not self._live.is_started:
@@ -67,7 +67,7 @@ class Screen:
             self._console.size = width, height
 
 
-def render_status(status: Status, width: int, height: int) -> RenderableType:
+def render_status(status: ProgressStatus, width: int, height: int) -> RenderableType:
     """The stage, a bar with the time left, and the work in progress; no line is wrapped."""
     lines: list[RenderableType] = [
         _render_line((status.stage, "bold"), f": {status.count}" if status.count else ""),
@@ -80,14 +80,16 @@ def render_status(status: Status, width: int, height: int) -> RenderableType:
         label = Text(row.what)
         if row.detail:
             label.truncate(max(width * 2 // 5, 10), overflow="ellipsis")
-        lines.append(_render_line((f"{minutes(row.seconds):>6} ", "dim"), label, (f"  {row.detail}", "cyan")))
+        lines.append(
+            _render_line((f"{format_minutes(row.seconds):>6} ", "dim"), label, (f"  {row.detail}", "cyan"))
+        )
     if max_rows and len(status.rows) > max_rows:
         lines.append(_render_line((f"       and {len(status.rows) - max_rows} more", "dim")))
     return Group(*lines)
 
 
-def _render_bar(status: Status, width: int) -> RenderableType:
-    times = ", ".join(filter(None, (minutes(status.elapsed), status.left)))
+def _render_bar(status: ProgressStatus, width: int) -> RenderableType:
+    times = ", ".join(filter(None, (format_minutes(status.elapsed), status.left)))
     length = min(width - len(times) - 1, 50)
     if status.done is None or length < _MIN_BAR_WIDTH:
         return _render_line(times)

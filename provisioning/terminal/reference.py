@@ -21,19 +21,19 @@ FILE = Path(__file__).with_name("reference.json")
 
 
 @dataclass(frozen=True, slots=True)
-class Machine:
+class MachineSpeed:
     """The speed of a machine.
 
     Attributes:
         processors: The number of CPUs.
-        probe: The CPU seconds that the fixed benchmark in `this_machine` takes.
+        probe: The CPU seconds that the fixed benchmark in `benchmark_machine` takes.
 
     """
 
     processors: int
     probe: float
 
-    def slowness(self, other: Machine) -> float:
+    def slowness(self, other: MachineSpeed) -> float:
         """Return this machine's slowdown relative to another. Work does not scale linearly with the CPU count."""
         return self.probe / other.probe * math.sqrt(other.processors / self.processors)
 
@@ -54,7 +54,7 @@ class Artifact:
 
 
 @dataclass(frozen=True, slots=True)
-class Reference:
+class ReferenceTimings:
     """Durations in seconds, measured on ``machine``.
 
     Attributes:
@@ -68,7 +68,7 @@ class Reference:
 
     """
 
-    machine: Machine
+    machine: MachineSpeed
     build: float = 0.0
     removal: float = 0.0
     commands: Mapping[str, float] = field(default_factory=dict[str, float])
@@ -78,15 +78,15 @@ class Reference:
 
 
 @functools.cache
-def load(file: Path = FILE) -> Reference:
+def load(file: Path = FILE) -> ReferenceTimings:
     """The shipped durations."""
     durations = json.loads(file.read_bytes())
     artifacts = {name: Artifact(**fields) for name, fields in durations.pop("artifacts").items()}
-    return Reference(Machine(**durations.pop("machine")), artifacts=artifacts, **durations)
+    return ReferenceTimings(MachineSpeed(**durations.pop("machine")), artifacts=artifacts, **durations)
 
 
 @functools.cache
-def this_machine() -> Machine:
+def benchmark_machine() -> MachineSpeed:
     """Benchmark this machine in about 50 ms. Uses zlib because Python builds differ in speed by up to 50%."""
     text = hashlib.shake_128(b"").hexdigest(50_000).encode()
 
@@ -97,9 +97,11 @@ def this_machine() -> Machine:
 
     cpu_count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
     # A coarse CPU clock may measure zero.
-    return Machine(cpu_count or 1, round(min(run_benchmark() for _ in range(5)), 5) or load().machine.probe)
+    return MachineSpeed(
+        cpu_count or 1, round(min(run_benchmark() for _ in range(5)), 5) or load().machine.probe
+    )
 
 
-def slowness() -> float:
+def estimate_slowness() -> float:
     """Return the initial estimate of how many times slower this machine is than the reference machine."""
-    return min(max(this_machine().slowness(load().machine), 0.25), 4.0)
+    return min(max(benchmark_machine().slowness(load().machine), 0.25), 4.0)

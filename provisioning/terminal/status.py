@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class TaskRow:
     """A running task: its name (`what`), its elapsed `seconds`, and the condition that it waits for (`detail`)."""
 
     what: str
@@ -15,7 +15,7 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True)
-class Status:
+class ProgressStatus:
     """The progress of a command at one moment.
 
     Attributes:
@@ -33,12 +33,12 @@ class Status:
     elapsed: float
     left: str
     done: float | None
-    rows: tuple[Row, ...]
+    rows: tuple[TaskRow, ...]
 
     def __str__(self) -> str:
         return f"{self.stage}: {', '.join(filter(None, (self.count, self.left)))}".removesuffix(": ")
 
 
-def minutes(seconds: float) -> str:
+def format_minutes(seconds: float) -> str:
     """Format seconds as minutes and seconds, such as ``12:05``."""
     return "{}:{:02d}".format(*divmod(int(seconds), 60))

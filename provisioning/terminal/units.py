@@ -9,30 +9,30 @@ from __future__ import annotations
 import math
 
 from clusterspec.probes.describe import describe
-from clusterspec.provisioning.events import Outcome, PhaseEvent, Wait
+from clusterspec.provisioning.events import Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.terminal import reference
-from clusterspec.provisioning.terminal.display import Display
-from clusterspec.provisioning.terminal.forecast import Units
+from clusterspec.provisioning.terminal.display import ProgressDisplay
+from clusterspec.provisioning.terminal.forecast import UnitsStage
 
-BUILDING = "building the lab"
+BUILD_STAGE_NAME = "building the lab"
 
 
-def stage(total: int, seconds: float | None = None) -> Units:
+def create_build_stage(total: int, seconds: float | None = None) -> UnitsStage:
     """Return the progress stage for a fresh lab build of ``total`` units.
 
     ``seconds`` is the expected build time. It defaults to the time measured on the reference machine.
     """
     durations = reference.load()
     seconds = durations.build if seconds is None else seconds
-    return Units(
-        BUILDING,
+    return UnitsStage(
+        BUILD_STAGE_NAME,
         seconds,
         {name: end * seconds / durations.build for name, end in durations.units.items()},
         total,
     )
 
 
-def line(event: PhaseEvent) -> str:
+def format_outcome(event: PhaseEvent) -> str:
     """Format a unit's outcome as one line."""
     detail = f": {event.detail.strip().splitlines()[0]}" if event.detail.strip() else ""
     return f"  {f'{event.layer}/{event.unit}':<50} {event.outcome:<9} {event.seconds:6.1f} s{detail}"
@@ -44,18 +44,18 @@ def describe_wait(expected: str, observed: object, within: float) -> str:
     return f"{expected}{limit}; now: {describe(observed)}"
 
 
-class Watch:
+class BuildProgressListener:
     """Receives build events and shows them on the display.
 
     A unit runs once for each of its resources, but only its first "ready" event is printed unless `verbose` is set.
     """
 
-    def __init__(self, display: Display, units: Units, *, verbose: bool = False) -> None:
+    def __init__(self, display: ProgressDisplay, units: UnitsStage, *, verbose: bool = False) -> None:
         self._display, self._units = display, units
         self._log_detail = display.say if verbose else display.note
         self._printed_units: set[str] = set()
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         """Show the condition that a unit's readiness check is waiting for."""
         detail = describe_wait(wait.expected, wait.observed, wait.within)
         if not wait.is_for_artifacts:  # the display has a row for each artifact in progress
@@ -67,10 +67,10 @@ class Watch:
         with self._display.lock:
             self._display.ends(event.unit)
             if event.outcome is not Outcome.READY:
-                self._display.say(line(event), "red" if event.outcome is Outcome.FAILED else "dim")
+                self._display.say(format_outcome(event), "red" if event.outcome is Outcome.FAILED else "dim")
             elif event.unit in self._printed_units:
-                self._log_detail(line(event))
+                self._log_detail(format_outcome(event))
             else:
                 self._printed_units.add(event.unit)
                 self._units.ready(event.unit)
-                self._display.say(line(event))
+                self._display.say(format_outcome(event))

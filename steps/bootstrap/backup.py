@@ -17,10 +17,10 @@ from clusterspec.health.workloads.jobs import JOB_FAILED
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, LoginAttempt, SignIn
 from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET, LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
 
@@ -35,13 +35,13 @@ class Repository(Protocol):
     def push(self, megabytes: int) -> str: ...
 
 
-NewRepository = Callable[[Walker, str], Repository]
-"""Creates a repository, given a signed-in HTTP client (`Walker`) and Gitea's hostname."""
+NewRepository = Callable[[LoginSession, str], Repository]
+"""Creates a repository, given a signed-in HTTP client (`LoginSession`) and Gitea's hostname."""
 
 
 @given("a user has signed in to Gitea, and pushed a commit to a private repository", target_fixture="pushed")
 def user_has_pushed(
-    relying_party: GetParty,
+    relying_party: GetSsoApplication,
     identity_data: IdentityData,
     sign_in: SignIn,
     new_repository: NewRepository,
@@ -51,7 +51,7 @@ def user_has_pushed(
     return record("the pushed commit", _push_commit(attempt, new_repository))
 
 
-def _push_commit(attempt: Attempt, new_repository: NewRepository) -> Pushed:
+def _push_commit(attempt: LoginAttempt, new_repository: NewRepository) -> Pushed:
     outcome = attempt.returns()
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         assert isinstance(outcome, SignedIn), f"the login to Gitea failed: {outcome}"
@@ -72,7 +72,7 @@ def provider_backup_runs(identity_data: IdentityData, api: Api, eventually: Wait
 def _wait_for_job(api: Api, namespace: str, name: str, eventually: Wait) -> backups.Job:
     with blaming(CONDITION_NOT_MET, Ref("Job", namespace, name)):
         return eventually(
-            lambda: backups.job(api, namespace, name),
+            lambda: backups.get_job(api, namespace, name),
             lambda job: bool(job.succeeded or job.over),
             expected="the backup Job has finished",
             timeouts="snapshot_taken",

@@ -33,7 +33,12 @@ from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.persistent_auth import Layer00, has_layer_00
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing, first_named
+from clusterspec.steps.vocabulary.subjects import (
+    CLUSTER,
+    blaming_last_poll,
+    first_mismatch_ref,
+    first_name_ref,
+)
 from clusterspec.steps.wiring import Provider, Target, Wait
 
 scenarios("bootstrap/destroy.feature")
@@ -170,13 +175,13 @@ def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait, inve
         )
     with blaming(
         SEALED_SECRET_NOT_OPENED,
-        first_named("SealedSecret", (name for name, secret in before.opened.items() if secret is None)),
+        first_name_ref("SealedSecret", (name for name, secret in before.opened.items() if secret is None)),
     ):
         assert None not in before.opened.values(), (
             f"a SealedSecret had no Secret in the old cluster: {format_value(before.opened)}"
         )
-    with blaming_last(
-        SEALED_SECRET_NOT_OPENED, lambda secrets: first_differing("SealedSecret", secrets, before.opened)
+    with blaming_last_poll(
+        SEALED_SECRET_NOT_OPENED, lambda secrets: first_mismatch_ref("SealedSecret", secrets, before.opened)
     ):
         eventually(
             lambda: _read_unsealed_secrets(rebuilt, inventory),

@@ -22,15 +22,15 @@ from clusterspec.probes.workloads import restarts
 from clusterspec.steps.bootstrap.rules import START_NOT_CLEAN, UNIT_OUT_OF_ORDER
 from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS, WORKLOAD_INCOMPLETE
 from clusterspec.steps.vocabulary.services import NamespacesOf
-from clusterspec.steps.vocabulary.subjects import first, first_named
+from clusterspec.steps.vocabulary.subjects import first_name_ref, first_object_ref
 from clusterspec.steps.wiring import Bootstrap, Phase
 
 scenarios("bootstrap/order.feature")
 
-TICK = 0.05
+TOLERANCE_SECONDS = 0.05
 """Seconds of tolerance: the end of one unit and the start of the next are measured one after the other."""
 
 
@@ -77,7 +77,11 @@ def _find_early_starts(
     gap_seconds: Mapping[tuple[str, str], float] = {
         pair: _measure_gap(phases.get(pair[0]), phases.get(pair[1])) for pair in pairs
     }
-    return [pair for pair, seconds in record("seconds between", gap_seconds).items() if seconds < -TICK]
+    return [
+        pair
+        for pair, seconds in record("seconds between", gap_seconds).items()
+        if seconds < -TOLERANCE_SECONDS
+    ]
 
 
 def _describe_early_starts(early: list[tuple[str, str]]) -> str:
@@ -105,7 +109,7 @@ def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesO
     )
     with blaming(
         START_NOT_CLEAN,
-        first_named("Namespace", (name for name in waits_by_namespace if waits_by_namespace[name])),
+        first_name_ref("Namespace", (name for name in waits_by_namespace if waits_by_namespace[name])),
     ):
         assert waits_by_namespace == dict.fromkeys(namespaces, ()), describe_mismatch(
             "pods waited for a Secret or ConfigMap, by namespace",
@@ -117,19 +121,19 @@ def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesO
 def _require_pods(api: Api, namespaces: set[str]) -> list[str]:
     """Return the namespaces, and fail if one has no pods: an empty namespace would pass the check trivially."""
     empty = namespaces - {pod.namespace for pod in kubernetes.pods(api)}
-    with blaming(WORKLOAD_INCOMPLETE, first_named("Namespace", sorted(empty))):
+    with blaming(WORKLOAD_INCOMPLETE, first_name_ref("Namespace", sorted(empty))):
         assert not empty, f"no pod has started in {', '.join(sorted(empty))}"
     return sorted(namespaces)
 
 
 @then("no container has restarted, init containers included")
 def no_container_restarted(api: Api, record: Recorder) -> None:
-    containers = record("the containers' restarts", restarts.containers(api))
+    containers = record("the containers' restarts", restarts.list_containers(api))
     with blaming(NONE_EXISTS, Ref("Pod", "", "")):
         assert containers, "there is no container"
     with blaming(
         START_NOT_CLEAN,
-        first_named(
+        first_name_ref(
             "Pod",
             (f"{container.namespace}/{container.pod}" for container in containers if container.restarts),
         ),
@@ -148,9 +152,11 @@ def no_pod_failed(api: Api, bootstrap: Bootstrap, record: Recorder) -> None:
                 "BackOff events since the bootstrap began", restarts.list_backoff_events(api, start_time)
             )
         ) == (), f"pods had BackOff events during the bootstrap: {format_value(events)}"
-    with blaming(START_NOT_CLEAN, first("Pod", failed := _list_failed_pods(api, record))):
+    with blaming(START_NOT_CLEAN, first_object_ref("Pod", failed := _list_failed_pods(api, record))):
         assert [str(pod) for pod in failed] == [], f"pods have failed: {format_value(failed)}"
 
 
 def _list_failed_pods(api: Api, record: Recorder) -> list[Pod]:
-    return [pod for pod in existing("pod", record("the pods", kubernetes.pods(api))) if pod.phase == "Failed"]
+    return [
+        pod for pod in require_any("pod", record("the pods", kubernetes.pods(api))) if pod.phase == "Failed"
+    ]

@@ -2,8 +2,8 @@
 
 The steps in `backup.py` made the backups; `pushed` describes the commit that they backed up. A user's subject is
 the OIDC `sub` claim. The `provider` fixture bootstraps the cluster and is unrelated to the identity provider. A
-`Walker` is an HTTP client with cookies. `blaming(RULE, object)` reports a failure inside its block under that rule
-and object.
+`LoginSession` is an HTTP client with cookies. `blaming(RULE, object)` reports a failure inside its block under that
+rule and object.
 """
 
 from __future__ import annotations
@@ -20,12 +20,12 @@ from clusterspec.probes import refusals
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
-from clusterspec.probes.oidc.walk import Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, host_of
 from clusterspec.steps.bootstrap.rules import DATA_NOT_REBUILT
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Provider, Wait
 
@@ -110,7 +110,7 @@ def _back_up_restored_data(
     for ref in jobs:
         with blaming(JOB_FAILED, ref):
             job = eventually(
-                partial(backups.job, api, ref.namespace, ref.name),
+                partial(backups.get_job, api, ref.namespace, ref.name),
                 lambda job: bool(job.succeeded or job.over),
                 expected=f"{ref} has finished",
                 timeouts="snapshot_taken",
@@ -120,8 +120,12 @@ def _back_up_restored_data(
 
 @then("the user signs in to Gitea with the same password", target_fixture="visitor")
 def user_signs_in(
-    relying_party: GetParty, sign_in: SignIn, identity_data: IdentityData, pushed: Pushed, record: Recorder
-) -> Walker:
+    relying_party: GetSsoApplication,
+    sign_in: SignIn,
+    identity_data: IdentityData,
+    pushed: Pushed,
+    record: Recorder,
+) -> LoginSession:
     attempt = sign_in(relying_party("Gitea"), identity_data.backed_up()[0])
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         assert (outcome := record("the login to Gitea", attempt.returns())) == SignedIn(pushed.username), (
@@ -132,7 +136,9 @@ def user_signs_in(
 
 
 @then("the user's clone of the private repository has the same commit")
-def clone_has_same_commit(gitea_data: GiteaData, visitor: Walker, pushed: Pushed, record: Recorder) -> None:
+def clone_has_same_commit(
+    gitea_data: GiteaData, visitor: LoginSession, pushed: Pushed, record: Recorder
+) -> None:
     with blaming(DATA_NOT_REBUILT, Ref("Host", "", host_of(pushed.url))):
         commit = record("the cloned commit", gitea_data.clone(visitor, pushed.url))
         assert commit == pushed.commit, (

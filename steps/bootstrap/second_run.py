@@ -17,21 +17,26 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.kubeapi import RUN
+from clusterspec.probes.cluster.kubeapi import RUN_ID_LABEL
 from clusterspec.probes.cluster.objects import Changes, Object
 from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.probes.waiting import SYSTEM
+from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.steps.bootstrap.rules import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
 from clusterspec.steps.vocabulary.bootstraps import get_failed_unit, list_unit_problems
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.persistent_auth import Layer00
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
-from clusterspec.steps.vocabulary.subjects import CLUSTER, first, first_differing, first_named
-from clusterspec.steps.wiring import BeingRemoved, Bootstrap, Provider, ServicesOn, Wait
+from clusterspec.steps.vocabulary.subjects import (
+    CLUSTER,
+    first_mismatch_ref,
+    first_name_ref,
+    first_object_ref,
+)
+from clusterspec.steps.wiring import Bootstrap, ListNodeServices, ListTerminating, Provider, Wait
 
 scenarios("bootstrap/second_run.feature")
 
@@ -64,9 +69,9 @@ class Platform:
 def state_of_the_platform(
     api: Api,
     inventory: Planned,
-    services_on: ServicesOn,
+    services_on: ListNodeServices,
     layer_00_before: Layer00,
-    being_removed: BeingRemoved,
+    being_removed: ListTerminating,
     eventually: Wait,
     record: Recorder,
 ) -> Platform:
@@ -80,16 +85,20 @@ def state_of_the_platform(
     return record("the platform", _snapshot_platform(api, inventory, services_on, layer_00_before.pair))
 
 
-def _snapshot_platform(api: Api, inventory: Planned, services_on: ServicesOn, pair: Pair | None) -> Platform:
-    start_time = SYSTEM.now()
+def _snapshot_platform(
+    api: Api, inventory: Planned, services_on: ListNodeServices, pair: Pair | None
+) -> Platform:
+    start_time = SYSTEM_CLOCK.now()
     services = {node.name: services_on(node.name) for node in inventory.nodes}
-    seconds = SYSTEM.now() - start_time
+    seconds = SYSTEM_CLOCK.now() - start_time
     return Platform(_list_platform_objects(api), services, pair, seconds)
 
 
 def _list_platform_objects(api: Api) -> Mapping[str, Object]:
     """List all objects except test objects, which can outlive their scenario's namespace for a while."""
-    return {key: item for key, item in objects.snapshot_objects(api).items() if RUN not in item.labels}
+    return {
+        key: item for key, item in objects.snapshot_objects(api).items() if RUN_ID_LABEL not in item.labels
+    }
 
 
 @when("the platform is bootstrapped again")
@@ -112,26 +121,28 @@ def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -
 @then("no object was created, changed, replaced or deleted")
 def no_object_has_changed(before: Platform, api: Api, record: Recorder) -> None:
     after = _list_platform_objects(api)
-    changes = record("the objects of the cluster", objects.changes(before.objects, after))
+    changes = record("the objects of the cluster", objects.diff_objects(before.objects, after))
     with blaming(SECOND_BOOTSTRAP_CHANGES, _get_first_changed(changes, {**before.objects, **after})):
         assert changes == Changes(), f"the second bootstrap modified the cluster: {format_value(changes)}"
 
 
 def _get_first_changed(changes: Changes, objects_by_key: Mapping[str, Object]) -> Ref:
     keys = (*changes.changed, *changes.replaced, *changes.created, *changes.deleted)
-    return first("Object", (objects_by_key[key] for key in keys if key in objects_by_key))
+    return first_object_ref("Object", (objects_by_key[key] for key in keys if key in objects_by_key))
 
 
 @then("no service of a node was restarted")
-def no_service_was_restarted(before: Platform, services_on: ServicesOn, record: Recorder) -> None:
+def no_service_was_restarted(before: Platform, services_on: ListNodeServices, record: Recorder) -> None:
     after = record("the nodes' services", {name: services_on(name) for name in before.services})
-    with blaming(SECOND_BOOTSTRAP_CHANGES, first_differing("Node", after, before.services)):
+    with blaming(SECOND_BOOTSTRAP_CHANGES, first_mismatch_ref("Node", after, before.services)):
         assert after == before.services, describe_mismatch(
             "node services changed during the second bootstrap", after, before.services
         )
     with blaming(
         SECOND_BOOTSTRAP_CHANGES,
-        first_named("Node", (name for name in after if _find_restarted_services(before, name, after[name]))),
+        first_name_ref(
+            "Node", (name for name in after if _find_restarted_services(before, name, after[name]))
+        ),
     ):
         assert (
             restarted := {

@@ -1,7 +1,7 @@
 """Steps that check that one command bootstraps a working platform from scratch.
 
 A unit is one provisioning task, such as installing one component. Units are grouped into layers. A phase is the
-record of one execution of a unit. A gate is a unit's readiness check. A `Party` is an OIDC relying party: an
+record of one execution of a unit. A gate is a unit's readiness check. A `SsoApplication` is an OIDC relying party: an
 application, such as Gitea, that delegates logins to the identity provider.
 
 `blaming(RULE, object)` reports a failure inside its block under that rule and object.
@@ -20,8 +20,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.gitops import settling
 from clusterspec.inventory import Planned
-from clusterspec.inventory.planned import as_written
-from clusterspec.inventory.timeouts import DEFAULTS
+from clusterspec.inventory.planned import to_plain_inventory
+from clusterspec.inventory.timeouts import DEFAULT_TIMEOUTS
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
@@ -34,17 +34,17 @@ from clusterspec.steps.bootstrap.rules import (
 )
 from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, get_failed_unit, list_unit_problems
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import People
+from clusterspec.steps.vocabulary.people import SsoUsers
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
 from clusterspec.steps.vocabulary.rules import (
     LOGIN_NOT_COMPLETED,
     LOGIN_NOT_STARTED,
     NONE_EXISTS,
     WORKLOAD_INCOMPLETE,
 )
-from clusterspec.steps.vocabulary.subjects import first, first_named
-from clusterspec.steps.wiring import Bootstrap, ServicesOn, Wait
+from clusterspec.steps.vocabulary.subjects import first_name_ref, first_object_ref
+from clusterspec.steps.wiring import Bootstrap, ListNodeServices, Wait
 
 scenarios("bootstrap/turnkey.feature")
 
@@ -76,7 +76,7 @@ def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
 
 @then("everything that the bootstrap deploys is Ready")
 def wait_for_deployed_objects(api: Api, inventory: Planned, eventually: Wait) -> None:
-    if as_written(inventory).gitops:
+    if to_plain_inventory(inventory).gitops:
         flux_has_finished(api, inventory, eventually)
         return
     with blaming(WORKLOAD_INCOMPLETE, BOOTSTRAP):
@@ -102,7 +102,12 @@ def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
 
 @then(parsers.parse("a new user can sign in to {name:w}"))
 def new_user_signs_in(
-    relying_party: GetParty, people: People, sign_in: SignIn, eventually: Wait, record: Recorder, name: str
+    relying_party: GetSsoApplication,
+    people: SsoUsers,
+    sign_in: SignIn,
+    eventually: Wait,
+    record: Recorder,
+    name: str,
 ) -> None:
     party, person = _wait_for_login_page(relying_party(name), eventually), people.make()
     outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
@@ -112,7 +117,7 @@ def new_user_signs_in(
         )
 
 
-def _wait_for_login_page(party: Party, eventually: Wait) -> Party:
+def _wait_for_login_page(party: SsoApplication, eventually: Wait) -> SsoApplication:
     """Wait until a login can start. A new cluster gets DNS records and certificates after Flux has finished."""
     with blaming(LOGIN_NOT_STARTED, party.ref):
         eventually(
@@ -126,7 +131,7 @@ def _wait_for_login_page(party: Party, eventually: Wait) -> Party:
 
 
 @then("no service of a node has died")
-def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
+def no_service_died(inventory: Planned, services_on: ListNodeServices, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     unhealthy_services = {
         name: [service for service in node_services if service.restarts or not service.well]
@@ -134,7 +139,7 @@ def no_service_died(inventory: Planned, services_on: ServicesOn, record: Recorde
     }
     with blaming(
         START_NOT_CLEAN,
-        first_named("Node", (name for name in unhealthy_services if unhealthy_services[name])),
+        first_name_ref("Node", (name for name in unhealthy_services if unhealthy_services[name])),
     ):
         assert unhealthy_services == (expected := {name: [] for name in services}), describe_mismatch(
             "node services restarted or are unhealthy", unhealthy_services, expected
@@ -146,7 +151,7 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
     pods = record("the pods", kubernetes.pods(api))
     with blaming(NONE_EXISTS, Ref("Pod", "", "")):
         assert pods, "there is no pod"
-    with blaming(START_NOT_CLEAN, first("Pod", (pod for pod in pods if pod.restarts))):
+    with blaming(START_NOT_CLEAN, first_object_ref("Pod", (pod for pod in pods if pod.restarts))):
         assert (restarted := [str(pod) for pod in pods if pod.restarts]) == [], (
             f"pods have restarted containers: {format_value(restarted)}"
         )
@@ -163,7 +168,7 @@ def _has_explicit_limit(inventory: Planned, minutes: float) -> bool:
 
     The `is not` comparison also detects an explicit limit that has the same value as the default.
     """
-    default = DEFAULTS["bootstrap"]
+    default = DEFAULT_TIMEOUTS["bootstrap"]
     return inventory.timeouts["bootstrap"] is not default or minutes != default.within / 60
 
 

@@ -24,8 +24,8 @@ from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.certificates.rules import CLUSTER_CERTIFICATE_NOT_VALID
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some
-from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome
+from clusterspec.steps.wiring import StopAsUnsupported
 
 scenarios("certificates/cluster.feature")
 
@@ -34,7 +34,7 @@ CertificatesOf = Callable[[str], "tuple[Validity | NetworkFailure, ...]"]
 
 @pytest.fixture
 def certificates_of(
-    api: Api, workstation: Vantage, inventory: Planned, unsupported: SayUnsupported
+    api: Api, workstation: Vantage, inventory: Planned, unsupported: StopAsUnsupported
 ) -> CertificatesOf:
     """Return a function that reads a component's certificate expiry dates: ``certificates_of("etcd")``."""
     control_planes = {node.name: str(node.address) for node in inventory.controlplanes}
@@ -54,7 +54,7 @@ def certificates_of(
 
 @then(parsers.parse("the certificates of {owner} are valid for the planned days"))
 def certificates_are_valid(
-    certificates_of: CertificatesOf, inventory: Planned, record: Recorder, some: Some, owner: str
+    certificates_of: CertificatesOf, inventory: Planned, record: Recorder, some: RequireSome, owner: str
 ) -> None:
     validities = some(
         f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner))

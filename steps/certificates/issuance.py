@@ -4,9 +4,9 @@
 remaining one. "Roots" are root CA certificates. "Planned" values are those that the inventory declares.
 `inventory.conventions` enables the checks that are specific to the reference platform.
 
-`existing` and `some` prevent an empty list from passing. `NOT_OURS` is a label selector that excludes test objects,
-and `scratch` is the scenario's temporary namespace. `blaming(RULE, object)` reports a failure inside its block
-under that rule and object.
+`require_any` and `some` prevent an empty list from passing. `NON_TEST_SELECTOR` is a label selector that excludes
+test objects, and `scratch` is the scenario's temporary namespace. `blaming(RULE, object)` reports a failure inside
+its block under that rule and object.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from pytest_bdd import scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, AcmeEnvironment, Planned
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager, certificates, tls
@@ -40,11 +40,16 @@ from clusterspec.steps.vocabulary.certificates import (
 )
 from clusterspec.steps.vocabulary.messages import describe_mismatch, describe_set_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, require_any
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.vocabulary.websites import MakeWebsites, Website, Websites, websites_of_the_cluster
-from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
+from clusterspec.steps.vocabulary.websites import (
+    MakeWebsites,
+    ScratchWebsite,
+    Websites,
+    websites_of_the_cluster,
+)
+from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
 
 scenarios("certificates/issuance.feature")
 
@@ -60,7 +65,7 @@ def handshakes_with(
     inventory: Planned,
     websites: Websites,
     acme: Acme,
-    unsupported: SayUnsupported,
+    unsupported: StopAsUnsupported,
     record: Recorder,
 ) -> HandshakesWith:
     """Return a function that connects to each website at the ingress VIP, trusting an ACME environment's roots."""
@@ -68,7 +73,7 @@ def handshakes_with(
     def handshakes(environment: AcmeEnvironment) -> HandshakesByHost:
         roots = get_roots(acme, environment, unsupported)
         by_host = collect_handshakes(workstation, str(inventory.vips.ingress), websites.hosts, roots)
-        return existing("website", record("the handshakes at the ingress VIP", by_host, workstation))
+        return require_any("website", record("the handshakes at the ingress VIP", by_host, workstation))
 
     return handshakes
 
@@ -81,7 +86,7 @@ def chains_verify(handshakes_with: HandshakesWith, acme: Acme) -> None:
         for host, handshake in handshakes.items()
         if not _is_issued_by(handshake, acme.chosen)
     }
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", invalid)):
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_name_ref("Host", invalid)):
         assert invalid == {}, (
             f"certificates do not verify against the selected ACME environment: {format_value(invalid)}"
         )
@@ -104,7 +109,7 @@ def chains_do_not_verify_elsewhere(handshakes_with: HandshakesWith, acme: Acme) 
     handshakes = handshakes_with(acme.other)
     with blaming(
         UNEXPECTED_CERTIFICATE,
-        subjects.first_named(
+        subjects.first_name_ref(
             "Host", (host for host in handshakes if not isinstance(handshakes[host], Handshake))
         ),
     ):
@@ -115,7 +120,7 @@ def chains_do_not_verify_elsewhere(handshakes_with: HandshakesWith, acme: Acme) 
         ), f"TLS handshakes failed: {format_value(failures)}"
     with blaming(
         UNEXPECTED_CERTIFICATE,
-        subjects.first_named("Host", (host for host in handshakes if is_verified(handshakes[host]))),
+        subjects.first_name_ref("Host", (host for host in handshakes if is_verified(handshakes[host]))),
     ):
         assert (
             trusted := {
@@ -134,7 +139,7 @@ def certificates_are_valid(handshakes_with: HandshakesWith, acme: Acme) -> None:
         for host, handshake in handshakes_with(acme.chosen).items()
         if not _is_valid(handshake, host, until)
     }
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", invalid)):
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_name_ref("Host", invalid)):
         assert invalid == {}, (
             f"certificates are missing, do not cover their host, or expire within {acme.days_left} "
             f"days: {format_value(invalid)}"
@@ -147,11 +152,11 @@ def _is_valid(handshake: object, host: str, until: datetime) -> bool:
 
 @then("the trust bundle of every namespace has a staging root exactly when staging is chosen")
 def bundles_fit_environment(
-    api: Api, inventory: Planned, acme: Acme, unsupported: SayUnsupported, record: Recorder
+    api: Api, inventory: Planned, acme: Acme, unsupported: StopAsUnsupported, record: Recorder
 ) -> None:
     internal_ca, staging = inventory.internal_ca, _read_staging_roots(acme, unsupported)
     bundles = record(
-        "the trust bundles", cert_manager.bundles(api, internal_ca.bundle, internal_ca.bundle_key)
+        "the trust bundles", cert_manager.read_ca_bundles(api, internal_ca.bundle, internal_ca.bundle_key)
     )
     with blaming(TRUST_BUNDLE_DIFFERS, Ref("Bundle", "", internal_ca.bundle)):
         assert (
@@ -166,7 +171,7 @@ def bundles_fit_environment(
         ), describe_mismatch("staging root CA in the trust bundle, by namespace", has_staging_root, expected)
 
 
-def _read_staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
+def _read_staging_roots(acme: Acme, unsupported: StopAsUnsupported) -> set[str]:
     """Return the fingerprints of staging's root certificates."""
     file = get_staging_roots(acme, unsupported)
     return {root.fingerprint for root in certificates.read_all(file.read_bytes(), str(file))}
@@ -174,7 +179,7 @@ def _read_staging_roots(acme: Acme, unsupported: SayUnsupported) -> set[str]:
 
 @then("every issuer is Ready", target_fixture="issuers")
 def issuers_are_ready(api: Api, record: Recorder) -> tuple[Issuer, ...]:
-    issuers = existing("issuer", record("the issuers", cert_manager.issuers(api)))
+    issuers = require_any("issuer", record("the issuers", cert_manager.list_issuers(api)))
     with blaming(ISSUER_NOT_READY, _get_first_issuer(issuer for issuer in issuers if not issuer.ready)):
         assert (unready := [str(issuer) for issuer in issuers if not issuer.ready]) == [], (
             f"issuers are not Ready: {format_value(unready)}"
@@ -183,7 +188,7 @@ def issuers_are_ready(api: Api, record: Recorder) -> tuple[Issuer, ...]:
 
 
 def _get_first_issuer(issuers: Iterable[Issuer]) -> Ref:
-    ref = subjects.first("ClusterIssuer", issuers)
+    ref = subjects.first_object_ref("ClusterIssuer", issuers)
     return Ref("Issuer", ref.namespace, ref.name) if ref.namespace else ref
 
 
@@ -192,15 +197,17 @@ def _get_first_issuer(issuers: Iterable[Issuer]) -> Ref:
     target_fixture="resources",
 )
 def certificates_are_ready(
-    api: Api, issuers: tuple[Issuer, ...], eventually: Wait, some: Some
+    api: Api, issuers: tuple[Issuer, ...], eventually: Wait, some: RequireSome
 ) -> tuple[CertificateResource, ...]:
-    some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
-    with blaming_last(
+    some("Certificate", cert_manager.list_certificates(api, selector=NON_TEST_SELECTOR))
+    with blaming_last_poll(
         CERTIFICATE_NOT_ISSUED,
-        lambda resources: subjects.first("Certificate", _find_unissued(resources, issuers)),
+        lambda resources: subjects.first_object_ref("Certificate", _find_unissued(resources, issuers)),
     ):
         return eventually(
-            lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
+            lambda: require_any(
+                "Certificate", cert_manager.list_certificates(api, selector=NON_TEST_SELECTOR)
+            ),
             lambda resources: not _find_unissued(resources, issuers),
             expected="every Certificate is Ready and refers to an existing issuer",
             # A first issuance may be under way.
@@ -222,7 +229,11 @@ def _find_unissued(
 
 @then("on the roadmap's platform, every website with TLS has a Certificate from the planned issuer")
 def websites_have_certificates(
-    api: Api, inventory: Planned, resources: tuple[CertificateResource, ...], record: Recorder, some: Some
+    api: Api,
+    inventory: Planned,
+    resources: tuple[CertificateResource, ...],
+    record: Recorder,
+    some: RequireSome,
 ) -> None:
     if inventory.conventions:
         websites = websites_of_the_cluster(api, inventory, record, some)
@@ -241,7 +252,7 @@ def _get_website_issuers(websites: Websites, resources: tuple[CertificateResourc
 
 @then("the planned issuer has the chosen environment's directory URL")
 def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
-    issuers = record("the issuers", cert_manager.issuers(api))
+    issuers = record("the issuers", cert_manager.list_issuers(api))
     directories = {issuer.name: issuer.directory for issuer in issuers if not issuer.namespace}
     with blaming(ISSUER_NOT_AS_PLANNED, Ref("ClusterIssuer", "", acme.issuer)):
         assert directories.get(acme.issuer) == acme.chosen.directory, (
@@ -252,7 +263,9 @@ def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
 
 @then("every ACME issuer has only DNS-01 solvers, one of them for the domain")
 def only_dns01_solvers(api: Api, inventory: Planned, record: Recorder) -> None:
-    issuers = record("the ACME issuers", [issuer for issuer in cert_manager.issuers(api) if issuer.directory])
+    issuers = record(
+        "the ACME issuers", [issuer for issuer in cert_manager.list_issuers(api) if issuer.directory]
+    )
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
         assert [
             issuer
@@ -273,7 +286,7 @@ def _has_other_solver(issuer: Issuer) -> bool:
 
 @then("every recent challenge is DNS-01")
 def only_dns01_challenges(api: Api, record: Recorder) -> None:
-    pending = record("the pending challenges", cert_manager.challenges(api))
+    pending = record("the pending challenges", cert_manager.list_challenges(api))
     presented = record("the types of challenge in the last hour", cert_manager.list_presented_challenges(api))
     with blaming(ISSUER_NOT_AS_PLANNED, _CERT_MANAGER):
         assert (challenge_types := presented | {challenge.kind for challenge in pending}) <= {DNS_01}, (
@@ -302,7 +315,7 @@ def _wait_for_issuance(
 ) -> str:
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", scratch.namespace, WILDCARD)):
         eventually(
-            lambda: cert_manager.certificate_resources(api, scratch.namespace),
+            lambda: cert_manager.list_certificates(api, scratch.namespace),
             lambda resources: any(resource.ready for resource in resources),
             expected=f"a certificate for {wildcard} is issued",
             timeouts=timeouts,
@@ -317,15 +330,20 @@ def _wait_for_issuance(
 
 
 @when("a website has a host name below it", target_fixture="website")
-def website_below(make_website: MakeWebsites, wildcard: str) -> Website:
+def website_below(make_website: MakeWebsites, wildcard: str) -> ScratchWebsite:
     return make_website("below", host=wildcard.replace("*", "any-name"), secret=WILDCARD)
 
 
 @then("the ingress VIP serves that website with the wildcard certificate")
 def wildcard_is_served(
-    eventually: Wait, workstation: Vantage, inventory: Planned, website: Website, wildcard: str, acme: Acme
+    eventually: Wait,
+    workstation: Vantage,
+    inventory: Planned,
+    website: ScratchWebsite,
+    wildcard: str,
+    acme: Acme,
 ) -> None:
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host_ref(website.host)):
         eventually(
             lambda: tls.handshake(
                 workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots

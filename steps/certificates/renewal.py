@@ -3,9 +3,9 @@
 To observe a renewal, one scenario sets `renewBefore` to a few seconds less than the certificate's lifetime. The
 `first` fixture is the TLS handshake from before that renewal.
 
-`acme.chosen` is the ACME environment (staging or production) that the inventory selects. `existing` and `some`
-prevent an empty list from passing, and `NOT_OURS` is a label selector that excludes test objects. `blaming(RULE,
-object)` reports a failure inside its block under that rule and object.
+`acme.chosen` is the ACME environment (staging or production) that the inventory selects. `require_any` and `some`
+prevent an empty list from passing, and `NON_TEST_SELECTOR` is a label selector that excludes test objects.
+`blaming(RULE, object)` reports a failure inside its block under that rule and object.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.health.operators.reconciliation import RENEWAL_OVERDUE
 from clusterspec.inventory import Acme, Planned
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager, tls
@@ -33,32 +33,36 @@ from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, is_verified
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
-from clusterspec.steps.vocabulary.record import Some, existing
+from clusterspec.steps.vocabulary.record import RequireSome, require_any
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.vocabulary.websites import MakeWebsites, Website
-from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
+from clusterspec.steps.vocabulary.websites import MakeWebsites, ScratchWebsite
+from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
 
 scenarios("certificates/renewal.feature")
 
-GRACE = timedelta(hours=1)
+RENEWAL_GRACE_PERIOD = timedelta(hours=1)
 """How late a renewal may be before it is overdue. cert-manager retries a failed renewal after an hour."""
 SHORT = "short"
-HOURS = 2160
+LIFETIME_HOURS = 2160
 """The lifetime of the certificates that the ACME CAs issue: 90 days."""
 
 
 @then("every Certificate has a renewal time before its expiry", target_fixture="resources")
-def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[CertificateResource, ...]:
-    some("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS))
-    with blaming_last(
+def renewal_is_before_expiry(
+    api: Api, eventually: Wait, some: RequireSome
+) -> tuple[CertificateResource, ...]:
+    some("Certificate", cert_manager.list_certificates(api, selector=NON_TEST_SELECTOR))
+    with blaming_last_poll(
         RENEWAL_NOT_SCHEDULED,
-        lambda resources: subjects.first(
+        lambda resources: subjects.first_object_ref(
             "Certificate", (resource for resource in resources if _find_unscheduled([resource]))
         ),
     ):
         return eventually(
-            lambda: existing("Certificate", cert_manager.certificate_resources(api, selector=NOT_OURS)),
+            lambda: require_any(
+                "Certificate", cert_manager.list_certificates(api, selector=NON_TEST_SELECTOR)
+            ),
             lambda resources: not _find_unscheduled(resources),
             expected="every Certificate has a renewal time before its expiry",
             timeouts="certificate_issued",
@@ -73,7 +77,7 @@ def renewal_is_before_expiry(api: Api, eventually: Wait, some: Some) -> tuple[Ce
 
 def _is_pending(api: Api, resource: CertificateResource) -> bool:
     """Return whether a Certificate's first issuance may still be in progress."""
-    return resource.not_after is None and resource.names_one_of(cert_manager.issuers(api))
+    return resource.not_after is None and resource.names_one_of(cert_manager.list_issuers(api))
 
 
 def _find_unscheduled(resources: Sequence[CertificateResource]) -> list[str]:
@@ -89,16 +93,18 @@ def _find_unscheduled(resources: Sequence[CertificateResource]) -> list[str]:
 def no_renewal_is_overdue(resources: tuple[CertificateResource, ...]) -> None:
     now = datetime.now(UTC)
     overdue = [
-        resource for resource in resources if resource.renewal is None or resource.renewal + GRACE < now
+        resource
+        for resource in resources
+        if resource.renewal is None or resource.renewal + RENEWAL_GRACE_PERIOD < now
     ]
-    with blaming(RENEWAL_OVERDUE, subjects.first("Certificate", overdue)):
+    with blaming(RENEWAL_OVERDUE, subjects.first_object_ref("Certificate", overdue)):
         assert [str(resource) for resource in overdue] == [], (
             f"Certificate renewals are overdue: {format_value(overdue)}"
         )
 
 
 @given("an ACME environment without rate limits")
-def environment_without_limits(acme: Acme, unsupported: SayUnsupported) -> None:
+def environment_without_limits(acme: Acme, unsupported: StopAsUnsupported) -> None:
     if acme.chosen.is_limited:
         unsupported("a public CA rate-limits certificates for the same hostname")
 
@@ -109,15 +115,15 @@ def environment_without_limits(acme: Acme, unsupported: SayUnsupported) -> None:
 )
 def website_with_short_certificate(
     scratch: Scratch, make_website: MakeWebsites, acme: Acme, seconds: int
-) -> Website:
+) -> ScratchWebsite:
     site = make_website("short", secret=SHORT)
     scratch.apply(
         "certificate.yaml",
         name=site.secret,
         host=site.host,
         issuer=acme.issuer,
-        duration=f"{HOURS}h",
-        renew_before=f"{HOURS - 1}h59m{60 - seconds}s",
+        duration=f"{LIFETIME_HOURS}h",
+        renew_before=f"{LIFETIME_HOURS - 1}h59m{60 - seconds}s",
     )
     return site
 
@@ -127,11 +133,11 @@ def first_is_served(
     eventually: Wait,
     workstation: Vantage,
     inventory: Planned,
-    website: Website,
+    website: ScratchWebsite,
     acme: Acme,
     within_issuance: Timeouts,
 ) -> Handshake:
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host_ref(website.host)):
         handshake = eventually(
             lambda: _try_handshake(workstation, inventory, website, acme),
             is_verified,
@@ -144,13 +150,13 @@ def first_is_served(
 
 
 def _try_handshake(
-    workstation: Vantage, inventory: Planned, website: Website, acme: Acme
+    workstation: Vantage, inventory: Planned, website: ScratchWebsite, acme: Acme
 ) -> Handshake | NetworkFailure:
     return tls.handshake(workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots)
 
 
 @then("cert-manager issues a new certificate for the same names")
-def certificate_is_renewed(eventually: Wait, api: Api, website: Website, first: Handshake) -> None:
+def certificate_is_renewed(eventually: Wait, api: Api, website: ScratchWebsite, first: Handshake) -> None:
     renewed = _wait_for_renewal(eventually, api, website, first)
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
         assert (renewed.serial != first.serial, renewed.sans) == (True, first.sans), (
@@ -163,10 +169,10 @@ def certificate_is_renewed(eventually: Wait, api: Api, website: Website, first: 
         )
 
 
-def _wait_for_renewal(eventually: Wait, api: Api, website: Website, first: Handshake) -> Certificate:
+def _wait_for_renewal(eventually: Wait, api: Api, website: ScratchWebsite, first: Handshake) -> Certificate:
     with blaming(CERTIFICATE_NOT_ISSUED, Ref("Certificate", website.namespace, website.secret)):
         eventually(
-            lambda: cert_manager.certificate_resources(api, website.namespace),
+            lambda: cert_manager.list_certificates(api, website.namespace),
             lambda resources: any(resource.ready and resource.revision > 1 for resource in resources),
             expected=f"the certificate of {website.host} is issued a second time",
             timeouts="certificate_issued",
@@ -188,11 +194,11 @@ def renewed_is_served(
     eventually: Wait,
     workstation: Vantage,
     inventory: Planned,
-    website: Website,
+    website: ScratchWebsite,
     acme: Acme,
     first: Handshake,
 ) -> None:
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(website.host)):
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host_ref(website.host)):
         eventually(
             lambda: _try_handshake(workstation, inventory, website, acme),
             lambda handshake: (

@@ -16,7 +16,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, AcmeEnvironment, Planned
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.pki import accounts, tls
 from clusterspec.probes.vantage import Vantage
@@ -27,7 +27,7 @@ from clusterspec.steps.vocabulary.certificates import PORT, get_roots, is_verifi
 from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import MakeWebsites
-from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
+from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
 
 scenarios("certificates/switch.feature")
 
@@ -50,10 +50,12 @@ class IssuerCopy:
     def use(self, environment: AcmeEnvironment) -> None:
         """Create or update the copy so that it uses this ACME environment."""
         name = self.scratch.namespace
-        owner = part(self.api.get(f"the namespace {name}", f"/api/v1/namespaces/{name}") or {}, "metadata")
+        owner = get_mapping(
+            self.api.get(f"the namespace {name}", f"/api/v1/namespaces/{name}") or {}, "metadata"
+        )
         # Reusing the original's account key avoids a leftover Secret and a new ACME account in each run.
         overrides = {"server": environment.directory, "disableAccountKeyGeneration": True}
-        spec = {"acme": {**accounts.settings(self.api, self.planned), **overrides}}
+        spec = {"acme": {**accounts.read_acme_settings(self.api, self.planned), **overrides}}
         self.scratch.apply("issuer_copy.yaml", name=name, owner=owner["uid"], spec=spec)
 
 
@@ -77,7 +79,7 @@ def issuer_copy(scratch: Scratch, api: Api, acme: Acme) -> IssuerCopy:
 
 
 @given("the other environment is staging, or has no rate limits")
-def other_can_be_asked(acme: Acme, unsupported: SayUnsupported) -> None:
+def other_can_be_asked(acme: Acme, unsupported: StopAsUnsupported) -> None:
     if acme.other is acme.production and acme.other.is_limited:
         unsupported(
             "the cluster uses ACME staging, and this test would count against the production rate limits"
@@ -115,7 +117,7 @@ def website_has_other_chain(
     scratch.apply(
         "certificate.yaml", name=site.secret, host=site.host, issuer=scratch.namespace, renew_before=""
     )
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.host(site.host)):
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.host_ref(site.host)):
         eventually(
             lambda: tls.handshake(workstation, str(inventory.vips.ingress), PORT, site.host, other.roots),
             is_verified,

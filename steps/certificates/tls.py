@@ -24,7 +24,7 @@ from clusterspec.steps.certificates.rules import TESTSSL_DISAGREES, TLS_WEAKNESS
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.node_addresses import Having
+from clusterspec.steps.vocabulary.node_addresses import RequireProgram
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.websites import Websites
 
@@ -47,7 +47,12 @@ class Scan:
 
 @when("testssl.sh scans the website whose certificate expires first", target_fixture="scan")
 def scan_with_testssl(
-    internet: Vantage, inventory: Planned, websites: Websites, acme: Acme, record: Recorder, having: Having
+    internet: Vantage,
+    inventory: Planned,
+    websites: Websites,
+    acme: Acme,
+    record: Recorder,
+    having: RequireProgram,
 ) -> Scan:
     host, handshake = _find_first_to_expire(internet, inventory, websites, acme.chosen.roots)
     report = testssl.scan(having(internet, "testssl"), host, _get_vps_address(inventory), acme.chosen.roots)
@@ -76,7 +81,7 @@ def _get_vps_address(inventory: Planned) -> str:
 
 @then("it reports the same certificate as our own probe")
 def reports_agree(scan: Scan) -> None:
-    with blaming(TESTSSL_DISAGREES, subjects.host(scan.host)):
+    with blaming(TESTSSL_DISAGREES, subjects.host_ref(scan.host)):
         probe_results = _convert_to_testssl(scan.handshake)
         expected = {check: sorted(scan.report.of(check).split()) for check in _COMPARED_CHECKS}
         assert probe_results == expected, describe_mismatch(
@@ -97,7 +102,7 @@ def _convert_to_testssl(handshake: object) -> dict[str, list[str]]:
 @then(parsers.parse("it reports no other findings of severity {severity:w} or above than these:"))
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
     allowed_checks = _IGNORED_CHECKS | {finding for finding, _why in datatable[1:]}
-    with blaming(TLS_WEAKNESS, subjects.host(scan.host)):
+    with blaming(TLS_WEAKNESS, subjects.host_ref(scan.host)):
         weaknesses = [
             str(finding)
             for finding in scan.report.of_severity(severity)

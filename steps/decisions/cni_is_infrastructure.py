@@ -18,7 +18,7 @@ from clusterspec.steps.decisions.rules import CNI_MANAGED_BY_GITOPS
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import first
+from clusterspec.steps.vocabulary.subjects import first_object_ref
 
 scenarios("decisions/cni_is_infrastructure.feature")
 
@@ -41,7 +41,8 @@ def none_is_owned_by_gitops(cni_objects: tuple[Object, ...]) -> None:
     with blaming(NONE_EXISTS, Ref("CNI", "", ""), "Install one of these CNIs, or leave out this scenario."):
         assert cni_objects != (), "no Calico, Cilium or flannel object was found by name"
     with blaming(
-        CNI_MANAGED_BY_GITOPS, first("Object", (resource for resource in cni_objects if resource.gitops))
+        CNI_MANAGED_BY_GITOPS,
+        first_object_ref("Object", (resource for resource in cni_objects if resource.gitops)),
     ):
         tracked = {resource.key: resource.gitops for resource in cni_objects if resource.gitops}
         assert tracked == {}, f"CNI objects have GitOps labels or annotations: {format_value(tracked)}"

@@ -33,17 +33,17 @@ from clusterspec.steps.dns.rules import (
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import Names, Speaking, ZoneRecords, has_only_address
-from clusterspec.steps.vocabulary.node_addresses import Having
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.names import NameServers, RequireDnsProtocol, ZoneRecords, has_only_address
+from clusterspec.steps.vocabulary.node_addresses import RequireProgram
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
-from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.steps.wiring import StopAsUnsupported
 
 scenarios("dns/delegation.feature")
 
 
 @pytest.fixture
-def parent(inventory: Planned, unsupported: SayUnsupported) -> str:
+def parent(inventory: Planned, unsupported: StopAsUnsupported) -> str:
     """The address of a name server of the parent zone."""
     return str(inventory.dns.parent_server or unsupported("the inventory has no dns.parent_server"))
 
@@ -56,7 +56,7 @@ def website(inventory: Planned) -> str:
 
 @then("the parent's referral has exactly the planned name servers, with the VPS' address as glue")
 def parent_delegates(
-    internet: Vantage, parent: str, website: str, inventory: Planned, names: Names, record: Recorder
+    internet: Vantage, parent: str, website: str, inventory: Planned, names: NameServers, record: Recorder
 ) -> None:
     answer = record("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
@@ -80,7 +80,7 @@ def _parse_delegation(
 
 @then("the parent, the primary and the VPS name exactly the planned name servers")
 def ns_records_agree(
-    names: Names, internet: Vantage, parent: str, inventory: Planned, record: Recorder
+    names: NameServers, internet: Vantage, parent: str, inventory: Planned, record: Recorder
 ) -> None:
     at_parent = dns.query(internet, parent, names.domain, "NS", recurse=False)
     answers = (at_parent, names.at_primary(names.domain, "NS"), names.at_vps(names.domain, "NS"))
@@ -97,7 +97,7 @@ def ns_records_agree(
         )
 
 
-def _extract_name_servers(answer: Answer | NetworkFailure, names: Names) -> tuple[str, ...] | str:
+def _extract_name_servers(answer: Answer | NetworkFailure, names: NameServers) -> tuple[str, ...] | str:
     """Return the name servers in an answer or a referral; the answer as text if it has none."""
     if not isinstance(answer, Answer):
         return str(answer)
@@ -106,7 +106,7 @@ def _extract_name_servers(answer: Answer | NetworkFailure, names: Names) -> tupl
 
 
 @then("the primary and the VPS have the VPS' address for every planned name server")
-def name_servers_have_addresses(names: Names, inventory: Planned, record: Recorder) -> None:
+def name_servers_have_addresses(names: NameServers, inventory: Planned, record: Recorder) -> None:
     at_primary = record("addresses at the primary", _query_addresses(names.at_primary, inventory))
     at_vps = record("addresses at the VPS", _query_addresses(names.at_vps, inventory), names.internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
@@ -130,10 +130,10 @@ def _query_addresses(
 @then(parsers.parse("every planned name server returns an authoritative SOA over {protocol}"))
 def name_servers_are_authoritative(
     internet: Vantage,
-    speaking: Speaking,
+    speaking: RequireDnsProtocol,
     parent: str,
     inventory: Planned,
-    names: Names,
+    names: NameServers,
     record: Recorder,
     protocol: str,
 ) -> None:
@@ -154,7 +154,7 @@ def _get_glue(referral: Answer | NetworkFailure, name: str) -> tuple[str, ...]:
 
 
 def _find_lame_servers(
-    names: Names, servers: Mapping[str, tuple[str, ...]], *, tcp: bool
+    names: NameServers, servers: Mapping[str, tuple[str, ...]], *, tcp: bool
 ) -> Mapping[str, str]:
     """Return the name servers that do not return an authoritative SOA at each of their addresses, with the answers."""
     responses = {
@@ -176,7 +176,7 @@ def _is_authoritative(answer: Answer | NetworkFailure) -> bool:
 
 
 @then("the SOA has a planned name server, and a mailbox in the parent's domain")
-def soa_is_valid(names: Names, inventory: Planned, record: Recorder) -> None:
+def soa_is_valid(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA", names.soa(names.at_primary))
     with blaming(SOA_DIFFERS, names.zone):
         assert soa.mname.rstrip(".").lower() in inventory.dns.nameservers, (
@@ -189,10 +189,15 @@ def soa_is_valid(names: Names, inventory: Planned, record: Recorder) -> None:
 
 @then(parsers.parse("the VPS returns all NS records in at most {size:d} bytes"))
 def ns_answer_fits(
-    internet: Vantage, speaking: Speaking, inventory: Planned, names: Names, record: Recorder, size: int
+    internet: Vantage,
+    speaking: RequireDnsProtocol,
+    inventory: Planned,
+    names: NameServers,
+    record: Recorder,
+    size: int,
 ) -> None:
     answer = record("the NS records", _query_ns_records(speaking(internet, "UDP"), names, size), internet)
-    with blaming(ZONE_NOT_SERVED, subjects.host(names.vps)):
+    with blaming(ZONE_NOT_SERVED, subjects.host_ref(names.vps)):
         assert isinstance(answer, Answer), f"the NS query to the VPS failed: {answer}"
         assert (_extract_name_servers(answer, names), answer.size <= size) == (
             tuple(sorted(inventory.dns.nameservers)),
@@ -204,18 +209,18 @@ def ns_answer_fits(
         )
 
 
-def _query_ns_records(vantage: Vantage, names: Names, size: int) -> Answer | NetworkFailure:
+def _query_ns_records(vantage: Vantage, names: NameServers, size: int) -> Answer | NetworkFailure:
     return dns.query(vantage, names.vps, names.domain, "NS", recurse=False, takes=size)
 
 
 @then("no record of the zone has a private address")
 def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
     private = record(
-        "private addresses", zone.find_private_records(existing("record of the zone", zone_records()))
+        "private addresses", zone.find_private_records(require_any("record of the zone", zone_records()))
     )
     with blaming(
         PRIVATE_ADDRESS_IN_ZONE,
-        subjects.first_named("Host", (dns_record.name.rstrip(".") for dns_record in private)),
+        subjects.first_name_ref("Host", (dns_record.name.rstrip(".") for dns_record in private)),
     ):
         assert [str(dns_record) for dns_record in private] == [], (
             f"public DNS records have private addresses: {format_value(private)}"
@@ -224,11 +229,11 @@ def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
 
 @then("a public resolver returns the VPS' address for it")
 def public_resolver_finds_website(
-    internet: Vantage, inventory: Planned, website: str, names: Names, record: Recorder
+    internet: Vantage, inventory: Planned, website: str, names: NameServers, record: Recorder
 ) -> None:
     resolver = inventory.resolver
     answer = record(f"{website} at a resolver", dns.query(internet, resolver, website, "A"), internet)
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(website)):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host_ref(website)):
         assert has_only_address(answer, names.vps), (
             f"the public resolver's response is {answer}; expected only {names.vps}"
         )
@@ -238,12 +243,12 @@ def public_resolver_finds_website(
 def findings_are_known(
     internet: Vantage,
     parent: str,
-    names: Names,
+    names: NameServers,
     record: Recorder,
-    having: Having,
+    having: RequireProgram,
     datatable: Sequence[Sequence[str]],
 ) -> None:
-    report = zonemaster.examine(
+    report = zonemaster.check_delegation(
         having(internet, "zonemaster-cli"), names.domain, root=_find_root_server(internet, parent)
     )
     findings, expected_rows = (
@@ -278,7 +283,7 @@ def _find_root_server(internet: Vantage, parent: str) -> str | None:
     return parent if _is_authoritative(dns.query(internet, parent, ".", "SOA", recurse=False)) else None
 
 
-def _select_expected_findings(names: Names, table: Sequence[Sequence[str]]) -> list[tuple[str, str]]:
+def _select_expected_findings(names: NameServers, table: Sequence[Sequence[str]]) -> list[tuple[str, str]]:
     """Return the expected Zonemaster findings from the step's table, as (tag, substring of the arguments) pairs.
 
     Rows marked "documentation" apply only if the VPS has an address that is not globally routable.

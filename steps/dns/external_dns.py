@@ -26,28 +26,28 @@ from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import OTHER_RECORD_CHANGED, RECORD_LEFT_BEHIND
 from clusterspec.steps.vocabulary.names import (
-    Names,
+    NameServers,
     PublishedIngress,
     PublishIngress,
-    Table,
+    TimeoutsByName,
     ZoneRecords,
     await_at_primary,
     await_at_vps,
     has_only_address,
     is_nxdomain,
 )
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import RECORD_NOT_WRITTEN, ZONE_NOT_TRANSFERRED
 from clusterspec.steps.wiring import Scratch, Wait
 from clusterspec.websites import routes
 
 scenarios("dns/external_dns.feature")
 
-Pair = tuple[PublishedIngress, PublishedIngress]
+IngressPair = tuple[PublishedIngress, PublishedIngress]
 
 
 @dataclass(frozen=True, slots=True)
-class Contested:
+class ConflictingIngress:
     """An Ingress that also requests a host that external-dns does not own. `before` holds that host's records."""
 
     ingress: PublishedIngress
@@ -72,15 +72,15 @@ def create_ingress(publish_ingress: PublishIngress) -> PublishedIngress:
 @then("the primary has its A record and its ownership TXT record in time")
 def primary_has_records(
     eventually: Wait,
-    names: Names,
+    names: NameServers,
     ingress: PublishedIngress,
     zone_records: ZoneRecords,
-    timeouts: Table,
+    timeouts: TimeoutsByName,
 ) -> None:
     (host,), within = ingress.hosts, Timeouts(within=timeouts["record_written"].within)
     await_at_primary(eventually, names, ingress.hosts, within)
     # A wildcard record can answer the A query before external-dns has written anything, so check the TXT record too.
-    with blaming(RECORD_NOT_WRITTEN, subjects.host(host)):
+    with blaming(RECORD_NOT_WRITTEN, subjects.host_ref(host)):
         eventually(
             lambda: ingress.ownership_records(zone_records(), host),
             bool,
@@ -91,14 +91,16 @@ def primary_has_records(
 
 @given("two Ingresses with A records at the primary and the VPS", target_fixture="pair")
 def two_ingresses(
-    eventually: Wait, names: Names, publish_ingress: PublishIngress, within_refresh: Timeouts
-) -> Pair:
+    eventually: Wait, names: NameServers, publish_ingress: PublishIngress, within_refresh: Timeouts
+) -> IngressPair:
     pair = (publish_ingress("first"), publish_ingress("second"))
     _wait_for_both_servers(eventually, names, pair, within_refresh)
     return pair
 
 
-def _wait_for_both_servers(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
+def _wait_for_both_servers(
+    eventually: Wait, names: NameServers, pair: IngressPair, within_refresh: Timeouts
+) -> None:
     hosts = [host for ingress in pair for host in ingress.hosts]
     await_at_primary(eventually, names, hosts)
     # Otherwise, a later NXDOMAIN from the VPS could mean that it never received the record, not that it was deleted.
@@ -106,13 +108,15 @@ def _wait_for_both_servers(eventually: Wait, names: Names, pair: Pair, within_re
 
 
 @when("the first is deleted")
-def delete_first(scratch: Scratch, pair: Pair) -> None:
+def delete_first(scratch: Scratch, pair: IngressPair) -> None:
     scratch.delete("Ingress", pair[0].name)
 
 
 @then("the primary deletes its records in time")
-def records_are_deleted(eventually: Wait, zone_records: ZoneRecords, pair: Pair, timeouts: Table) -> None:
-    with blaming(RECORD_LEFT_BEHIND, subjects.host(pair[0].hosts[0])):
+def records_are_deleted(
+    eventually: Wait, zone_records: ZoneRecords, pair: IngressPair, timeouts: TimeoutsByName
+) -> None:
+    with blaming(RECORD_LEFT_BEHIND, subjects.host_ref(pair[0].hosts[0])):
         eventually(
             lambda: sorted(
                 str(dns_record)
@@ -136,7 +140,9 @@ def _select_host_records(records: frozenset[Record], host: str) -> frozenset[Rec
 
 
 @then("within the refresh interval the VPS answers NXDOMAIN")
-def vps_answers_nxdomain(eventually: Wait, names: Names, pair: Pair, within_refresh: Timeouts) -> None:
+def vps_answers_nxdomain(
+    eventually: Wait, names: NameServers, pair: IngressPair, within_refresh: Timeouts
+) -> None:
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         eventually(
             lambda: {host: names.at_vps(host) for host in pair[0].hosts},
@@ -148,10 +154,10 @@ def vps_answers_nxdomain(eventually: Wait, names: Names, pair: Pair, within_refr
 
 
 @then("the second keeps its A record at both")
-def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
+def second_keeps_record(names: NameServers, pair: IngressPair, record: Recorder) -> None:
     (host,) = pair[1].hosts
     responses = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
-    with blaming(OTHER_RECORD_CHANGED, subjects.host(host)):
+    with blaming(OTHER_RECORD_CHANGED, subjects.host_ref(host)):
         assert (
             wrong_responses := [
                 str(answer) for answer in responses if not has_only_address(answer, names.vps)
@@ -161,15 +167,16 @@ def second_keeps_record(names: Names, pair: Pair, record: Recorder) -> None:
 
 @then("the primary has an A record and an ownership TXT record for every Ingress host")
 def every_host_has_records(
-    eventually: Wait, api: Api, zone_records: ZoneRecords, names: Names, inventory: Planned
+    eventually: Wait, api: Api, zone_records: ZoneRecords, names: NameServers, inventory: Planned
 ) -> None:
-    existing(
-        "Ingress with a host of the domain", published.hosts_of(routes.list_http_routes(api), names.domain)
+    require_any(
+        "Ingress with a host of the domain",
+        published.extract_route_hosts(routes.list_http_routes(api), names.domain),
     )
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         eventually(
             lambda: _find_unpublished(
-                published.hosts_of(routes.list_http_routes(api), names.domain),
+                published.extract_route_hosts(routes.list_http_routes(api), names.domain),
                 zone_records(),
                 names.vps,
                 inventory.dns.owner_id,
@@ -188,7 +195,7 @@ def _find_unpublished(
     return {
         str(host): f"addresses {format_value(addresses)}, {'an' if has_owner else 'no'} ownership TXT record"
         for host in hosts
-        for addresses in [zone.values(records, host.name, "A")]
+        for addresses in [zone.get_record_values(records, host.name, "A")]
         # If several Ingresses have this host, the record names only one of them.
         for has_owner in [any(ownership.is_for(host.name) for ownership in owned)]
         if addresses != (address,) or not (has_owner or host.name == _get_apex(records))
@@ -201,16 +208,18 @@ def _get_apex(records: frozenset[Record]) -> str:
 
 
 @then("within the refresh interval the VPS serves every Ingress host")
-def vps_serves_every_host(eventually: Wait, api: Api, names: Names, within_refresh: Timeouts) -> None:
-    hosts = sorted({host.name for host in published.hosts_of(routes.list_http_routes(api), names.domain)})
-    existing("Ingress with a host of the domain", hosts)
+def vps_serves_every_host(eventually: Wait, api: Api, names: NameServers, within_refresh: Timeouts) -> None:
+    hosts = sorted(
+        {host.name for host in published.extract_route_hosts(routes.list_http_routes(api), names.domain)}
+    )
+    require_any("Ingress with a host of the domain", hosts)
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         assert await_at_vps(eventually, names, hosts, within_refresh) == {}
 
 
 @then("every ownership TXT record has the planned owner id and an existing Ingress host")
 def no_orphans(
-    eventually: Wait, api: Api, zone_records: ZoneRecords, names: Names, inventory: Planned
+    eventually: Wait, api: Api, zone_records: ZoneRecords, names: NameServers, inventory: Planned
 ) -> None:
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         assert published.ownership_records(zone_records()), "the zone has no ownership TXT record"
@@ -219,7 +228,7 @@ def no_orphans(
             # Read the zone before the Ingresses: one that is deleted in between still existed when the zone was read.
             lambda: _find_orphans(
                 published.ownership_records(zone_records()),
-                published.hosts_of(routes.list_http_routes(api, selector=""), names.domain),
+                published.extract_route_hosts(routes.list_http_routes(api, selector=""), names.domain),
                 inventory.dns.owner_id,
             ),
             lambda orphans: not orphans,
@@ -241,23 +250,25 @@ def _find_orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...],
 @given("an Ingress that also requests the first name server's name", target_fixture="contested")
 def contested_name(
     publish_ingress: PublishIngress, inventory: Planned, zone_records: ZoneRecords
-) -> Contested:
+) -> ConflictingIngress:
     name_server = inventory.dns.nameservers[0]
-    before = existing(f"record of {name_server}", _select_host_records(zone_records(), name_server))
-    return Contested(publish_ingress("contested", beside=(name_server,)), before)
+    before = require_any(f"record of {name_server}", _select_host_records(zone_records(), name_server))
+    return ConflictingIngress(publish_ingress("contested", beside=(name_server,)), before)
 
 
 @when("the primary has the Ingress' own A record")
-def primary_has_own(eventually: Wait, names: Names, contested: Contested) -> None:
+def primary_has_own(eventually: Wait, names: NameServers, contested: ConflictingIngress) -> None:
     await_at_primary(eventually, names, contested.own)
 
 
 @then("external-dns has neither changed nor claimed the name server's records")
-def contested_is_unchanged(contested: Contested, zone_records: ZoneRecords, record: Recorder) -> None:
+def contested_is_unchanged(
+    contested: ConflictingIngress, zone_records: ZoneRecords, record: Recorder
+) -> None:
     records = record(
         f"the records of {contested.requested}", _select_host_records(zone_records(), contested.requested)
     )
-    with blaming(OTHER_RECORD_CHANGED, subjects.host(contested.requested)):
+    with blaming(OTHER_RECORD_CHANGED, subjects.host_ref(contested.requested)):
         assert (difference := str(zone.compare(contested.before, records))) == str(zone.Difference()), (
             f"the name server's DNS records changed: {difference}"
         )
@@ -267,9 +278,11 @@ def contested_is_unchanged(contested: Contested, zone_records: ZoneRecords, reco
 
 
 @when("the Ingress and its own A record are deleted")
-def delete_contested(eventually: Wait, scratch: Scratch, names: Names, contested: Contested) -> None:
+def delete_contested(
+    eventually: Wait, scratch: Scratch, names: NameServers, contested: ConflictingIngress
+) -> None:
     scratch.delete("Ingress", contested.ingress.name)
-    with blaming(RECORD_LEFT_BEHIND, subjects.host(contested.own[0])):
+    with blaming(RECORD_LEFT_BEHIND, subjects.host_ref(contested.own[0])):
         eventually(
             lambda: {host: names.at_primary(host) for host in contested.own},
             lambda answers: all(map(is_nxdomain, answers.values())),

@@ -26,7 +26,7 @@ from clusterspec.steps.dns.rules import NOTIFY_NOT_OFF
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.names import (
-    Names,
+    NameServers,
     PublishedIngress,
     PublishIngress,
     await_at_vps,
@@ -35,12 +35,12 @@ from clusterspec.steps.vocabulary.names import (
 )
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
-from clusterspec.steps.wiring import SayUnsupported, Wait
+from clusterspec.steps.wiring import StopAsUnsupported, Wait
 
 scenarios("dns/notify_is_off.feature")
 
 UDP, TCP, NOTIFICATIONS = "udp_queries", "tcp_queries", "incoming_notifications"
-OFF = {"primary": "no", "master": "no", "also-notify": ""}
+NOTIFY_OFF_SETTINGS = {"primary": "no", "master": "no", "also-notify": ""}
 """The settings by which PowerDNS sends NOTIFY, each with the value that turns it off."""
 NOTIFY_DELAY, MAX_CAPTURE_SECONDS = 3.0, 300.0
 """In seconds: the extra time PowerDNS needs to send NOTIFY, and the maximum duration of a packet capture."""
@@ -48,25 +48,32 @@ _RECORD_LOST_ADVICE = "Read the logs of PowerDNS and of external-dns from the ti
 
 
 @then(parsers.parse('PowerDNS has no NOTIFY settings, and the zone\'s kind is "{kind}"'))
-def notify_is_off(in_powerdns: Callable[[], Vantage], names: Names, record: Recorder, kind: str) -> None:
+def notify_is_off(
+    in_powerdns: Callable[[], Vantage], names: NameServers, record: Recorder, kind: str
+) -> None:
     pod = in_powerdns()
     settings, zone_kind = record(
         "PowerDNS' settings and the zone's kind",
-        (powerdns.settings(pod), powerdns.zone_kind(pod, names.domain)),
+        (powerdns.read_settings(pod), powerdns.zone_kind(pod, names.domain)),
     )
     with blaming(NOTIFY_NOT_OFF, names.zone):
-        assert (actual := ({name: settings.get(name, off) for name, off in OFF.items()}, zone_kind)) == (
-            OFF,
+        assert (
+            actual := (
+                {name: settings.get(name, off) for name, off in NOTIFY_OFF_SETTINGS.items()},
+                zone_kind,
+            )
+        ) == (
+            NOTIFY_OFF_SETTINGS,
             kind,
         ), (
             f"PowerDNS has the settings {format_value(actual[0])} and zone kind {zone_kind}; expected "
-            f"{format_value(OFF)} and kind {kind}"
+            f"{format_value(NOTIFY_OFF_SETTINGS)} and kind {kind}"
         )
 
 
 @given("a capture of the VPS' DNS packets", target_fixture="capture")
 def capture_packets(vps: Vantage, eventually: Wait) -> Capture:
-    capture = notify.capture(vps, MAX_CAPTURE_SECONDS)
+    capture = notify.start_capture(vps, MAX_CAPTURE_SECONDS)
     eventually(
         lambda: _require_capture_started(capture, vps),
         lambda _: True,
@@ -87,10 +94,10 @@ def _require_capture_started(capture: Capture, vps: Vantage) -> str:
 
 @when("PowerDNS' interval for NOTIFY has passed")
 def notify_interval_passes(
-    in_powerdns: Callable[[], Vantage], eventually: Wait, names: Names, ingress: PublishedIngress
+    in_powerdns: Callable[[], Vantage], eventually: Wait, names: NameServers, ingress: PublishedIngress
 ) -> None:
     seconds = powerdns.notify_interval(in_powerdns()) + NOTIFY_DELAY
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(names.primary), _RECORD_LOST_ADVICE):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host_ref(names.primary), _RECORD_LOST_ADVICE):
         eventually(
             lambda: find_unresolved_hosts(names.workstation, names.primary, ingress.hosts, names.vps),
             lambda missing: not missing,
@@ -100,7 +107,7 @@ def notify_interval_passes(
 
 
 @then("the capture has DNS packets but no NOTIFY")
-def no_notify_captured(capture: Capture, names: Names, vps: Vantage, record: Recorder) -> None:
+def no_notify_captured(capture: Capture, names: NameServers, vps: Vantage, record: Recorder) -> None:
     _require_capture_running(capture, vps)
     response, traffic = names.at_vps(names.domain, "SOA"), record("DNS packets", capture.traffic(), vps)
     with blaming(NOTIFY_NOT_OFF, names.zone):
@@ -118,14 +125,14 @@ def _require_capture_running(capture: Capture, vps: Vantage) -> None:
 
 
 @given("the VPS' DNS counters", target_fixture="before")
-def counters_before(vps: Vantage, inventory: Planned, unsupported: SayUnsupported) -> Mapping[str, int]:
+def counters_before(vps: Vantage, inventory: Planned, unsupported: StopAsUnsupported) -> Mapping[str, int]:
     port = inventory.vps.metrics_port or unsupported("the inventory has no vps.metrics_port")
-    return powerdns.counters(vps, port)
+    return powerdns.read_counters(vps, port)
 
 
 @when("a new Ingress has its A record at the VPS", target_fixture="ingress")
 def new_ingress_at_vps(
-    eventually: Wait, names: Names, publish_ingress: PublishIngress, within_refresh: Timeouts
+    eventually: Wait, names: NameServers, publish_ingress: PublishIngress, within_refresh: Timeouts
 ) -> PublishedIngress:
     ingress = new_ingress_at_primary(eventually, names, publish_ingress)
     await_at_vps(eventually, names, ingress.hosts, within_refresh)
@@ -134,7 +141,7 @@ def new_ingress_at_vps(
 
 @then("the VPS has counted queries but no NOTIFY")
 def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int], record: Recorder) -> None:
-    counters = powerdns.counters(vps, inventory.vps.metrics_port or 0)
+    counters = powerdns.read_counters(vps, inventory.vps.metrics_port or 0)
     increase = {name: counters.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
     with blaming(NOTIFY_NOT_OFF, Ref("Zone", "", inventory.cluster.domain)):
         assert (  # noqa: PT018

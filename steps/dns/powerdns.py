@@ -29,10 +29,16 @@ from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, POWERDNS_SET
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import describe_set_mismatch, format_value
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS, ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import NXDOMAIN, Names, Speaking, VantageOf, has_only_address
+from clusterspec.steps.vocabulary.names import (
+    NXDOMAIN,
+    NameServers,
+    RequireDnsProtocol,
+    VantageOf,
+    has_only_address,
+)
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.wiring import At, Scratch, Wait
+from clusterspec.steps.wiring import GetNodeVantage, Scratch, Wait
 
 scenarios("dns/powerdns.feature")
 
@@ -44,11 +50,16 @@ _POWERDNS = Ref("PowerDNS", "", "")
 
 @then(parsers.parse("the DNS VIP returns an authoritative SOA to {client} over {protocol}"))
 def vip_is_authoritative(
-    vantage_of: VantageOf, speaking: Speaking, names: Names, record: Recorder, client: str, protocol: str
+    vantage_of: VantageOf,
+    speaking: RequireDnsProtocol,
+    names: NameServers,
+    record: Recorder,
+    client: str,
+    protocol: str,
 ) -> None:
     vantage, over_tcp = speaking(vantage_of(client), protocol), protocol == "TCP"
     answer = dns.query(vantage, names.primary, names.domain, "SOA", tcp=over_tcp, recurse=False)
-    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+    with blaming(ZONE_NOT_SERVED, subjects.host_ref(names.primary)):
         assert _summarize_response(record("the SOA at the DNS VIP", answer, vantage)) == (
             "NOERROR",
             True,
@@ -68,9 +79,9 @@ def _list_names_and_types(records: tuple[str, ...]) -> list[str]:
 
 
 @then("the DNS VIP answers an unknown name with an authoritative NXDOMAIN and the SOA")
-def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
+def unknown_name_is_nxdomain(names: NameServers, record: Recorder) -> None:
     answer = record("an unknown name", names.at_primary(f"unknown-name.{names.domain}"))
-    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+    with blaming(ZONE_NOT_SERVED, subjects.host_ref(names.primary)):
         assert isinstance(answer, Answer), f"the query to the DNS VIP failed: {answer}"
         assert (answer.rcode, answer.authoritative, _list_names_and_types(answer.authority)) == (
             NXDOMAIN,
@@ -80,9 +91,9 @@ def unknown_name_is_nxdomain(names: Names, record: Recorder) -> None:
 
 
 @then("it answers REFUSED for the parent zone")
-def other_zone_is_refused(names: Names, inventory: Planned, record: Recorder) -> None:
+def other_zone_is_refused(names: NameServers, inventory: Planned, record: Recorder) -> None:
     answer = record("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
-    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+    with blaming(ZONE_NOT_SERVED, subjects.host_ref(names.primary)):
         assert isinstance(answer, Answer), f"the query to the DNS VIP failed: {answer}"
         assert (answer.rcode, answer.records) == ("REFUSED", ()), (
             f"the DNS VIP's response for the parent zone is {answer}; expected REFUSED without records"
@@ -90,10 +101,12 @@ def other_zone_is_refused(names: Names, inventory: Planned, record: Recorder) ->
 
 
 @then("a pod on the second worker resolves the test website as the primary does")
-def pod_resolves_website(api: Api, inventory: Planned, names: Names, pod_on: At, record: Recorder) -> None:
+def pod_resolves_website(
+    api: Api, inventory: Planned, names: NameServers, pod_on: GetNodeVantage, record: Recorder
+) -> None:
     pod, website = pod_on(inventory.workers[1].name), inventory.host_of("test-app")
     answer = record("its addresses", dns.query(pod, _get_cluster_dns_ip(api, inventory), website, "A"), pod)
-    with blaming(CLUSTER_DNS_FAILS, subjects.host(website)):
+    with blaming(CLUSTER_DNS_FAILS, subjects.host_ref(website)):
         assert _extract_addresses(answer) == (expected := _query_primary(names, website, record)), (
             f"the cluster DNS returned {format_value(_extract_addresses(answer))}; the primary returns "
             f"{format_value(expected)}"
@@ -121,7 +134,12 @@ def _wait_for_pod_ip(eventually: Wait, api: Api, scratch: Scratch) -> str:
 
 @then("it resolves the test website, and only the DNS VIP has answered it")
 def copy_queries_primary(
-    eventually: Wait, inventory: Planned, names: Names, pod_on: At, record: Recorder, copy: str
+    eventually: Wait,
+    inventory: Planned,
+    names: NameServers,
+    pod_on: GetNodeVantage,
+    record: Recorder,
+    copy: str,
 ) -> None:
     pod = pod_on(inventory.workers[0].name)
     _await_answer(eventually, pod, copy, inventory.host_of("test-app"), names)
@@ -144,8 +162,8 @@ def _read_upstreams(eventually: Wait, pod: Vantage, server: str) -> frozenset[st
     )
 
 
-def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, names: Names) -> None:
-    with blaming(CLUSTER_DNS_FAILS, subjects.host(website)):
+def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, names: NameServers) -> None:
+    with blaming(CLUSTER_DNS_FAILS, subjects.host_ref(website)):
         eventually(
             lambda: dns.query(pod, server, website, "A"),
             lambda answer: has_only_address(answer, names.vps),
@@ -166,16 +184,20 @@ def _extract_addresses(answer: Answer | NetworkFailure) -> tuple[str, ...] | str
     return (answer.data("A") if isinstance(answer, Answer) else ()) or str(answer)
 
 
-def _query_primary(names: Names, host: str, record: Recorder) -> tuple[str, ...]:
+def _query_primary(names: NameServers, host: str, record: Recorder) -> tuple[str, ...]:
     answer = record("its addresses at the primary", names.at_primary(host))
-    with blaming(ZONE_NOT_SERVED, subjects.host(names.primary)):
+    with blaming(ZONE_NOT_SERVED, subjects.host_ref(names.primary)):
         assert isinstance(answer, Answer), f"the query to the DNS VIP failed: {answer}"
     return answer.data("A")
 
 
 @then(parsers.parse('its Services have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP'))
-def services_have_policy(api: Api, inventory: Planned, names: Names, record: Recorder, policy: str) -> None:
-    services = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
+def services_have_policy(
+    api: Api, inventory: Planned, names: NameServers, record: Recorder, policy: str
+) -> None:
+    services = record(
+        "PowerDNS' Services", powerdns.list_services(api, inventory.services["powerdns"].namespace)
+    )
     vip_services = [service for service in services if names.primary in service.external_addresses]
     with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
         assert (
@@ -196,7 +218,7 @@ def services_have_policy(api: Api, inventory: Planned, names: Names, record: Rec
 def pod_has_sysctl(in_powerdns: Callable[[], Vantage], record: Recorder, name: str, value: str) -> None:
     pod = in_powerdns()
     with blaming(POWERDNS_SETTING_DIFFERS, _POWERDNS):
-        actual = record(name, powerdns.sysctl(pod, name), pod)
+        actual = record(name, powerdns.read_sysctl(pod, name), pod)
         assert actual == value, f"the sysctl {name} is {actual}, not {value}"
 
 
@@ -224,12 +246,12 @@ def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports:
 def axfr_is_for_planned_networks(
     in_powerdns: Callable[[], Vantage], inventory: Planned, record: Recorder
 ) -> None:
-    settings = record("PowerDNS' settings", powerdns.settings(in_powerdns()))
+    settings = record("PowerDNS' settings", powerdns.read_settings(in_powerdns()))
     with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
         assert settings["disable-axfr"] == "no", (
             f"the PowerDNS setting disable-axfr is {format_value(settings['disable-axfr'])}; expected no"
         )
-        assert (networks := powerdns.networks(settings["allow-axfr-ips"])) == (
+        assert (networks := powerdns.parse_networks(settings["allow-axfr-ips"])) == (
             expected := set(map(str, inventory.dns.transfer_clients))
         ), describe_set_mismatch(
             "the PowerDNS setting allow-axfr-ips differs from dns.transfer_clients", networks, expected
@@ -237,10 +259,12 @@ def axfr_is_for_planned_networks(
 
 
 @then(parsers.parse("PowerDNS refuses {client} an update without a TSIG key"))
-def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> None:
+def unsigned_update_is_refused(
+    vantage_of: VantageOf, names: NameServers, record: Recorder, client: str
+) -> None:
     vantage = vantage_of(client)
     answer = record("an unsigned update", dns.unsigned_update(vantage, names.primary, names.domain), vantage)
-    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.primary)):
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host_ref(names.primary)):
         assert isinstance(answer, Answer) and answer.rcode in {"REFUSED", "NOTAUTH"}, (  # noqa: PT018
             f"the response to an unsigned DNS update is {answer}; expected REFUSED or NOTAUTH"
         )
@@ -248,7 +272,9 @@ def unsigned_update_is_refused(vantage_of: VantageOf, names: Names, record: Reco
 
 @then("the API's only Service has type ClusterIP")
 def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
-    services = record("PowerDNS' Services", powerdns.services(api, inventory.services["powerdns"].namespace))
+    services = record(
+        "PowerDNS' Services", powerdns.list_services(api, inventory.services["powerdns"].namespace)
+    )
     api_services = [
         (service.kind, service.external_addresses)
         for service in services

@@ -29,7 +29,7 @@ from clusterspec.probes.nameservers.transfer import (
     Record,
     RefusedTransfer,
     Stalled,
-    Transfer,
+    TransferOutcome,
     Transferred,
 )
 from clusterspec.probes.nameservers.zone import Difference
@@ -40,15 +40,15 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.fault_injection import Breaking
+from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
 from clusterspec.steps.vocabulary.messages import describe_mismatch
 from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
 from clusterspec.steps.vocabulary.names import (
     Axfr,
-    Names,
+    NameServers,
     PublishedIngress,
     PublishIngress,
-    Table,
+    TimeoutsByName,
     VantageOf,
     ZoneRecords,
     await_at_primary,
@@ -58,7 +58,7 @@ from clusterspec.steps.vocabulary.names import (
 )
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import ZONE_NOT_TRANSFERRED
-from clusterspec.steps.wiring import Inject, KillPod, ScratchZone, Wait
+from clusterspec.steps.wiring import InjectFault, KillPod, ScratchZone, Wait
 
 scenarios("dns/zone_replication.feature")
 
@@ -66,15 +66,17 @@ DNS_PORT = 53
 
 
 @when(parsers.parse("{client} requests an AXFR from the DNS VIP"), target_fixture="axfr")
-def axfr_from_primary(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> Axfr:
+def axfr_from_primary(vantage_of: VantageOf, names: NameServers, record: Recorder, client: str) -> Axfr:
     axfr = request_axfr(vantage_of(client), names.primary, names.domain)
     record(f"an AXFR of {names.domain} from the primary", axfr.outcome, axfr.vantage)
     return axfr
 
 
 @then("it receives exactly the records in PowerDNS")
-def axfr_is_the_zone(eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: Names) -> None:
-    with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
+def axfr_is_the_zone(
+    eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: NameServers
+) -> None:
+    with blaming(TRANSFER_INCOMPLETE, subjects.host_ref(names.primary)):
         assert isinstance(axfr.outcome, Transferred), f"the AXFR from the DNS VIP failed: {axfr.outcome}"
         # The zone may change between the AXFR and the database query, so repeat both until they match.
         eventually(
@@ -90,19 +92,25 @@ def _compare_with_database(axfr: Axfr, pod: Vantage) -> Difference | str:
     """Compare an AXFR with the database; return its outcome if it is not complete."""
     if not isinstance(axfr.outcome, Transferred):
         return str(axfr.outcome)
-    return zone.compare(powerdns.records(pod, axfr.zone), axfr.outcome.records)
+    return zone.compare(powerdns.read_records(pod, axfr.zone), axfr.outcome.records)
 
 
 @then("within the refresh interval the VPS has the primary's serial")
 @when("the VPS has the primary's serial")
-def vps_has_serial(eventually: Wait, names: Names, inventory: Planned, within_refresh: Timeouts) -> None:
+def vps_has_serial(
+    eventually: Wait, names: NameServers, inventory: Planned, within_refresh: Timeouts
+) -> None:
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         assert isinstance(await_zone_replication(eventually, names, inventory, within_refresh), InStep)
 
 
 @then("it serves every record in PowerDNS")
 def vps_serves_every_record(
-    eventually: Wait, names: Names, zone_records: ZoneRecords, within_refresh: Timeouts, timeouts: Table
+    eventually: Wait,
+    names: NameServers,
+    zone_records: ZoneRecords,
+    within_refresh: Timeouts,
+    timeouts: TimeoutsByName,
 ) -> None:
     # The zone may change during the comparison, so give the VPS time to catch up.
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
@@ -115,7 +123,7 @@ def vps_serves_every_record(
         )
 
 
-def _compare_with_vps(records: frozenset[Record], names: Names) -> Difference:
+def _compare_with_vps(records: frozenset[Record], names: NameServers) -> Difference:
     """Query the VPS for each name and type of these records, and compare."""
     answers = dns.queries(
         names.internet, names.vps, sorted({(dns_record.name, dns_record.rdtype) for dns_record in records})
@@ -135,7 +143,7 @@ def _extract_records(name: str, rdtype: str, answer: object) -> Iterable[Record]
 
 
 @then("the primary and the VPS have the planned refresh and retry")
-def soa_is_planned(names: Names, inventory: Planned, record: Recorder) -> None:
+def soa_is_planned(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
     timers = {
         name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()
@@ -151,15 +159,15 @@ def _describe_timers(refresh: float, retry: float) -> str:
 
 
 @then(parsers.parse("the VPS refuses an AXFR to {client}"))
-def vps_refuses_axfr(vantage_of: VantageOf, names: Names, record: Recorder, client: str) -> None:
+def vps_refuses_axfr(vantage_of: VantageOf, names: NameServers, record: Recorder, client: str) -> None:
     axfr = request_axfr(vantage_of(client), names.vps, names.domain)
     outcome = record(f"an AXFR of {names.domain} from the VPS", axfr.outcome, axfr.vantage)
-    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host(names.vps)):
+    with blaming(NAME_SERVER_ACCESS_DIFFERS, subjects.host_ref(names.vps)):
         assert isinstance(outcome, RefusedTransfer), f"the VPS did not refuse the AXFR: {outcome}"
 
 
 @then("the public internet reaches the VPS, but not the DNS VIP")
-def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) -> None:
+def primary_is_unreachable(internet: Vantage, names: NameServers, record: Recorder) -> None:
     outcomes = {
         "a connection to the VPS": tcp.connect(internet, names.vps, DNS_PORT),
         "an AXFR from the DNS VIP": request_axfr(internet, names.primary, names.domain).outcome,
@@ -168,7 +176,9 @@ def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) ->
     vps, primary = record("the name servers", outcomes, internet).values()
     with blaming(
         NAME_SERVER_ACCESS_DIFFERS,
-        subjects.host(names.primary) if isinstance(vps, Connected | Refused) else subjects.host(names.vps),
+        subjects.host_ref(names.primary)
+        if isinstance(vps, Connected | Refused)
+        else subjects.host_ref(names.vps),
     ):
         assert (isinstance(vps, Connected | Refused), isinstance(primary, TimedOut | Unreachable)) == (
             True,
@@ -181,7 +191,7 @@ def primary_is_unreachable(internet: Vantage, names: Names, record: Recorder) ->
 
 @when(parsers.parse("{count:d} new names have A records at the primary"), target_fixture="ingress")
 def new_names_at_primary(
-    eventually: Wait, names: Names, publish_ingress: PublishIngress, count: int
+    eventually: Wait, names: NameServers, publish_ingress: PublishIngress, count: int
 ) -> PublishedIngress:
     ingress = publish_ingress("grown", count)
     await_at_primary(eventually, names, ingress.hosts)
@@ -191,7 +201,7 @@ def new_names_at_primary(
 @then("within the refresh interval the VPS serves it")
 @then("within the refresh interval the VPS serves them")
 def vps_serves_hosts(
-    eventually: Wait, names: Names, ingress: PublishedIngress, within_refresh: Timeouts
+    eventually: Wait, names: NameServers, ingress: PublishedIngress, within_refresh: Timeouts
 ) -> None:
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         assert await_at_vps(eventually, names, ingress.hosts, within_refresh) == {}
@@ -213,10 +223,14 @@ def zone_with_records(scratch_zone: ScratchZone, count: str) -> frozenset[Record
 
 @then("an AXFR gives the VPS exactly these records")
 def axfr_has_test_records(
-    vps: Vantage, names: Names, scratch_zone: ScratchZone, test_records: frozenset[Record], record: Recorder
+    vps: Vantage,
+    names: NameServers,
+    scratch_zone: ScratchZone,
+    test_records: frozenset[Record],
+    record: Recorder,
 ) -> None:
     outcome = request_axfr(vps, names.primary, scratch_zone.name).outcome
-    with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
+    with blaming(TRANSFER_INCOMPLETE, subjects.host_ref(names.primary)):
         assert isinstance(record(f"an AXFR of {scratch_zone.name}", outcome, vps), Transferred), (
             f"the AXFR of the test zone failed: {outcome}"
         )
@@ -231,7 +245,7 @@ def _drop_apex_records(outcome: object) -> Iterable[Record]:
 
 
 @then("the SOA's expire and minimum are within the planned limits")
-def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> None:
+def soa_is_within_limits(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
     with blaming(SOA_DIFFERS, names.zone):
@@ -242,13 +256,17 @@ def soa_is_within_limits(names: Names, inventory: Planned, record: Recorder) -> 
 
 
 @given("the path to the VPS drops ICMP fragmentation-needed and does not clamp the MSS")
-def drop_icmp(breaking: Breaking, inventory: Planned) -> None:
+def drop_icmp(breaking: ActiveFaults, inventory: Planned) -> None:
     breaking.inject("icmp_dropped_at_subnet_routers" if inventory.tailnet else "icmp_dropped_at_gateway")
 
 
 @when("PowerDNS is restarted to clear its cached path MTU")
 def restart_powerdns(
-    kill_pod: KillPod, powerdns_pod: Callable[[], powerdns.Pod], eventually: Wait, vps: Vantage, names: Names
+    kill_pod: KillPod,
+    powerdns_pod: Callable[[], powerdns.Pod],
+    eventually: Wait,
+    vps: Vantage,
+    names: NameServers,
 ) -> None:
     # The cache belongs to the pod's network namespace, and would hide the black hole for 10 minutes.
     _replace_pod(kill_pod, powerdns_pod, eventually, names)
@@ -256,7 +274,7 @@ def restart_powerdns(
 
 
 def _replace_pod(
-    kill_pod: KillPod, powerdns_pod: Callable[[], powerdns.Pod], eventually: Wait, names: Names
+    kill_pod: KillPod, powerdns_pod: Callable[[], powerdns.Pod], eventually: Wait, names: NameServers
 ) -> None:
     old_pod = powerdns_pod()
     kill_pod(old_pod.namespace, old_pod.name)
@@ -269,7 +287,7 @@ def _replace_pod(
         )
 
 
-def _wait_for_primary(eventually: Wait, client: Vantage, names: Names) -> None:
+def _wait_for_primary(eventually: Wait, client: Vantage, names: NameServers) -> None:
     """Wait until the DNS VIP leads to the new pod. The SOA response is small enough for any path."""
     with blaming(ZONE_NOT_SERVED, names.zone):
         eventually(
@@ -283,7 +301,7 @@ def _wait_for_primary(eventually: Wait, client: Vantage, names: Names) -> None:
 
 @when("the AXFR is repeated with TCP MTU probing disabled", target_fixture="control_transfers")
 def transfer_without_probing(
-    inject: Inject, eventually: Wait, vps: Vantage, names: Names, scratch_zone: ScratchZone
+    inject: InjectFault, eventually: Wait, vps: Vantage, names: NameServers, scratch_zone: ScratchZone
 ) -> list[Axfr]:
     """Return the transfers to the VPS and to the workstation."""
     # Reverted within the step, so that a diagnosis does not blame the scenario's own change.
@@ -293,18 +311,18 @@ def transfer_without_probing(
 
 
 @then("it stalls for the VPS, but completes for the operator's workstation")
-def check_black_hole(control_transfers: list[Axfr], names: Names, record: Recorder) -> None:
+def check_black_hole(control_transfers: list[Axfr], names: NameServers, record: Recorder) -> None:
     to_vps, to_workstation = (
         record("an AXFR without TCP MTU probing", axfr.outcome, axfr.vantage) for axfr in control_transfers
     )
-    with blaming(TRANSFER_INCOMPLETE, subjects.host(names.primary)):
+    with blaming(TRANSFER_INCOMPLETE, subjects.host_ref(names.primary)):
         assert isinstance(to_workstation, Transferred), (
             f"The AXFR to the workstation failed: {to_workstation}"
         )
     _require_stall(to_vps)
 
 
-def _require_stall(to_vps: Transfer) -> None:
+def _require_stall(to_vps: TransferOutcome) -> None:
     # Without a black hole the first transfer proved nothing, but the platform is not at fault.
     if not isinstance(to_vps, CutAfterOpening | Stalled):
         reason = f"the AXFR was expected to stall without TCP MTU probing, but its result was: {to_vps}"

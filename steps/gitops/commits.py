@@ -18,10 +18,16 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.gitops.applied import Applied
 from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED, DEPENDENCY_NOT_AWAITED, PUSH_NOT_REPORTED
-from clusterspec.steps.vocabulary.flux import INTERVAL, Flux, OwnFlux, build_reconcile_timeouts, pod_manifest
-from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.flux import (
+    INTERVAL,
+    Flux,
+    ScratchFlux,
+    build_reconcile_timeouts,
+    pod_manifest,
+)
+from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.wiring import GitBranch, SayUnsupported, Wait
+from clusterspec.steps.wiring import GitBranch, StopAsUnsupported, Wait
 
 scenarios("gitops/commits.feature")
 
@@ -36,7 +42,7 @@ def _render_config_map(text: str, name: str = NAME) -> str:
     return yaml.safe_dump({**header, "data": {"text": text}})
 
 
-KEPT = _render_config_map(OLD, "kept")
+KEPT_CONFIG_MAP = _render_config_map(OLD, "kept")
 """A second ConfigMap that stays in Git when the first is removed, because Flux rejects a folder without manifests."""
 
 
@@ -47,13 +53,13 @@ def _render_slow_pod(image: str) -> str:
     )
 
 
-def _get_kustomization_ref(own_flux: OwnFlux, name: str) -> Ref:
+def _get_kustomization_ref(own_flux: ScratchFlux, name: str) -> Ref:
     return Ref("Kustomization", own_flux.scratch.namespace, name)
 
 
 @given("a branch with a ConfigMap that Flux has applied")
-def applied_branch(own_flux: OwnFlux, git_branch: GitBranch, eventually: Wait) -> None:
-    _publish_branch(own_flux, git_branch, {"map.yaml": _render_config_map(OLD), "kept.yaml": KEPT})
+def applied_branch(own_flux: ScratchFlux, git_branch: GitBranch, eventually: Wait) -> None:
+    _publish_branch(own_flux, git_branch, {"map.yaml": _render_config_map(OLD), "kept.yaml": KEPT_CONFIG_MAP})
     own_flux.kustomization(NAME, NAME)
     with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
         eventually(
@@ -64,7 +70,7 @@ def applied_branch(own_flux: OwnFlux, git_branch: GitBranch, eventually: Wait) -
         )
 
 
-def _publish_branch(own_flux: OwnFlux, git_branch: GitBranch, files: Mapping[str, str]) -> None:
+def _publish_branch(own_flux: ScratchFlux, git_branch: GitBranch, files: Mapping[str, str]) -> None:
     """Push the first commit of the branch, and let Flux fetch it."""
     git_branch.push(files)
     own_flux.source(NAME, git_branch.name)
@@ -77,11 +83,11 @@ def change(git_branch: GitBranch) -> None:
 
 @when("a commit removes the ConfigMap")
 def remove(git_branch: GitBranch) -> None:
-    git_branch.push({"kept.yaml": KEPT})
+    git_branch.push({"kept.yaml": KEPT_CONFIG_MAP})
 
 
 @then("Flux applies it within its interval")
-def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
+def is_applied(own_flux: ScratchFlux, eventually: Wait) -> None:
     with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
         eventually(
             own_flux.objects,
@@ -92,7 +98,7 @@ def is_applied(own_flux: OwnFlux, eventually: Wait) -> None:
 
 
 @then("Flux deletes it within its interval")
-def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
+def is_deleted(own_flux: ScratchFlux, eventually: Wait) -> None:
     with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
         eventually(
             own_flux.objects,
@@ -103,7 +109,7 @@ def is_deleted(own_flux: OwnFlux, eventually: Wait) -> None:
 
 
 @given("a Kustomization with a ConfigMap, which depends on one with a slow pod")
-def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
+def dependent(own_flux: ScratchFlux, git_branch: GitBranch, pod_image: str) -> None:
     _publish_branch(
         own_flux,
         git_branch,
@@ -114,7 +120,7 @@ def dependent(own_flux: OwnFlux, git_branch: GitBranch, pod_image: str) -> None:
 
 
 @when("that pod becomes ready")
-def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> None:
+def pod_becomes_ready(own_flux: ScratchFlux, eventually: Wait, timeouts: TimeoutsByName) -> None:
     with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, POD)):
         eventually(
             own_flux.objects,
@@ -133,7 +139,7 @@ def pod_becomes_ready(own_flux: OwnFlux, eventually: Wait, timeouts: Table) -> N
 
 
 @then("the ConfigMap is created afterwards")
-def waits(own_flux: OwnFlux, eventually: Wait) -> None:
+def waits(own_flux: ScratchFlux, eventually: Wait) -> None:
     # Flux notices the ready pod at its next health check, and retries the Kustomization after --requeue-dependency.
     with blaming(COMMIT_NOT_APPLIED, _get_kustomization_ref(own_flux, NAME)):
         objects = eventually(
@@ -156,7 +162,7 @@ def _get_ready_time(objects: Mapping[str, Applied], name: str) -> float:
 
 
 @when("a branch is pushed", target_fixture="asked")
-def push(flux: Flux, inventory: Planned, unsupported: SayUnsupported, git_branch: GitBranch) -> str:
+def push(flux: Flux, inventory: Planned, unsupported: StopAsUnsupported, git_branch: GitBranch) -> str:
     """Push a branch, and return the last reconcile request that the GitRepository had handled before the push."""
     _ = inventory.gitops.webhook or unsupported("the Git server reports no push (gitops.webhook)")
     before = flux.source().asked

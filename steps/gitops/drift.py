@@ -16,7 +16,7 @@ from clusterspec.probes.gitops import ownership
 from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.flux import Flux, build_reconcile_timeouts
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.wiring import EditOwner, Wait
 
 scenarios("gitops/drift.feature")
@@ -38,7 +38,9 @@ class Owned:
 def owned_object(flux: Flux, record: Recorder) -> Owned:
     owners = [owner for owner in flux.kustomizations() if owner.ready and not owner.suspended]
     candidates = [Owned(key, owner.key, owner.interval) for owner in owners for key in owner.objects]
-    return record("the object", min(existing("object of a Kustomization", candidates), key=_rank_candidate))
+    return record(
+        "the object", min(require_any("object of a Kustomization", candidates), key=_rank_candidate)
+    )
 
 
 def _rank_candidate(owned: Owned) -> tuple[bool, timedelta, str]:
@@ -52,9 +54,9 @@ def edit(edit_owner: EditOwner, owned: Owned) -> None:
 
 @then("Flux restores the label within the interval")
 def is_restored(flux: Flux, owned: Owned, eventually: Wait) -> None:
-    with blaming(COMMIT_NOT_APPLIED, subjects.first_named("Kustomization", [owned.owner])):
+    with blaming(COMMIT_NOT_APPLIED, subjects.first_name_ref("Kustomization", [owned.owner])):
         eventually(
-            lambda: ownership.owner(flux.api, owned.key),
+            lambda: ownership.get_owning_kustomization(flux.api, owned.key),
             lambda owner: owner == owned.owner,
             expected=f"the label names {owned.owner}",
             timeouts=build_reconcile_timeouts(owned.interval),

@@ -1,7 +1,7 @@
 """Steps that check that Flux is healthy and has applied the latest commit of the platform's Git repository.
 
 `flux.planned` holds the inventory's GitOps settings. `judged_objects()` returns a snapshot of the cluster objects
-to check, and `unaccepted` drops the findings that the user lists in `[[accepted]]`. `existing` and `some` prevent
+to check, and `unaccepted` drops the findings that the user lists in `[[accepted]]`. `require_any` and `some` prevent
 an empty list from passing. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
 """
 
@@ -35,13 +35,13 @@ from clusterspec.steps.gitops.rules import (
     UPGRADED_WITHOUT_COMMIT,
 )
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.flux import KINDS, Flux, build_reconcile_timeouts, filter_by_name
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.flux import READERS_BY_KIND, Flux, build_reconcile_timeouts, filter_by_name
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings, nothing_found
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, nothing_found, require_any
 from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET
-from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.wiring import JudgedObjects, SayUnsupported, Unhealthy, Wait
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
+from clusterspec.steps.wiring import GetHealthSnapshot, RunHealthCheck, StopAsUnsupported, Wait
 
 scenarios("gitops/flux.feature")
 
@@ -49,17 +49,17 @@ _LONG_AGO = datetime.min.replace(tzinfo=UTC)
 _NO_CUSTOM_RESOURCE = "Flux applies no other custom resource that has a status condition"
 
 
-@then(parsers.re(rf"every (?P<kind>{'|'.join(KINDS)}) of Flux is Ready and not suspended"))
+@then(parsers.re(rf"every (?P<kind>{'|'.join(READERS_BY_KIND)}) of Flux is Ready and not suspended"))
 def all_are_ready(
-    flux: Flux, eventually: Wait, judged_objects: JudgedObjects, unaccepted: Unaccepted, kind: str
+    flux: Flux, eventually: Wait, judged_objects: GetHealthSnapshot, unaccepted: DropAccepted, kind: str
 ) -> None:
     suspended = [
         f"{resource.kind} {resource.key}"
-        for resource in existing(kind, flux.every(kind))
+        for resource in require_any(kind, flux.every(kind))
         if resource.suspended
     ]
     no_findings(_find_manual_suspensions(judged_objects, suspended))
-    with blaming_last(CONDITION_NOT_MET, lambda unready: subjects.first(kind, unready)):
+    with blaming_last_poll(CONDITION_NOT_MET, lambda unready: subjects.first_object_ref(kind, unready)):
         eventually(
             lambda: [resource for resource in flux.every(kind) if _is_blocking(resource, unaccepted)],
             lambda unready: not unready,
@@ -68,13 +68,13 @@ def all_are_ready(
         )
 
 
-def _find_manual_suspensions(judged_objects: JudgedObjects, suspended: Collection[str]) -> list[Finding]:
+def _find_manual_suspensions(judged_objects: GetHealthSnapshot, suspended: Collection[str]) -> list[Finding]:
     """Return findings for the objects that were suspended manually, not in Git. Waiting would not resume them."""
     findings = suspensions.analyze(judged_objects()) if suspended else ()
     return [finding for finding in findings if str(finding.object) in suspended]
 
 
-def _is_blocking(resource: Reconciled, unaccepted: Unaccepted) -> bool:
+def _is_blocking(resource: Reconciled, unaccepted: DropAccepted) -> bool:
     """Return whether to keep waiting for an object. A suspended object is ignored because its status is stale."""
     if resource.ready or resource.suspended:
         return False
@@ -87,9 +87,9 @@ def _is_blocking(resource: Reconciled, unaccepted: Unaccepted) -> bool:
 
 @then("every custom resource that Flux applies is ready by its own condition")
 def custom_resources_are_ready(
-    flux: Flux, eventually: Wait, judged_objects: JudgedObjects, unsupported: SayUnsupported
+    flux: Flux, eventually: Wait, judged_objects: GetHealthSnapshot, unsupported: StopAsUnsupported
 ) -> None:
-    read_conditions = partial(custom_resources.conditions, flux.api, flux.kustomizations())
+    read_conditions = partial(custom_resources.read_resource_conditions, flux.api, flux.kustomizations())
     no_findings(
         _find_manual_suspensions(
             judged_objects, (read_conditions() or unsupported(_NO_CUSTOM_RESOURCE)).suspended
@@ -106,8 +106,8 @@ def custom_resources_are_ready(
 @given("the latest commit on the Git server", target_fixture="commit")
 def latest_commit(workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder) -> str:
     branch = flux.branch
-    branches = record("the branch on the Git server", git.branches(workstation, git_remote, branch))
-    return existing(f"branch {branch}", branches)[branch]
+    branches = record("the branch on the Git server", git.read_branch_heads(workstation, git_remote, branch))
+    return require_any(f"branch {branch}", branches)[branch]
 
 
 @then("the platform's source has fetched it", target_fixture="source")
@@ -127,7 +127,7 @@ def _get_source_ref(flux: Flux) -> Ref:
 
 @then("every Kustomization of this source has applied it")
 def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> None:
-    with blaming_last(
+    with blaming_last_poll(
         COMMIT_NOT_APPLIED, lambda kustomizations: _get_first_outdated(kustomizations, source, flux)
     ):
         eventually(
@@ -147,7 +147,7 @@ def _get_first_outdated(kustomizations: tuple[Kustomization, ...], source: Sourc
     if behind := [
         kustomization for kustomization in kustomizations if kustomization.revision != source.revision
     ]:
-        return subjects.first("Kustomization", behind)
+        return subjects.first_object_ref("Kustomization", behind)
     return Ref("Kustomization", flux.planned.namespace, flux.planned.kustomization)
 
 
@@ -169,7 +169,9 @@ def _select_by_source(source: Source, kustomizations: tuple[Kustomization, ...])
 def history_is_kept(
     workstation: Vantage, git_remote: Remote, flux: Flux, record: Recorder, days: int
 ) -> None:
-    applied = flux_history.revisions(flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days))
+    applied = flux_history.list_applied_revisions(
+        flux.api, flux.source().url, datetime.now(UTC) - timedelta(days=days)
+    )
     commits = record("the applied commits", flux_history.look_up_commits(workstation, git_remote, applied))
     with blaming(APPLIED_COMMIT_GONE, _get_source_ref(flux)):
         assert (lost_commits := [str(commit) for commit in commits if not commit.kept]) == [], (
@@ -178,8 +180,8 @@ def history_is_kept(
 
 
 @then("the artifact of every source can be downloaded")
-def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
-    fetched = some("fetched source", [source for source in probe.sources(flux.api) if source.artifact])
+def artifacts_are_there(flux: Flux, record: Recorder, some: RequireSome) -> None:
+    fetched = some("fetched source", [source for source in probe.list_sources(flux.api) if source.artifact])
     downloads = record("the downloads", flux.downloads(fetched))
     with blaming(ARTIFACT_NOT_SERVED, Ref("source-controller", "", "")):
         assert (failures := [str(download) for download in downloads if download.failure]) == [], (
@@ -188,18 +190,22 @@ def artifacts_are_there(flux: Flux, record: Recorder, some: Some) -> None:
 
 
 @then("every Deployment of Flux is ready")
-def deployments_are_ready(unhealthy: Unhealthy, judged_objects: JudgedObjects) -> None:
+def deployments_are_ready(unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot) -> None:
     # The inventory declares Flux, so fail if Deployments can be listed and none belongs to Flux.
     if (snapshot := judged_objects()).knows("Deployment"):
-        existing("Deployment of Flux", SCENARIOS["flux"].count(snapshot))
+        require_any("Deployment of Flux", SCENARIOS["flux"].count(snapshot))
     no_findings(unhealthy("flux"))
 
 
 @then("no Alert has failed within the last hour")
-def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: SayUnsupported) -> None:
+def alerts_are_delivered(
+    flux: Flux, record: Recorder, some: RequireSome, unsupported: StopAsUnsupported
+) -> None:
     some("notification-controller", probe.serves_alerts(flux.api))
-    alerts = record("the Alerts", probe.alerts(flux.api)) or unsupported("the cluster has no Flux Alert")
-    with blaming(FLUX_ALERT_NOT_SENT, subjects.first("Alert", (alert for alert in alerts if alert.failed))):
+    alerts = record("the Alerts", probe.list_alerts(flux.api)) or unsupported("the cluster has no Flux Alert")
+    with blaming(
+        FLUX_ALERT_NOT_SENT, subjects.first_object_ref("Alert", (alert for alert in alerts if alert.failed))
+    ):
         assert (failures := [str(alert) for alert in alerts if alert.failed]) == [], (
             f"Flux Alerts were not delivered: {format_value(failures)}"
         )
@@ -208,10 +214,10 @@ def alerts_are_delivered(flux: Flux, record: Recorder, some: Some, unsupported: 
 @then(parsers.parse("no HelmRelease was upgraded without a commit within {days:d} days"))
 def upgrades_have_commits(flux: Flux, record: Recorder, days: int) -> None:
     last_fetch_time, since = flux.source().fetched or _LONG_AGO, datetime.now(UTC) - timedelta(days=days)
-    releases = existing("HelmRelease", record("the HelmReleases", probe.helm_releases(flux.api)))
+    releases = require_any("HelmRelease", record("the HelmReleases", probe.list_helm_releases(flux.api)))
     with blaming(
         UPGRADED_WITHOUT_COMMIT,
-        subjects.first(
+        subjects.first_object_ref(
             "HelmRelease",
             (release for release in releases if release.has_upgrade_loop(last_fetch_time, since)),
         ),

@@ -20,9 +20,9 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned, signin
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes.browser import any_login
-from clusterspec.probes.browser.any_login import THE_PROVIDER, Account, Outcome
+from clusterspec.probes.browser.any_login import IDENTITY_PROVIDER_LABEL, Account, Outcome
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused
 from clusterspec.probes.browser.session import Visitor
 from clusterspec.probes.oidc import authorization, forgeries
@@ -31,11 +31,11 @@ from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.identity.rules import FORGED_IDENTITY_ACCEPTED, TEST_ACCOUNT_REFUSED
 from clusterspec.steps.vocabulary.entrances import FollowLogins, Logins, Website
-from clusterspec.steps.vocabulary.people import People, Windows
+from clusterspec.steps.vocabulary.people import BrowserWindows, SsoUsers
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import SecretFile
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
-from clusterspec.steps.vocabulary.subjects import first_named
+from clusterspec.steps.vocabulary.subjects import first_name_ref
 from clusterspec.steps.wiring import CredentialFile
 from clusterspec.websites import entrances
 
@@ -64,20 +64,20 @@ def _get_or_create_account(
     inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest
 ) -> Account:
     """Return the inventory's test account, or create one through the provider's admin API."""
-    declared = as_written(inventory)
+    declared = to_plain_inventory(inventory)
     provider = signin.provider_of(declared.sign_in, declared.identity)
     if declared.sign_in and declared.sign_in.account:
         return Account(
             provider, declared.sign_in.account, SecretFile(credential(signin.TEST_ACCOUNT)).reveal()
         )
-    people: People = request.getfixturevalue("people")
+    people: SsoUsers = request.getfixturevalue("people")
     person = people.make()
     return Account(provider, person.username, person.password.reveal())
 
 
 @when("it signs in to every website of its provider, each in a new browser window", target_fixture="sessions")
 def account_signs_in(
-    account: Account, follow_logins: FollowLogins, windows: Windows, record: Recorder
+    account: Account, follow_logins: FollowLogins, windows: BrowserWindows, record: Recorder
 ) -> Sequence[Session]:
     logins = follow_logins()
     reason = f"no published host redirects to {account.provider}; add a URL that does to sign_in.websites"
@@ -89,7 +89,7 @@ def account_signs_in(
 
 
 def _select_websites(logins: Logins) -> list[Website]:
-    provider_entrances = entrances.websites(
+    provider_entrances = entrances.list_provider_logins(
         [website.entrance for website in logins.websites], logins.provider
     )
     required = [website for website in logins.websites if website.promised]
@@ -102,7 +102,7 @@ def _select_websites(logins: Logins) -> list[Website]:
 
 
 def _sign_in_everywhere(
-    account: Account, websites: Sequence[Website], windows: Windows, record: Recorder
+    account: Account, websites: Sequence[Website], windows: BrowserWindows, record: Recorder
 ) -> Iterator[Session]:
     window_to_close: Visitor | None = None
     for website in websites:
@@ -138,7 +138,7 @@ def account_arrives(sessions: Sequence[Session], account: Account) -> None:
 
 def _find_rejections(sessions: Sequence[Session], account: Account) -> Iterator[Finding]:
     for session in sessions:
-        if isinstance(session.outcome, Refused) and session.outcome.by == THE_PROVIDER:
+        if isinstance(session.outcome, Refused) and session.outcome.by == IDENTITY_PROVIDER_LABEL:
             yield Finding.of(
                 TEST_ACCOUNT_REFUSED,
                 Ref("IdentityProvider", "", account.provider),
@@ -154,7 +154,7 @@ def _require_completed_logins(sessions: Sequence[Session]) -> None:
     """Fail if a login did not complete. This is an assertion, not a finding, so that its root cause is traced."""
     failed = [session for session in sessions if not isinstance(session.outcome, Arrived | NeedsPerson)]
     with blaming(
-        LOGIN_NOT_COMPLETED, first_named("Host", (session.website.entrance.host for session in failed))
+        LOGIN_NOT_COMPLETED, first_name_ref("Host", (session.website.entrance.host for session in failed))
     ):
         assert not failed, "\n".join(map(repr, failed))
     for session in sessions:
@@ -201,6 +201,6 @@ def _check_foreign_redirect(session: Session, record: Recorder) -> Sequence[Find
     if entrance.request is None:
         return ()
     with_session = forgeries.cookie_header(session.provider_cookies)
-    result = authorization.foreign_redirect(client, entrance.login, with_session)
+    result = authorization.try_foreign_redirects(client, entrance.login, with_session)
     record(f"foreign redirect URIs in the login of {entrance.host}", str(result), client.vantage)
     return result.findings

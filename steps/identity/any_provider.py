@@ -36,7 +36,7 @@ from clusterspec.steps.identity.rules import (
 from clusterspec.steps.vocabulary.entrances import MAX_CONCURRENT_VISITS, FollowLogins, Logins, Website
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.rules import PROVIDER_ENDPOINT_FAILS
-from clusterspec.steps.vocabulary.subjects import first_named
+from clusterspec.steps.vocabulary.subjects import first_name_ref
 from clusterspec.websites import sign_in
 from clusterspec.websites.sign_in import LOGIN_ADDRESS_INTERNAL, LOGIN_UNAVAILABLE
 
@@ -84,7 +84,8 @@ def _require_all_observed(results: Sequence[tuple[Website, object]]) -> None:
 def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginReplies:
     logins = follow_logins()
     replies = _probe_websites(
-        lambda website: authorization.reply(website.stranger, website.entrance.login), logins.clients
+        lambda website: authorization.follow_authorization(website.stranger, website.entrance.login),
+        logins.clients,
     )
     return _record_logins(LoginReplies(logins, replies), record)
 
@@ -105,7 +106,7 @@ def _record_logins(followed: LoginReplies, record: Recorder) -> LoginReplies:
 @then("every website and every provider answers")
 def logins_are_answered(followed: LoginReplies) -> None:
     outages = list(_find_outages(followed))
-    with blaming(LOGIN_UNAVAILABLE, first_named("Host", (host for host, _ in outages))):
+    with blaming(LOGIN_UNAVAILABLE, first_name_ref("Host", (host for host, _ in outages))):
         assert not outages, "\n".join(text for _, text in outages)
 
 
@@ -132,7 +133,7 @@ def _check_logins(followed: LoginReplies) -> Iterator[Finding]:
         yield from _check_entrance(website, followed.logins.provider)
     for website, reply in followed.replies:
         if reply.refuses:
-            yield sign_in.rejection(website.entrance, reply)
+            yield sign_in.make_rejection_finding(website.entrance, reply)
 
 
 def _check_entrance(website: Website, provider: str) -> Iterator[Finding]:
@@ -175,11 +176,11 @@ def _discover_providers(logins: Logins) -> list[Provider]:
     providers = {
         issuer: issuers.fetch_configured_provider(anonymous_client, issuer)
         for issuer in sorted(issuer_urls)
-        if issuer and issuers.CLIENT not in issuer
+        if issuer and issuers.CLIENT_ID_PLACEHOLDER not in issuer
     }
     for website in logins.clients:
         if not any(provider.serves(website.entrance) for provider in providers.values()):
-            provider = issuers.search(website.stranger, website.entrance, logins.issuer)
+            provider = issuers.find_provider(website.stranger, website.entrance, logins.issuer)
             providers |= {provider.issuer: provider} if provider and provider.issuer not in providers else {}
     return list(providers.values())
 
@@ -189,7 +190,7 @@ def providers_answer(providers: Sequence[Provider]) -> None:
     failing = [provider for provider in providers if provider.outage]
     with blaming(
         PROVIDER_ENDPOINT_FAILS,
-        first_named("IdentityProvider", (host_of(provider.issuer) for provider in failing)),
+        first_name_ref("IdentityProvider", (host_of(provider.issuer) for provider in failing)),
     ):
         assert not failing, "\n".join(provider.outage for provider in failing)
 
@@ -219,7 +220,7 @@ def requests_are_altered(follow_logins: FollowLogins, record: Recorder) -> Redir
 
 
 def _try_foreign_redirect(website: Website) -> ForeignRedirect:
-    return authorization.foreign_redirect(website.stranger, website.entrance.login)
+    return authorization.try_foreign_redirects(website.stranger, website.entrance.login)
 
 
 def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) -> Redirects:

@@ -18,10 +18,15 @@ from clusterspec.probes.oidc import tokens
 from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
 from clusterspec.steps.identity.rules import CODE_EXCHANGE_DIFFERS
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.provider import AsClient, AuthorizationGrant, Exchanged, GetClient
+from clusterspec.steps.vocabulary.people import SsoUser
+from clusterspec.steps.vocabulary.provider import (
+    AuthorizationGrant,
+    GetOidcClient,
+    OidcClient,
+    TokenExchangeResult,
+)
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import Expire
+from clusterspec.steps.vocabulary.relying_parties import AwaitCodeExpiry
 
 scenarios("identity/codes.feature")
 
@@ -31,7 +36,7 @@ class Exchanges:
     """The token endpoint's responses to one client, keyed by a label for each request."""
 
     client: Ref
-    answers: Mapping[str, Exchanged]
+    answers: Mapping[str, TokenExchangeResult]
 
     @property
     def results(self) -> dict[str, str]:
@@ -39,7 +44,7 @@ class Exchanges:
         return {request: _summarize_exchange(answer) for request, answer in self.answers.items()}
 
 
-def _summarize_exchange(exchanged: Exchanged) -> str:
+def _summarize_exchange(exchanged: TokenExchangeResult) -> str:
     """Return "tokens", or the error code."""
     if isinstance(exchanged, Tokens):
         return "tokens"
@@ -50,13 +55,15 @@ def _summarize_exchange(exchanged: Exchanged) -> str:
     parsers.parse("codes for {name:w} are exchanged with another, no and the right code_verifier"),
     target_fixture="exchanges",
 )
-def exchanged_with_verifiers(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
+def exchanged_with_verifiers(
+    as_client: GetOidcClient, name: str, person: SsoUser, record: Recorder
+) -> Exchanges:
     client = as_client(name)
     responses = {verifier: _exchange(client, person, verifier) for verifier in ("another", "none", "right")}
     return Exchanges(client.ref, record("the exchange by code_verifier", responses, client.internet))
 
 
-def _exchange(client: AsClient, person: Person, verifier: str) -> Exchanged:
+def _exchange(client: OidcClient, person: SsoUser, verifier: str) -> TokenExchangeResult:
     correct_verifier = tokens.new_verifier()
     sent = {"another": tokens.new_verifier(), "none": None, "right": correct_verifier}[verifier]
     return client.exchange(client.code(person, correct_verifier).callback, sent)
@@ -72,12 +79,12 @@ def only_right_verifier_succeeds(exchanges: Exchanges) -> None:
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged twice"), target_fixture="exchanges")
-def exchanged_twice(as_client: GetClient, name: str, person: Person, record: Recorder) -> Exchanges:
+def exchanged_twice(as_client: GetOidcClient, name: str, person: SsoUser, record: Recorder) -> Exchanges:
     client = as_client(name)
     return Exchanges(client.ref, record("each exchange", _exchange_twice(client, person), client.internet))
 
 
-def _exchange_twice(client: AsClient, person: Person) -> dict[str, Exchanged]:
+def _exchange_twice(client: OidcClient, person: SsoUser) -> dict[str, TokenExchangeResult]:
     callback = client.code(person).callback
     return {time: client.exchange(callback) for time in ("first", "second")}
 
@@ -96,7 +103,7 @@ def only_first_exchange_succeeds(exchanges: Exchanges) -> None:
     target_fixture="exchanges",
 )
 def exchanged_late(
-    as_client: GetClient, name: str, person: Person, expire: Expire, record: Recorder
+    as_client: GetOidcClient, name: str, person: SsoUser, expire: AwaitCodeExpiry, record: Recorder
 ) -> Exchanges:
     client = as_client(name)
     grant = client.code(person)
@@ -106,7 +113,9 @@ def exchanged_late(
     )
 
 
-def _exchange_after_expiry(client: AsClient, grant: AuthorizationGrant, expire: Expire) -> Exchanged:
+def _exchange_after_expiry(
+    client: OidcClient, grant: AuthorizationGrant, expire: AwaitCodeExpiry
+) -> TokenExchangeResult:
     expire(grant.at)
     return client.exchange(grant.callback)
 

@@ -1,9 +1,9 @@
 """Steps that check that applications and the identity provider reject forged OIDC logins.
 
-A `Party` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity provider.
-An `Attempt` is a login up to the point where the provider redirects back to the application. `attempt.returns()`
-follows that redirect, and `attempt.forged(...)` does so with replaced parameters. `as_client` sends requests as an
-application's OIDC client.
+A `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
+provider. An `LoginAttempt` is a login up to the point where the provider redirects back to the application.
+`attempt.returns()` follows that redirect, and `attempt.forged(...)` does so with replaced parameters. `as_client`
+sends requests as an application's OIDC client.
 
 `blaming(RULE, object)` reports a failure inside its block under that rule and object.
 """
@@ -20,21 +20,34 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Identity, Planned
 from clusterspec.probes.oidc import codes
-from clusterspec.probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal, SignedIn, Start
-from clusterspec.probes.oidc.signin import REDIRECT_URI, Callback, Denied, LoginPage
+from clusterspec.probes.oidc.relying_party import (
+    REASON_AUDIENCE,
+    REASON_CODE,
+    REASON_STATE,
+    Refusal,
+    SignedIn,
+    Start,
+)
+from clusterspec.probes.oidc.signin import REASON_REDIRECT_URI, Callback, Denied, LoginPage
 from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.provider import GetClient
+from clusterspec.steps.vocabulary.people import SsoUser
+from clusterspec.steps.vocabulary.provider import GetOidcClient
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import Attempt, Expire, GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.relying_parties import (
+    AwaitCodeExpiry,
+    GetSsoApplication,
+    LoginAttempt,
+    SignIn,
+    SsoApplication,
+)
 from clusterspec.steps.vocabulary.rules import (
     INVALID_LOGIN_NOT_REJECTED,
     LOGIN_NOT_COMPLETED,
     LOGIN_NOT_STARTED,
 )
-from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.steps.wiring import StopAsUnsupported
 
 scenarios("identity/forgeries.feature")
 
@@ -44,7 +57,7 @@ UNKNOWN_CLIENT = frozenset({"invalid_client", "unauthorized_client"})
 RFC 6749, section 5.2, specifies `invalid_client`, but Keycloak returns `unauthorized_client`.
 """
 UNAUTHORIZED = frozenset({400, 401, 403})
-REASONS = {"the state": STATE, "the code": CODE, "the audience": AUDIENCE}
+REASONS = {"the state": REASON_STATE, "the code": REASON_CODE, "the audience": REASON_AUDIENCE}
 ALTERATIONS: Mapping[str, Callable[[str], str]] = {
     "another host": lambda uri: uri.replace(_get_host(uri), f"not-{_get_host(uri)}", 1),
     "another path": lambda uri: f"https://{_get_host(uri)}/",
@@ -54,7 +67,7 @@ ALTERATIONS: Mapping[str, Callable[[str], str]] = {
 _EXACT_URIS_ADVICE = (
     "Check that the client has only exact redirect URIs at the provider, and read the provider's log."
 )
-Answers = Mapping[str, LoginPage | Callback | Denied | NetworkFailure]
+ProviderResponses = Mapping[str, LoginPage | Callback | Denied | NetworkFailure]
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,14 +75,14 @@ class AlteredLogins:
     """The provider's responses to one client's login requests, keyed by how the redirect URI was altered."""
 
     client: Ref
-    answers: Answers
+    answers: ProviderResponses
 
 
 def _get_host(uri: str) -> str:
     return urlsplit(uri).netloc
 
 
-def _complete_login(attempt: Attempt, record: Recorder) -> SignedIn | Refusal | NetworkFailure:
+def _complete_login(attempt: LoginAttempt, record: Recorder) -> SignedIn | Refusal | NetworkFailure:
     return record(f"the answer of {attempt.party.name}", attempt.returns(), attempt.party.internet)
 
 
@@ -77,12 +90,14 @@ def _complete_login(attempt: Attempt, record: Recorder) -> SignedIn | Refusal | 
     parsers.parse("the user signs in to {name:w}, and another client exchanges the code with a wrong secret"),
     target_fixture="attempt",
 )
-def code_is_stolen(sign_in: SignIn, relying_party: GetParty, name: str, person: Person) -> Attempt:
+def code_is_stolen(
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
+) -> LoginAttempt:
     return sign_in(relying_party(name), person)
 
 
 @then("the token endpoint rejects that client")
-def wrong_secret_is_rejected(attempt: Attempt, as_client: GetClient, record: Recorder) -> None:
+def wrong_secret_is_rejected(attempt: LoginAttempt, as_client: GetOidcClient, record: Recorder) -> None:
     thief = as_client.with_wrong_secret(attempt.party.name)
     answer = record("the exchange with a wrong secret", thief.exchange(attempt.callback), thief.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, thief.ref):
@@ -97,7 +112,7 @@ def _is_unknown_client(answer: object) -> bool:
 
 
 @then(parsers.parse("the same code still signs the user in to {name:w}"))
-def code_still_works(attempt: Attempt, person: Person, record: Recorder) -> None:
+def code_still_works(attempt: LoginAttempt, person: SsoUser, record: Recorder) -> None:
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         outcome = _complete_login(attempt, record)
         assert outcome == SignedIn(attempt.party.username_of(person)), (
@@ -113,7 +128,7 @@ def code_still_works(attempt: Attempt, person: Person, record: Recorder) -> None
     target_fixture="altered",
 )
 def redirect_uri_is_altered(
-    relying_party: GetParty, inventory: Planned, name: str, record: Recorder
+    relying_party: GetSsoApplication, inventory: Planned, name: str, record: Recorder
 ) -> AlteredLogins:
     party = relying_party(name)
     responses = {
@@ -126,7 +141,7 @@ def redirect_uri_is_altered(
 
 
 def _start_altered_login(
-    party: Party, identity: Identity, alter: Callable[[str], str]
+    party: SsoApplication, identity: Identity, alter: Callable[[str], str]
 ) -> LoginPage | Callback | Denied | NetworkFailure:
     visitor = party.visitor()
     start = party.begin(visitor)
@@ -141,7 +156,7 @@ def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
     accepted = {
         alteration: str(answer)
         for alteration, answer in altered.answers.items()
-        if not isinstance(answer, Denied) or answer.why != REDIRECT_URI
+        if not isinstance(answer, Denied) or answer.why != REASON_REDIRECT_URI
     }
     with blaming(INVALID_LOGIN_NOT_REJECTED, altered.client, _EXACT_URIS_ADVICE):
         assert accepted == {}, f"the provider did not reject altered redirect URIs: {format_value(accepted)}"
@@ -152,8 +167,8 @@ def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
     target_fixture="attempt",
 )
 def returns_with_altered_state(
-    sign_in: SignIn, relying_party: GetParty, name: str, person: Person
-) -> Attempt:
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
+) -> LoginAttempt:
     return sign_in(relying_party(name), person).forged(state="not-what-was-sent")
 
 
@@ -161,8 +176,8 @@ def returns_with_altered_state(
     parsers.parse("the user signs in to {name:w}, and returns with an expired code"), target_fixture="attempt"
 )
 def returns_with_expired_code(
-    sign_in: SignIn, relying_party: GetParty, name: str, person: Person, expire: Expire
-) -> Attempt:
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser, expire: AwaitCodeExpiry
+) -> LoginAttempt:
     attempt = sign_in(relying_party(name), person)
     expire(attempt.at)
     return attempt.forged()
@@ -172,14 +187,16 @@ def returns_with_expired_code(
     parsers.parse("the user signs in to {name:w}, and returns with a code of another client"),
     target_fixture="attempt",
 )
-def returns_with_foreign_code(sign_in: SignIn, relying_party: GetParty, name: str, person: Person) -> Attempt:
+def returns_with_foreign_code(
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
+) -> LoginAttempt:
     attempt = sign_in(relying_party(name), person)
     other_attempt = sign_in(relying_party.another(name), person)
     return attempt.forged(code=other_attempt.callback.code)
 
 
 @then(parsers.parse("{name:w} rejects the login because of {what}"))
-def party_rejects(attempt: Attempt, name: str, what: str, record: Recorder) -> None:
+def party_rejects(attempt: LoginAttempt, name: str, what: str, record: Recorder) -> None:
     answer = record(f"the answer of {name}", attempt.outcome, attempt.party.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
         assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
@@ -187,7 +204,7 @@ def party_rejects(attempt: Attempt, name: str, what: str, record: Recorder) -> N
 
 
 @given("a scope that makes the provider issue ID tokens for another audience", target_fixture="scope")
-def foreign_audience(inventory: Planned, unsupported: SayUnsupported) -> str:
+def foreign_audience(inventory: Planned, unsupported: StopAsUnsupported) -> str:
     return inventory.identity.foreign_audience or unsupported("[identity] has no foreign_audience")
 
 
@@ -195,13 +212,15 @@ def foreign_audience(inventory: Planned, unsupported: SayUnsupported) -> str:
     parsers.parse("the user signs in to {name:w}, and the browser adds that scope"), target_fixture="attempt"
 )
 def returns_with_foreign_audience(
-    sign_in: SignIn, relying_party: GetParty, name: str, person: Person, scope: str
-) -> Attempt:
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser, scope: str
+) -> LoginAttempt:
     return sign_in(relying_party(name), person, besides=scope).forged()
 
 
 @then(parsers.parse("without that scope {name:w} signs the user in"))
-def own_audience_is_accepted(sign_in: SignIn, attempt: Attempt, person: Person, record: Recorder) -> None:
+def own_audience_is_accepted(
+    sign_in: SignIn, attempt: LoginAttempt, person: SsoUser, record: Recorder
+) -> None:
     second_attempt = sign_in(attempt.party, person)
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         outcome = _complete_login(second_attempt, record)

@@ -36,18 +36,18 @@ from clusterspec.steps.identity.rules import (
 )
 from clusterspec.steps.vocabulary.certificates import PORT, is_verified
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.provider import AsClient, AuthorizationGrant, GetClient
+from clusterspec.steps.vocabulary.people import SsoUser
+from clusterspec.steps.vocabulary.provider import AuthorizationGrant, GetOidcClient, OidcClient
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS, PROVIDER_ENDPOINT_FAILS, UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.subjects import first_named
+from clusterspec.steps.vocabulary.subjects import first_name_ref
 
 scenarios("identity/identity_provider.feature")
 
-SYMMETRIC = frozenset({"oct"})
+SYMMETRIC_KEY_TYPES = frozenset({"oct"})
 """The type of keys that can both verify and create a signature (RFC 7518, section 6.1)."""
-TIMES = ("iat", "nbf", "auth_time")
-Descriptions = Mapping[str, Discovery]
+TIME_CLAIMS = ("iat", "nbf", "auth_time")
+DiscoveryDocuments = Mapping[str, Discovery]
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +62,7 @@ class SignedIn:
 
     """
 
-    as_client: AsClient
+    as_client: OidcClient
     given: AuthorizationGrant
     tokens: Tokens
     at: float
@@ -76,14 +76,14 @@ class SignedIn:
     def published(self) -> Keys:
         """The provider's published keys."""
         uri = self.as_client.described.url("jwks_uri")
-        key_set = keys.keys(self.as_client.internet, uri, self.as_client.roots)
+        key_set = keys.fetch_signing_keys(self.as_client.internet, uri, self.as_client.roots)
         with blaming(PROVIDER_ENDPOINT_FAILS, self.as_client.provider):
             assert isinstance(key_set, Keys), f"the identity provider publishes no keys: {key_set}"
         return key_set
 
 
 @when("the discovery document of every relying party's issuer is requested", target_fixture="described")
-def documents_are_requested(as_client: GetClient, inventory: Planned) -> Descriptions:
+def documents_are_requested(as_client: GetOidcClient, inventory: Planned) -> DiscoveryDocuments:
     responses = {name: as_client.describe(party) for name, party in inventory.relying_parties.items()}
     with blaming(
         NONE_EXISTS, Ref("Client", "", ""), "Add the applications to [relying_parties] in the inventory."
@@ -94,29 +94,29 @@ def documents_are_requested(as_client: GetClient, inventory: Planned) -> Descrip
 
 def _require_documents(
     responses: Mapping[str, Discovery | Response | NetworkFailure], inventory: Planned
-) -> Descriptions:
+) -> DiscoveryDocuments:
     described = {name: answer for name, answer in responses.items() if isinstance(answer, Discovery)}
     issuers = (inventory.identity.issuer_of(party.client_id) for party in inventory.relying_parties.values())
-    with blaming(PROVIDER_ENDPOINT_FAILS, first_named("IdentityProvider", map(host_of, issuers))):
+    with blaming(PROVIDER_ENDPOINT_FAILS, first_name_ref("IdentityProvider", map(host_of, issuers))):
         failures = {name: str(answer) for name, answer in responses.items() if name not in described}
         assert failures == {}, f"the OIDC discovery document could not be read: {format_value(failures)}"
     return described
 
 
-def _get_provider_ref(described: Descriptions) -> Ref:
+def _get_provider_ref(described: DiscoveryDocuments) -> Ref:
     """Return a reference to the identity provider, which hosts the issuers of all relying parties."""
-    return first_named("IdentityProvider", (host_of(document.asked) for document in described.values()))
+    return first_name_ref("IdentityProvider", (host_of(document.asked) for document in described.values()))
 
 
 @then("each has the required metadata")
-def documents_are_complete(described: Descriptions) -> None:
+def documents_are_complete(described: DiscoveryDocuments) -> None:
     with blaming(DISCOVERY_UNUSABLE, _get_provider_ref(described)):
         missing = {name: document.missing for name, document in described.items() if document.missing}
         assert missing == {}, f"the discovery document lacks required fields: {format_value(missing)}"
 
 
 @then("each names the requested issuer")
-def issuers_are_equal(described: Descriptions) -> None:
+def issuers_are_equal(described: DiscoveryDocuments) -> None:
     mismatches = {
         name: f"{document.issuer} (expected {document.asked})"
         for name, document in described.items()
@@ -127,7 +127,7 @@ def issuers_are_equal(described: Descriptions) -> None:
 
 
 @then("each supports authorization codes, and PKCE with S256")
-def codes_are_supported(described: Descriptions) -> None:
+def codes_are_supported(described: DiscoveryDocuments) -> None:
     supported = {
         name: (
             "code" in document.listed("response_types_supported"),
@@ -144,7 +144,7 @@ def codes_are_supported(described: Descriptions) -> None:
 
 
 @then("every endpoint has an HTTPS URL on the issuer's host")
-def endpoints_are_public(described: Descriptions) -> None:
+def endpoints_are_public(described: DiscoveryDocuments) -> None:
     foreign_endpoints = {
         f"{name}'s {endpoint}": url
         for name, document in described.items()
@@ -158,14 +158,16 @@ def endpoints_are_public(described: Descriptions) -> None:
 
 
 @then("the host has a certificate of the configured ACME environment")
-def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acme, record: Recorder) -> None:
+def certificate_is_trusted(
+    described: DiscoveryDocuments, internet: Vantage, acme: Acme, record: Recorder
+) -> None:
     hosts = {urlsplit(document.asked).hostname or "" for document in described.values()}
     handshakes = {
         host: tls.handshake(internet, host, PORT, host, acme.chosen.roots) for host in sorted(hosts)
     }
     with blaming(
         UNEXPECTED_CERTIFICATE,
-        first_named("Host", (host for host in handshakes if not is_verified(handshakes[host]))),
+        first_name_ref("Host", (host for host in handshakes if not is_verified(handshakes[host]))),
     ):
         assert (
             untrusted := {
@@ -177,7 +179,7 @@ def certificate_is_trusted(described: Descriptions, internet: Vantage, acme: Acm
 
 
 @when(parsers.parse("the user's code for {name:w} is exchanged"), target_fixture="signed_in")
-def code_is_exchanged(as_client: GetClient, name: str, person: Person, record: Recorder) -> SignedIn:
+def code_is_exchanged(as_client: GetOidcClient, name: str, person: SsoUser, record: Recorder) -> SignedIn:
     client = as_client(name)
     grant = client.code(person)
     return _exchange_code(client, grant, record)
@@ -187,7 +189,7 @@ def _now() -> float:
     return datetime.now(UTC).timestamp()
 
 
-def _exchange_code(client: AsClient, grant: AuthorizationGrant, record: Recorder) -> SignedIn:
+def _exchange_code(client: OidcClient, grant: AuthorizationGrant, record: Recorder) -> SignedIn:
     exchanged = record("the exchange of the code", client.exchange(grant.callback), client.internet)
     with blaming(CODE_EXCHANGE_DIFFERS, client.ref):
         assert isinstance(exchanged, Tokens), (
@@ -201,9 +203,9 @@ def keys_are_published(signed_in: SignedIn, record: Recorder) -> None:
     published = record("the provider's keys", signed_in.published, signed_in.as_client.internet)
     with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
         assert published.signing, "the provider publishes no signing key"
-        assert (symmetric_keys := [str(key) for key in published.found if key.kty in SYMMETRIC]) == [], (
-            f"the provider publishes symmetric keys: {format_value(symmetric_keys)}"
-        )
+        assert (
+            symmetric_keys := [str(key) for key in published.found if key.kty in SYMMETRIC_KEY_TYPES]
+        ) == [], f"the provider publishes symmetric keys: {format_value(symmetric_keys)}"
 
 
 @then("one of them signed the ID token with RS256")
@@ -219,7 +221,7 @@ def token_is_signed(signed_in: SignedIn, record: Recorder) -> None:
 
 
 @then("the ID token names the issuer, only this client, and the user")
-def token_is_for_the_client(signed_in: SignedIn, person: Person) -> None:
+def token_is_for_the_client(signed_in: SignedIn, person: SsoUser) -> None:
     claims, client = signed_in.signed.claims, signed_in.as_client
     audience = claims.get("aud") if isinstance(claims.get("aud"), list) else [claims.get("aud")]
     with blaming(TOKEN_CLAIMS_DIFFER, client.ref):
@@ -238,7 +240,7 @@ def token_is_for_the_client(signed_in: SignedIn, person: Person) -> None:
 def _check_userinfo(signed_in: SignedIn) -> tuple[bool, object]:
     """Return whether the ID token and userinfo have the same subject (OIDC Core 5.3.2), and the userinfo email."""
     client = signed_in.as_client
-    info = tokens.userinfo(
+    info = tokens.fetch_userinfo(
         client.internet,
         client.described.url("userinfo_endpoint"),
         signed_in.tokens.access_token,
@@ -282,6 +284,6 @@ def times_are_valid(signed_in: SignedIn) -> None:
     with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):
         assert float(claims.get("exp", 0)) > now, "the ID token has expired"
         # Allow one second for rounding.
-        assert (future_claims := [name for name in TIMES if float(claims.get(name, 0)) > now + 1]) == [], (
-            f"ID token claims have a time in the future: {format_value(future_claims)}"
-        )
+        assert (
+            future_claims := [name for name in TIME_CLAIMS if float(claims.get(name, 0)) > now + 1]
+        ) == [], f"ID token claims have a time in the future: {format_value(future_claims)}"

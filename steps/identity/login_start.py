@@ -1,8 +1,8 @@
 """Steps that check that each application starts a login by redirecting to the public identity provider.
 
-A `Party` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity provider.
-`party.planned` holds its settings from the inventory. The `begun` fixture is one started login, and `both` is a
-pair of them. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+A `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
+provider. `party.planned` holds its settings from the inventory. The `begun` fixture is one started login, and `both`
+is a pair of them. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from clusterspec.inventory import Planned
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.signin import LoginPage
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.identity.rules import (
     AUTHORIZATION_REQUEST_DIFFERS,
@@ -25,12 +25,12 @@ from clusterspec.steps.identity.rules import (
 )
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SsoApplication
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_STARTED
 
 scenarios("identity/login_start.feature")
 
-INTERNAL = (".svc", ".local", ".internal", ".localhost")
+INTERNAL_SUFFIXES = (".svc", ".local", ".internal", ".localhost")
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,8 +45,8 @@ class StartedLogin:
 
     """
 
-    party: Party
-    visitor: Walker
+    party: SsoApplication
+    visitor: LoginSession
     answer: Start | Page | NetworkFailure
 
     @property
@@ -59,14 +59,14 @@ class StartedLogin:
         return self.answer
 
 
-def _start_login(party: Party, record: Recorder) -> StartedLogin:
+def _start_login(party: SsoApplication, record: Recorder) -> StartedLogin:
     visitor = party.visitor()
     answer = record(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
     return StartedLogin(party, visitor, answer)
 
 
 @when(parsers.parse("an anonymous client starts a login to {name:w}"), target_fixture="begun")
-def client_starts_login(relying_party: GetParty, name: str, record: Recorder) -> StartedLogin:
+def client_starts_login(relying_party: GetSsoApplication, name: str, record: Recorder) -> StartedLogin:
     return _start_login(relying_party(name), record)
 
 
@@ -85,7 +85,12 @@ def redirected_to_issuer(begun: StartedLogin, inventory: Planned) -> None:
 
 def _is_internal(host: str) -> bool:
     """Whether this is an IP address, a name without a domain, or one that only the cluster resolves."""
-    return "." not in host or host.endswith(INTERNAL) or ".svc." in host or host.replace(".", "").isdigit()
+    return (
+        "." not in host
+        or host.endswith(INTERNAL_SUFFIXES)
+        or ".svc." in host
+        or host.replace(".", "").isdigit()
+    )
 
 
 @then("the request has the client ID, redirect URI and scopes of the inventory, and asks for a code")
@@ -109,7 +114,7 @@ def provider_shows_login_page(begun: StartedLogin, inventory: Planned, record: R
 
 @when(parsers.parse("two anonymous clients start a login to {name:w}"), target_fixture="both")
 def two_clients_start_login(
-    relying_party: GetParty, name: str, record: Recorder
+    relying_party: GetSsoApplication, name: str, record: Recorder
 ) -> tuple[StartedLogin, StartedLogin]:
     party = relying_party(name)
     return _start_login(party, record), _start_login(party, record)

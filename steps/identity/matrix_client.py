@@ -14,14 +14,14 @@ from pytest_bdd import scenarios, then, when
 
 from clusterspec.applications.matrix import api
 from clusterspec.findings.blame import blaming
-from clusterspec.probes.oidc.relying_party import CODE, Refusal, SignedIn
+from clusterspec.probes.oidc.relying_party import REASON_CODE, Refusal, SignedIn
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.people import SsoUser
 from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
 from clusterspec.steps.vocabulary.rules import (
     INVALID_LOGIN_NOT_REJECTED,
     LOGIN_NOT_COMPLETED,
@@ -31,7 +31,7 @@ from clusterspec.steps.vocabulary.rules import (
 scenarios("identity/matrix_client.feature")
 
 MATRIX = "Matrix"
-Offered = tuple[str, ...] | Page | NetworkFailure
+OfferedProviders = tuple[str, ...] | Page | NetworkFailure
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ class Client:
     `answer` is its login token or an error, and `exchanges` are the responses to sending that token twice.
     """
 
-    party: Party
+    party: SsoApplication
     answer: str | Refusal | NetworkFailure
     exchanges: tuple[SignedIn | Refusal | NetworkFailure, ...] = ()
 
@@ -49,11 +49,11 @@ class Client:
         """Exchange the login token for a session."""
         with blaming(LOGIN_NOT_COMPLETED, self.party.ref):
             assert isinstance(self.answer, str), f"the Matrix client has no login token: {self.answer}"
-        return api.exchange(self.party.visitor(), self.party.host, self.answer)
+        return api.exchange_login_token(self.party.visitor(), self.party.host, self.answer)
 
 
 @when("a client requests the login flows of Matrix", target_fixture="offered")
-def login_flows(relying_party: GetParty, record: Recorder) -> Offered:
+def login_flows(relying_party: GetSsoApplication, record: Recorder) -> OfferedProviders:
     party = relying_party(MATRIX)
     return record(
         "the offered identity providers", api.list_sso_providers(party.visitor(), party.host), party.internet
@@ -61,7 +61,7 @@ def login_flows(relying_party: GetParty, record: Recorder) -> Offered:
 
 
 @then("they include single sign-on by the identity provider")
-def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
+def provider_is_offered(offered: OfferedProviders, relying_party: GetSsoApplication) -> None:
     provider = relying_party(MATRIX).planned.login_start.rpartition("/")[2]
     with blaming(LOGIN_NOT_STARTED, relying_party(MATRIX).ref):
         assert isinstance(offered, tuple), f"the Matrix server did not return its login flows: {offered}"
@@ -71,7 +71,7 @@ def provider_is_offered(offered: Offered, relying_party: GetParty) -> None:
 
 
 @when("the user signs in to Matrix by a client", target_fixture="client")
-def signs_in_by_client(sign_in: SignIn, relying_party: GetParty, person: Person) -> Client:
+def signs_in_by_client(sign_in: SignIn, relying_party: GetSsoApplication, person: SsoUser) -> Client:
     party = relying_party(MATRIX)
     try_login = partial(_sign_in_client, sign_in, party, person)
     return retry_rate_limited(
@@ -83,13 +83,13 @@ def signs_in_by_client(sign_in: SignIn, relying_party: GetParty, person: Person)
     )
 
 
-def _sign_in_client(sign_in: SignIn, party: Party, person: Person) -> Client:
+def _sign_in_client(sign_in: SignIn, party: SsoApplication, person: SsoUser) -> Client:
     """Sign in, and exchange the login token twice in quick succession.
 
     A later second exchange would be rejected because the token has expired, which would not prove single use.
     """
     attempt = sign_in(party, person)
-    client = Client(party, api.login_token(attempt.visitor, attempt.callback.url))
+    client = Client(party, api.fetch_login_token(attempt.visitor, attempt.callback.url))
     if not isinstance(client.answer, str):
         return client
     first = client.exchange()
@@ -105,7 +105,7 @@ def client_has_login_token(client: Client) -> None:
 
 
 @then("Matrix exchanges it for a session of the user")
-def token_opens_session(client: Client, person: Person, record: Recorder) -> None:
+def token_opens_session(client: Client, person: SsoUser, record: Recorder) -> None:
     session = record("the session of the login token", client.exchanges[0], client.party.internet)
     with blaming(LOGIN_NOT_COMPLETED, client.party.ref):
         assert session == SignedIn(client.party.username_of(person)), (
@@ -118,6 +118,6 @@ def token_opens_session(client: Client, person: Person, record: Recorder) -> Non
 def second_exchange_is_rejected(client: Client, record: Recorder) -> None:
     answer = record("the second exchange", client.exchanges[1], client.party.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, client.party.ref):
-        assert isinstance(answer, Refusal) and answer.why == CODE, (  # noqa: PT018 - one check
+        assert isinstance(answer, Refusal) and answer.why == REASON_CODE, (  # noqa: PT018 - one check
             f"Matrix did not reject the reused login token as invalid: {answer}"
         )

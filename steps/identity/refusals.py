@@ -12,28 +12,36 @@ from pytest_bdd import parsers, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
 from clusterspec.probes.oidc import codes
-from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, Denied
-from clusterspec.steps.vocabulary.people import People, Person
-from clusterspec.steps.vocabulary.relying_parties import Attempt, GetParty, SignIn
+from clusterspec.probes.oidc.signin import REASON_CREDENTIALS, REASON_DISABLED, REASON_FORBIDDEN, Denied
+from clusterspec.steps.vocabulary.people import SsoUser, SsoUsers
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, LoginAttempt, SignIn
 from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, INVALID_LOGIN_NOT_REJECTED
 
 scenarios("identity/refusals.feature")
 
-REASONS = {"password": CREDENTIALS, "missing permission": FORBIDDEN, "disabled account": DISABLED}
+REASONS = {
+    "password": REASON_CREDENTIALS,
+    "missing permission": REASON_FORBIDDEN,
+    "disabled account": REASON_DISABLED,
+}
 
 
 @when(parsers.parse("the user signs in to {name:w} with a wrong password"), target_fixture="attempt")
-def wrong_password(sign_in: SignIn, relying_party: GetParty, name: str, person: Person) -> Attempt:
+def wrong_password(
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
+) -> LoginAttempt:
     return sign_in(relying_party(name), person, wrongly=True)
 
 
 @when(parsers.parse("the user signs in to {name:w} with the right password"), target_fixture="attempt")
-def right_password(sign_in: SignIn, relying_party: GetParty, name: str, person: Person) -> Attempt:
+def right_password(
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
+) -> LoginAttempt:
     return sign_in(relying_party(name), person)
 
 
 @then(parsers.parse("the provider rejects the {reason}"))
-def provider_rejects(attempt: Attempt, inventory: Planned, reason: str) -> None:
+def provider_rejects(attempt: LoginAttempt, inventory: Planned, reason: str) -> None:
     expected_reason = codes.REPORTED_AS.get((inventory.identity.kind, REASONS[reason]), REASONS[reason])
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.client_ref):
         assert isinstance(attempt.ended, Denied), f"the provider does not reject the login: {attempt.ended}"
@@ -43,7 +51,9 @@ def provider_rejects(attempt: Attempt, inventory: Planned, reason: str) -> None:
 
 
 @then(parsers.parse("the provider accepts a user in the allowed group for {name:w}"))
-def allowed_user_is_accepted(sign_in: SignIn, relying_party: GetParty, name: str, people: People) -> None:
+def allowed_user_is_accepted(
+    sign_in: SignIn, relying_party: GetSsoApplication, name: str, people: SsoUsers
+) -> None:
     # Positive control: a provider that rejects every user may give the same reason.
     party = relying_party(name)
     with blaming(CODE_NOT_ISSUED, party.client_ref):

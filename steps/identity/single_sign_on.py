@@ -1,8 +1,8 @@
 """Steps that check SSO login, admin roles and logout for every application, in a browser on the internet.
 
-A `Party` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity provider.
-`party.planned` holds its settings from the inventory. The `people` fixture manages test users at the provider. A
-`Visitor` is a browser window, and the outcome `Landed` means that the login succeeded.
+A `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
+provider. `party.planned` holds its settings from the inventory. The `people` fixture manages test users at the
+provider. A `Visitor` is a browser window, and the outcome `Landed` means that the login succeeded.
 
 `blaming(RULE, object)` reports a failure inside its block under that rule and object.
 """
@@ -30,11 +30,11 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.identity.rules import ACCOUNT_DIFFERS, ROLE_DIFFERS, SESSION_NOT_ENDED
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import People, Person, Windows
+from clusterspec.steps.vocabulary.people import BrowserWindows, SsoUser, SsoUsers
 from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
-from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SsoApplication
+from clusterspec.steps.wiring import StopAsUnsupported
 
 scenarios("identity/single_sign_on.feature")
 
@@ -43,8 +43,8 @@ scenarios("identity/single_sign_on.feature")
 class Member:
     """A new user, and the application of the scenario."""
 
-    person: Person
-    party: Party
+    person: SsoUser
+    party: SsoApplication
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,10 +64,12 @@ class Session:
         )
 
 
-class Browse:
+class BrowserLogins:
     """Signs users in and out in a real browser."""
 
-    def __init__(self, identity: Identity, internet: Vantage, windows: Windows, record: Recorder) -> None:
+    def __init__(
+        self, identity: Identity, internet: Vantage, windows: BrowserWindows, record: Recorder
+    ) -> None:
         self._identity, self._internet, self._windows, self._record = identity, internet, windows, record
         self._provider = PROVIDERS[identity.kind]
 
@@ -97,19 +99,19 @@ class Browse:
         )
 
 
-def _build_site(party: Party) -> Site:
+def _build_site(party: SsoApplication) -> Site:
     return Site(party.planned.login_start, party.planned.role or "")
 
 
 @pytest.fixture
-def browse(inventory: Planned, internet: Vantage, windows: Windows, record: Recorder) -> Browse:
-    return Browse(inventory.identity, internet, windows, record)
+def browse(inventory: Planned, internet: Vantage, windows: BrowserWindows, record: Recorder) -> BrowserLogins:
+    return BrowserLogins(inventory.identity, internet, windows, record)
 
 
 class AdminGroup:
     """Returns the admin group of an application; without one the scenario is unsupported."""
 
-    def __init__(self, inventory: Planned, unsupported: SayUnsupported) -> None:
+    def __init__(self, inventory: Planned, unsupported: StopAsUnsupported) -> None:
         self._inventory, self._unsupported = inventory, unsupported
 
     def __call__(self, name: str) -> str:
@@ -119,12 +121,12 @@ class AdminGroup:
 
 
 @pytest.fixture
-def admin_group(inventory: Planned, unsupported: SayUnsupported) -> AdminGroup:
+def admin_group(inventory: Planned, unsupported: StopAsUnsupported) -> AdminGroup:
     """Return a function that looks up an application's admin group: ``admin_group("Gitea")``."""
     return AdminGroup(inventory, unsupported)
 
 
-def _require_new_member(party: Party, person: Person) -> Member:
+def _require_new_member(party: SsoApplication, person: SsoUser) -> Member:
     account = party.account(person)
     with blaming(ACCOUNT_DIFFERS, party.ref):
         assert account is None, f"{party.name} has an account before the first login: {account}"
@@ -132,18 +134,20 @@ def _require_new_member(party: Party, person: Person) -> Member:
 
 
 @given(parsers.parse("a new user in the admin group of {name:w}"), target_fixture="member")
-def new_administrator(relying_party: GetParty, admin_group: AdminGroup, people: People, name: str) -> Member:
+def new_administrator(
+    relying_party: GetSsoApplication, admin_group: AdminGroup, people: SsoUsers, name: str
+) -> Member:
     group = admin_group(name)
     return _require_new_member(relying_party(name), people.make(group))
 
 
 @given(parsers.parse("a new user of {name:w}"), target_fixture="member")
-def new_user(relying_party: GetParty, people: People, name: str) -> Member:
+def new_user(relying_party: GetSsoApplication, people: SsoUsers, name: str) -> Member:
     return _require_new_member(relying_party(name), people.make())
 
 
 @given("the user has signed in as an administrator")
-def was_administrator(browse: Browse, member: Member) -> None:
+def was_administrator(browse: BrowserLogins, member: Member) -> None:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
         assert session.has_role(administrator=True), (
@@ -152,7 +156,7 @@ def was_administrator(browse: Browse, member: Member) -> None:
 
 
 @given("the user has signed in without admin rights", target_fixture="session")
-def was_no_administrator(browse: Browse, member: Member) -> Session:
+def was_no_administrator(browse: BrowserLogins, member: Member) -> Session:
     session = browse.sign_in(member)
     with blaming(ROLE_DIFFERS, member.party.ref):
         assert session.has_role(administrator=False), (
@@ -162,18 +166,22 @@ def was_no_administrator(browse: Browse, member: Member) -> Session:
 
 
 @when(parsers.parse("the user signs in to {name:w} in a browser"), target_fixture="session")
-def signs_in(browse: Browse, member: Member) -> Session:
+def signs_in(browse: BrowserLogins, member: Member) -> Session:
     return browse.sign_in(member)
 
 
 @when("the user leaves the admin group and signs in with a new browser", target_fixture="session")
-def leaves_admin_group(people: People, admin_group: AdminGroup, browse: Browse, member: Member) -> Session:
+def leaves_admin_group(
+    people: SsoUsers, admin_group: AdminGroup, browse: BrowserLogins, member: Member
+) -> Session:
     people.leave(member.person, admin_group(member.party.name))
     return browse.sign_in(member)
 
 
 @when("the user joins the admin group and signs in with a new browser", target_fixture="session")
-def joins_admin_group(people: People, admin_group: AdminGroup, browse: Browse, member: Member) -> Session:
+def joins_admin_group(
+    people: SsoUsers, admin_group: AdminGroup, browse: BrowserLogins, member: Member
+) -> Session:
     people.join(member.person, admin_group(member.party.name))
     return browse.sign_in(member)
 
@@ -181,7 +189,7 @@ def joins_admin_group(people: People, admin_group: AdminGroup, browse: Browse, m
 @when(
     parsers.parse("the user signs out of {name:w} and of the identity provider"), target_fixture="signed_out"
 )
-def signs_out(browse: Browse, session: Session) -> SignedOut | Stuck | NetworkFailure:
+def signs_out(browse: BrowserLogins, session: Session) -> SignedOut | Stuck | NetworkFailure:
     return browse.sign_out(session)
 
 
@@ -213,7 +221,7 @@ def account_matches(session: Session) -> None:
         )
 
 
-def _get_account_fields(account: Account | None, party: Party) -> dict[str, object]:
+def _get_account_fields(account: Account | None, party: SsoApplication) -> dict[str, object]:
     """Return the account fields that the application stores."""
     with blaming(ACCOUNT_DIFFERS, party.ref):
         assert account is not None, f"{party.name} has no account for the user"

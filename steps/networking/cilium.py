@@ -15,9 +15,9 @@ from clusterspec.inventory.cni import Cilium
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import cilium, cilium_mesh
 from clusterspec.probes.network.cilium import Agents
-from clusterspec.steps.vocabulary.monitoring import Settles
-from clusterspec.steps.vocabulary.record import Recorder, Some
-from clusterspec.steps.wiring import At, InPod
+from clusterspec.steps.vocabulary.monitoring import AwaitNoFindings
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage
 
 scenarios("networking/cilium.feature")
 
@@ -34,13 +34,13 @@ def installed(inventory: Planned) -> Cilium:
 
 
 @pytest.fixture
-def agents(api: Api, installed: Cilium, in_pod: InPod) -> Agents:
+def agents(api: Api, installed: Cilium, in_pod: GetPodVantage) -> Agents:
     """Cilium's agents."""
     return Agents(api, installed.namespace, installed.agent, in_pod)
 
 
 @then("a Cilium agent is ready on every node, and reports no failure")
-def agents_are_healthy(settles: Settles, agents: Agents) -> None:
+def agents_are_healthy(settles: AwaitNoFindings, agents: Agents) -> None:
     settles(
         lambda: cilium.find_unhealthy_agents(agents),
         "every node has a healthy Cilium agent",
@@ -49,7 +49,7 @@ def agents_are_healthy(settles: Settles, agents: Agents) -> None:
 
 
 @then("a pod of Cilium's operator is ready")
-def operator_runs(settles: Settles, api: Api, installed: Cilium) -> None:
+def operator_runs(settles: AwaitNoFindings, api: Api, installed: Cilium) -> None:
     settles(
         lambda: cilium.check_operator(api, installed.namespace, installed.operator),
         "the operator is ready",
@@ -58,8 +58,13 @@ def operator_runs(settles: Settles, api: Api, installed: Cilium) -> None:
 
 
 @then("every running pod has a ready CiliumEndpoint with its address")
-def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
-    some("pod in the pod network", record("the pods in the pod network", len(cilium.networked_pods(api))))
+def pods_have_endpoints(
+    settles: AwaitNoFindings, api: Api, inventory: Planned, record: Recorder, some: RequireSome
+) -> None:
+    some(
+        "pod in the pod network",
+        record("the pods in the pod network", len(cilium.list_pods_with_own_ip(api))),
+    )
     if not inventory.conventions:
         some("CiliumEndpoint", cilium.has_endpoints(api))
     settles(
@@ -70,17 +75,19 @@ def pods_have_endpoints(settles: Settles, api: Api, inventory: Planned, record: 
 @then(
     "every node reaches the cilium-health endpoints of every other node, on the host and in the pod network"
 )
-def nodes_reach_each_other(settles: Settles, api: Api, inventory: Planned, at_node: At) -> None:
+def nodes_reach_each_other(
+    settles: AwaitNoFindings, api: Api, inventory: Planned, at_node: GetNodeVantage
+) -> None:
     names = [node.name for node in inventory.nodes]
     settles(
-        lambda: cilium_mesh.check_node_mesh(cilium_mesh.responders(api), names, at_node),
+        lambda: cilium_mesh.check_node_mesh(cilium_mesh.list_health_responders(api), names, at_node),
         "every node reaches the cilium-health endpoints of the other nodes",
         timeouts=AGENT_SYNC_TIMEOUT,
     )
 
 
 @then("no kube-proxy runs, and every agent replaces it")
-def kube_proxy_is_replaced(settles: Settles, agents: Agents) -> None:
+def kube_proxy_is_replaced(settles: AwaitNoFindings, agents: Agents) -> None:
     settles(
         lambda: cilium.check_kube_proxy_replacement(agents),
         "only Cilium translates Services",
@@ -89,9 +96,9 @@ def kube_proxy_is_replaced(settles: Settles, agents: Agents) -> None:
 
 
 @then("every agent translates every cluster IP and load balancer address")
-def services_are_translated(settles: Settles, api: Api, agents: Agents) -> None:
+def services_are_translated(settles: AwaitNoFindings, api: Api, agents: Agents) -> None:
     settles(
-        lambda: cilium.find_untranslated_services(agents, cilium.frontends(api)),
+        lambda: cilium.find_untranslated_services(agents, cilium.map_service_frontends(api)),
         "every Cilium agent handles every Service address",
         timeouts=AGENT_SYNC_TIMEOUT,
     )

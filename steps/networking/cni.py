@@ -25,15 +25,15 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
 from clusterspec.steps.vocabulary import node_addresses, subjects
-from clusterspec.steps.vocabulary.egress_clients import Clients
+from clusterspec.steps.vocabulary.egress_clients import EgressClients
 from clusterspec.steps.vocabulary.load_balancers import REQUESTS_PER_POD, Balanced, ServiceCalls
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS
-from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
+from clusterspec.steps.vocabulary.pods import EchoPods, StartEchoPods
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.wiring import At, InPod, Wait
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Wait
 
 scenarios("networking/cni.feature")
 
@@ -69,24 +69,24 @@ class Resolver:
 
 
 @given(parsers.re("an echo pod runs on (?P<where>the .+)"), target_fixture="greeters")
-def echo_pod_on(start_greeters: StartGreeters, inventory: Planned, where: str) -> Greeters:
-    return start_greeters([node_addresses.pod_node(inventory, where).name])
+def echo_pod_on(start_greeters: StartEchoPods, inventory: Planned, where: str) -> EchoPods:
+    return start_greeters([node_addresses.select_node_for_pod(inventory, where).name])
 
 
 @when(parsers.re("a pod on (?P<where>the .+) sends a request to its IP"), target_fixture="call")
 def pod_sends_request(
-    greeters: Greeters, start_greeters: StartGreeters, inventory: Planned, in_pod: InPod, where: str
+    greeters: EchoPods, start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, where: str
 ) -> Call:
     client = _start_client(start_greeters, inventory, where)
     return _prepare_request(greeters, in_pod(client.namespace, client.name))
 
 
-def _start_client(start_greeters: StartGreeters, inventory: Planned, where: str) -> Pod:
-    node = node_addresses.pod_node(inventory, where).name
+def _start_client(start_greeters: StartEchoPods, inventory: Planned, where: str) -> Pod:
+    node = node_addresses.select_node_for_pod(inventory, where).name
     return start_greeters([node], CLIENT).pods[node]
 
 
-def _prepare_request(greeters: Greeters, vantage: Vantage) -> Call:
+def _prepare_request(greeters: EchoPods, vantage: Vantage) -> Call:
     (pod,) = greeters.pods.values()
     return lambda: greeting.fetch_greeting(vantage, pod.ip)
 
@@ -95,20 +95,20 @@ def _prepare_request(greeters: Greeters, vantage: Vantage) -> Call:
     parsers.re("(?P<where>the .+ (worker|control-plane node)) sends a request to its IP"),
     target_fixture="call",
 )
-def node_sends_request(greeters: Greeters, inventory: Planned, at_node: At, where: str) -> Call:
-    return _prepare_request(greeters, at_node(node_addresses.pod_node(inventory, where).name))
+def node_sends_request(greeters: EchoPods, inventory: Planned, at_node: GetNodeVantage, where: str) -> Call:
+    return _prepare_request(greeters, at_node(node_addresses.select_node_for_pod(inventory, where).name))
 
 
 @when("the API server sends a request to its IP", target_fixture="call")
-def api_server_sends_request(greeters: Greeters, api: Api) -> Call:
+def api_server_sends_request(greeters: EchoPods, api: Api) -> Call:
     (pod,) = greeters.pods.values()
     return lambda: greeting.fetch_greeting_via_api(api, pod.namespace, pod.name)
 
 
 @then("that pod answers")
-def that_pod_answers(eventually: Wait, call: Call, greeters: Greeters) -> None:
+def that_pod_answers(eventually: Wait, call: Call, greeters: EchoPods) -> None:
     # A busy node may program the route to a new pod after the pod is ready.
-    with blaming(POD_NOT_REACHED, subjects.first_named("Node", greeters.pods)):
+    with blaming(POD_NOT_REACHED, subjects.first_name_ref("Node", greeters.pods)):
         eventually(
             call,
             lambda answer: answer in greeters.greetings(),
@@ -118,13 +118,18 @@ def that_pod_answers(eventually: Wait, call: Call, greeters: Greeters) -> None:
 
 
 @given("echo pods run on all workers", target_fixture="greeters")
-def echo_pods_on_workers(start_greeters: StartGreeters, inventory: Planned) -> Greeters:
+def echo_pods_on_workers(start_greeters: StartEchoPods, inventory: Planned) -> EchoPods:
     return start_greeters([node.name for node in inventory.pod_nodes])
 
 
 @when(parsers.parse("a pod on every node repeatedly calls their Service by {how}"), target_fixture="calls")
 def pods_call_service(
-    greeters: Greeters, start_greeters: StartGreeters, api: Api, inventory: Planned, in_pod: InPod, how: str
+    greeters: EchoPods,
+    start_greeters: StartEchoPods,
+    api: Api,
+    inventory: Planned,
+    in_pod: GetPodVantage,
+    how: str,
 ) -> ServiceCalls:
     # Use separate client pods: a pod reaching itself through its Service (hairpin) is not tested here.
     pods = start_greeters([node.name for node in inventory.nodes], CLIENT).pods
@@ -132,7 +137,7 @@ def pods_call_service(
     return ServiceCalls(clients, HOSTS[how](_get_service(api, greeters)))
 
 
-def _get_service(api: Api, greeters: Greeters) -> Service:
+def _get_service(api: Api, greeters: EchoPods) -> Service:
     (echo_service,) = (
         service
         for service in kubernetes.services(api, greeters.namespace)
@@ -142,11 +147,11 @@ def _get_service(api: Api, greeters: Greeters) -> Service:
 
 
 @then("all echo pods answer, and no call fails")
-def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) -> None:
+def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: EchoPods) -> None:
     # A busy node may program a new Service after its pods are ready.
-    with blaming_last(
+    with blaming_last_poll(
         SERVICE_NOT_REACHED,
-        lambda responses: subjects.first_differing(
+        lambda responses: subjects.first_mismatch_ref(
             "Node", responses, dict.fromkeys(responses, Balanced(greeters.greetings()))
         ),
     ):
@@ -160,7 +165,9 @@ def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: Greeters) 
 
 
 @when("a pod on the last worker queries cluster DNS", target_fixture="resolver")
-def pod_queries_dns(start_greeters: StartGreeters, inventory: Planned, api: Api, in_pod: InPod) -> Resolver:
+def pod_queries_dns(
+    start_greeters: StartEchoPods, inventory: Planned, api: Api, in_pod: GetPodVantage
+) -> Resolver:
     client = _start_client(start_greeters, inventory, "the last worker")
     return Resolver(in_pod(client.namespace, client.name), _find_dns_server(api, inventory))
 
@@ -180,10 +187,10 @@ def _serves_dns(service: Service) -> bool:
 
 
 @then("the echo Service resolves to its cluster IP")
-def service_resolves(eventually: Wait, resolver: Resolver, api: Api, greeters: Greeters) -> None:
+def service_resolves(eventually: Wait, resolver: Resolver, api: Api, greeters: EchoPods) -> None:
     address = _get_service(api, greeters).cluster_ip
     # CoreDNS watches Services, so a new Service resolves only after a short delay.
-    with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
+    with blaming(CLUSTER_DNS_FAILS, subjects.host_ref(resolver.server)):
         eventually(
             lambda: resolver.resolve(greeters.service, greeters.namespace),
             lambda answer: isinstance(answer, Answer) and answer.data("A") == (address,),
@@ -194,11 +201,11 @@ def service_resolves(eventually: Wait, resolver: Resolver, api: Api, greeters: G
 
 
 @then(parsers.parse("an unknown Service is answered {rcode}"))
-def unknown_service(resolver: Resolver, greeters: Greeters, record: Recorder, rcode: str) -> None:
+def unknown_service(resolver: Resolver, greeters: EchoPods, record: Recorder, rcode: str) -> None:
     answer = record(
         "the answer for an unknown Service", resolver.resolve("absent", greeters.namespace), resolver.vantage
     )
-    with blaming(CLUSTER_DNS_FAILS, subjects.host(resolver.server)):
+    with blaming(CLUSTER_DNS_FAILS, subjects.host_ref(resolver.server)):
         assert isinstance(answer, Answer), f"the query to cluster DNS failed: {answer}"
         assert (answer.rcode, answer.records) == (rcode, ()), (
             f"the DNS response for an unknown Service is {answer}; expected {rcode} without records"
@@ -207,13 +214,13 @@ def unknown_service(resolver: Resolver, greeters: Greeters, record: Recorder, rc
 
 @then("cluster DNS resolves the ACME directory's host on every node")
 def public_names_are_resolved(
-    api: Api, inventory: Planned, acme: Acme, at_node: At, record: Recorder
+    api: Api, inventory: Planned, acme: Acme, at_node: GetNodeVantage, record: Recorder
 ) -> None:
     server = _find_dns_server(api, inventory)
     answers = {
         node.name: dns.query(at_node(node.name), server, acme.chosen.host, "A") for node in inventory.nodes
     }
-    with blaming(CLUSTER_DNS_FAILS, subjects.host(server)):
+    with blaming(CLUSTER_DNS_FAILS, subjects.host_ref(server)):
         assert (
             failures := {
                 name: str(answer)
@@ -226,7 +233,7 @@ def public_names_are_resolved(
 
 
 @then("each pod resolves that host by its search list, and no wildcard answers for it")
-def pods_resolve(eventually: Wait, outside_clients: Clients, acme: Acme) -> None:
+def pods_resolve(eventually: Wait, outside_clients: EgressClients, acme: Acme) -> None:
     eventually(
         lambda: outside_clients.check_resolution(acme.chosen.host),
         nothing_found,

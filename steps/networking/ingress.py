@@ -1,8 +1,8 @@
 """Steps that check that one ingress controller serves every website.
 
 "Planned" means declared in the inventory, the file that describes the expected cluster. The VPS is the rented
-server that connects the cluster to the public internet. The `NOT_OURS` label selector excludes objects that test
-scenarios created.
+server that connects the cluster to the public internet. The `NON_TEST_SELECTOR` label selector excludes objects that
+test scenarios created.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress.ingresses import HOST_CLAIMED_TWICE
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
@@ -39,7 +39,7 @@ from clusterspec.steps.vocabulary.certificates import PORT, collect_handshakes
 from clusterspec.steps.vocabulary.ingress import controller_pods, is_spread_as_planned
 from clusterspec.steps.vocabulary.ingress_answers import is_https_redirect, list_covered_hosts
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, require_any
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import Websites, request_at
 from clusterspec.steps.wiring import Wait
@@ -48,7 +48,7 @@ from clusterspec.websites.browser import describe_response
 
 scenarios("networking/ingress.feature")
 
-Answers = tuple[Handshake | NetworkFailure, Response | NetworkFailure]
+HandshakeAndResponse = tuple[Handshake | NetworkFailure, Response | NetworkFailure]
 """The outcome of a TLS handshake, and the response to a plain HTTP request, both for one host."""
 
 
@@ -66,7 +66,7 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
 
 @then("only the planned IngressClass is a default")
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> None:
-    classes = record("the IngressClasses", ingresses.classes(api))
+    classes = record("the IngressClasses", ingresses.list_classes(api))
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("IngressClass", "", inventory.ingress.class_name)):
         defaults = [ingress_class.name for ingress_class in classes if ingress_class.default]
         assert defaults == [inventory.ingress.class_name], (
@@ -77,27 +77,27 @@ def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> 
 
 @then("every Ingress has an existing IngressClass")
 def classes_exist(api: Api, record: Recorder) -> None:
-    class_names = {"", *(ingress_class.name for ingress_class in ingresses.classes(api))}
+    class_names = {"", *(ingress_class.name for ingress_class in ingresses.list_classes(api))}
     unknown = [
         ingress
-        for ingress in existing("Ingress", _list_ingresses(api, record))
+        for ingress in require_any("Ingress", _list_ingresses(api, record))
         if ingress.class_name not in class_names
     ]
-    with blaming(INGRESS_CLASS_MISSING, subjects.first("Ingress", unknown)):
+    with blaming(INGRESS_CLASS_MISSING, subjects.first_object_ref("Ingress", unknown)):
         assert [str(ingress) for ingress in unknown] == [], (
             f"Ingresses refer to an IngressClass that does not exist: {format_value(unknown)}"
         )
 
 
 def _list_ingresses(api: Api, record: Recorder) -> tuple[ingresses.Ingress, ...]:
-    return record("the Ingresses of the cluster", ingresses.ingresses(api, selector=NOT_OURS))
+    return record("the Ingresses of the cluster", ingresses.list_ingresses(api, selector=NON_TEST_SELECTOR))
 
 
 @then("the ingress controller's Service has the ingress VIP")
 def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
     namespace, vip = inventory.services["ingress"].namespace, str(inventory.vips.ingress)
     services = record("the Services of the ingress controller", kubernetes.services(api, namespace))
-    with blaming(INGRESS_VIP_NOT_REACHED, subjects.host(vip)):
+    with blaming(INGRESS_VIP_NOT_REACHED, subjects.host_ref(vip)):
         assert [service.name for service in services if vip in service.external_addresses], (
             f"no Service of the ingress controller has the address {vip}"
         )
@@ -106,14 +106,14 @@ def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
 @when("a client requests an unknown host", target_fixture="answers")
 def request_unknown_host(
     unknown_host: str, workstation: Vantage, inventory: Planned, record: Recorder
-) -> Answers:
+) -> HandshakeAndResponse:
     vip = str(inventory.vips.ingress)
     handshake = record("the TLS handshake", tls.handshake(workstation, vip, PORT, unknown_host), workstation)
     return handshake, record("the response", request_at(workstation, vip, unknown_host), workstation)
 
 
 @then(parsers.parse("it receives status {status:d} and no website's certificate"))
-def answered_without_certificate(answers: Answers, websites: Websites, status: int) -> None:
+def answered_without_certificate(answers: HandshakeAndResponse, websites: Websites, status: int) -> None:
     handshake, response = answers
     with blaming(UNKNOWN_HOST_SERVED, Ref("IngressController", "", "")):
         assert getattr(response, "status", None) == status, (
@@ -134,14 +134,14 @@ def websites_have_certificates(
         for host, handshake in record("the websites' certificates", handshakes, workstation).items()
         if not list_covered_hosts(handshake, (host,))
     }
-    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_named("Host", failures)):
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_name_ref("Host", failures)):
         assert failures == {}, f"hosts do not present their own certificate: {format_value(failures)}"
 
 
 @then("every website has an Ingress with TLS")
 def websites_are_published(websites: Websites) -> None:
     unpublished = websites.find_unpublished()
-    with blaming(INGRESS_WITHOUT_TLS, subjects.first_named("Host", unpublished)):
+    with blaming(INGRESS_WITHOUT_TLS, subjects.first_name_ref("Host", unpublished)):
         assert unpublished == {}, f"websites have no Ingress with TLS: {format_value(unpublished)}"
 
 
@@ -158,20 +158,20 @@ def http_is_redirected(
         for host, answer in record("the answers to HTTP", responses, workstation).items()
         if not is_https_redirect(host, answer)
     }
-    with blaming(HTTP_NOT_REDIRECTED, subjects.first_named("Host", failures)):
+    with blaming(HTTP_NOT_REDIRECTED, subjects.first_name_ref("Host", failures)):
         assert failures == {}, (
             f"HTTP is not redirected to HTTPS on port 443 of the same host: {format_value(failures)}"
         )
 
 
 @then("every host and path belongs to one Ingress")
-def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
+def paths_are_unique(api: Api, record: Recorder, some: RequireSome) -> None:
     paths = Counter(
         path for ingress in some("Ingress", _list_ingresses(api, record)) for path in ingress.paths
     )
     repeated = [path for path, number in paths.items() if number > 1]
     with blaming(
-        HOST_CLAIMED_TWICE, subjects.first_named("Host", (path.partition("/")[0] for path in repeated))
+        HOST_CLAIMED_TWICE, subjects.first_name_ref("Host", (path.partition("/")[0] for path in repeated))
     ):
         assert repeated == [], f"more than one Ingress defines {format_value(repeated)}"
 
@@ -179,8 +179,8 @@ def paths_are_unique(api: Api, record: Recorder, some: Some) -> None:
 @then("no Ingress has a list of client addresses, which the VPS replaces by its own")
 def clients_are_not_filtered(api: Api, record: Recorder) -> None:
     all_routes = record("the Ingresses of the cluster", routes.list_http_routes(api))
-    filtered = [route for route in existing("Ingress or route", all_routes) if route.filtered]
-    with blaming(CLIENT_ADDRESS_FILTERED, subjects.first("Ingress", filtered)):
+    filtered = [route for route in require_any("Ingress or route", all_routes) if route.filtered]
+    with blaming(CLIENT_ADDRESS_FILTERED, subjects.first_object_ref("Ingress", filtered)):
         assert [str(route) for route in filtered] == [], (
             f"routes filter by client IP address: {format_value(filtered)}"
         )

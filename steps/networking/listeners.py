@@ -11,15 +11,19 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.network import sockets
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
-from clusterspec.steps.wiring import At
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
+from clusterspec.steps.wiring import GetNodeVantage
 
 scenarios("networking/listeners.feature")
 
 
 @then("a ready pod of every Service listens on its target port, and not only on loopback")
-def programs_listen(api: Api, at_node: At, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
-    listeners = sockets.read_listening_sockets(some("ready pod of a Service", sockets.backends(api)), at_node)
+def programs_listen(
+    api: Api, at_node: GetNodeVantage, record: Recorder, some: RequireSome, unaccepted: DropAccepted
+) -> None:
+    listeners = sockets.read_listening_sockets(
+        some("ready pod of a Service", sockets.list_service_backends(api)), at_node
+    )
     record("the number of Services", len({listener.service for listener in listeners}))
     no_findings(unaccepted(sockets.find_unreachable_services(listeners)))

@@ -22,11 +22,11 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.networking.rules import ADDRESS_NOT_AS_PLANNED, POOL_DIFFERS
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED, INGRESS, LoadBalancers
+from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED_POOL, INGRESS_POOL, LoadBalancers
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.names import Table
-from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
-from clusterspec.steps.vocabulary.power import switch
+from clusterspec.steps.vocabulary.names import TimeoutsByName
+from clusterspec.steps.vocabulary.pods import EchoPods, StartEchoPods
+from clusterspec.steps.vocabulary.power import switch_power
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import POWER_NOT_SWITCHED, SERVICE_NOT_ANSWERING
 from clusterspec.steps.wiring import Power, Scratch, Wait
@@ -41,7 +41,7 @@ _METALLB = Ref("MetalLB", "", "")
 
 
 @dataclass(frozen=True, slots=True)
-class Announced:
+class AnnouncedService:
     """A working LoadBalancer Service, recorded before a node is powered off.
 
     Attributes:
@@ -52,7 +52,7 @@ class Announced:
     """
 
     address: str
-    greeters: Greeters
+    greeters: EchoPods
     announcer: Node
 
 
@@ -64,7 +64,7 @@ def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     planned = {
         pool.name: AddressPool(pool.name, tuple(map(str, pool.addresses))).ranges for pool in inventory.pools
     }
-    with blaming(POOL_DIFFERS, subjects.first_differing("IPAddressPool", pools, planned)):
+    with blaming(POOL_DIFFERS, subjects.first_mismatch_ref("IPAddressPool", pools, planned)):
         assert pools == planned, describe_mismatch(
             "the first and last addresses of MetalLB's pools differ from the inventory", pools, planned
         )
@@ -93,32 +93,34 @@ def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
 
 @when("a LoadBalancer Service is created", target_fixture="greeters")
 def create_first(
-    start_greeters: StartGreeters, load_balancers: LoadBalancers, inventory: Planned
-) -> Greeters:
+    start_greeters: StartEchoPods, load_balancers: LoadBalancers, inventory: Planned
+) -> EchoPods:
     greeters = start_greeters([node.name for node in inventory.pod_nodes])
     load_balancers.create(FIRST, pods=greeters.service)
     return greeters
 
 
 @when("another one requests the ingress pool")
-def create_second(load_balancers: LoadBalancers, greeters: Greeters) -> None:
-    load_balancers.create(SECOND, pods=greeters.service, pool=INGRESS)
+def create_second(load_balancers: LoadBalancers, greeters: EchoPods) -> None:
+    load_balancers.create(SECOND, pods=greeters.service, pool=INGRESS_POOL)
 
 
 @then("it has an address of the auto-assigned pool", target_fixture="address")
 def has_auto_assigned_address(load_balancers: LoadBalancers) -> str:
     address = load_balancers.address(FIRST)
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
-        assert load_balancers.contains(AUTO_ASSIGNED, address), f"{address} is not in {AUTO_ASSIGNED}"
+        assert load_balancers.contains(AUTO_ASSIGNED_POOL, address), (
+            f"{address} is not in {AUTO_ASSIGNED_POOL}"
+        )
     return address
 
 
 @then("every pod answers the operator's workstation and the VPS there")
 def answers_inside_and_outside(
-    load_balancers: LoadBalancers, workstation: Vantage, vps: Vantage, address: str, greeters: Greeters
+    load_balancers: LoadBalancers, workstation: Vantage, vps: Vantage, address: str, greeters: EchoPods
 ) -> None:
     for vantage in (workstation, vps):
-        with blaming(SERVICE_NOT_ANSWERING, subjects.host(address)):
+        with blaming(SERVICE_NOT_ANSWERING, subjects.host_ref(address)):
             failure = load_balancers.balances(vantage, address, greeters).failure
             assert failure is None, (
                 f"requests from {vantage.name} to {address} failed: {format_value(failure)}"
@@ -129,19 +131,19 @@ def answers_inside_and_outside(
 def addresses_were_requested(eventually: Wait, load_balancers: LoadBalancers) -> None:
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
         eventually(
-            lambda: load_balancers.holders(INGRESS),
+            lambda: load_balancers.holders(INGRESS_POOL),
             lambda holders: bool(holders) and all(holder.requested for holder in holders.values()),
-            expected=f"the addresses of {INGRESS} are assigned to Services that requested them",
+            expected=f"the addresses of {INGRESS_POOL} are assigned to Services that requested them",
             timeouts="address_assigned",
         )
-        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(FIRST)), (
-            f"a Service that requested no pool has an address outside {AUTO_ASSIGNED}"
+        assert load_balancers.contains(AUTO_ASSIGNED_POOL, load_balancers.address(FIRST)), (
+            f"a Service that requested no pool has an address outside {AUTO_ASSIGNED_POOL}"
         )
 
 
 @when("the auto-assigned pool is exhausted", target_fixture="taken")
 def exhaust(load_balancers: LoadBalancers) -> tuple[str, ...]:
-    return load_balancers.exhaust(AUTO_ASSIGNED)
+    return load_balancers.exhaust(AUTO_ASSIGNED_POOL)
 
 
 @then(parsers.parse("the next Service has no address and an event {reason}"))
@@ -171,28 +173,28 @@ def delete_one(scratch: Scratch, taken: tuple[str, ...]) -> None:
 @then("the next Service gets an address")
 def next_has_an_address(load_balancers: LoadBalancers) -> None:
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
-        assert load_balancers.contains(AUTO_ASSIGNED, load_balancers.address(NEXT)), (
-            f"the new Service has an address outside {AUTO_ASSIGNED}"
+        assert load_balancers.contains(AUTO_ASSIGNED_POOL, load_balancers.address(NEXT)), (
+            f"the new Service has an address outside {AUTO_ASSIGNED_POOL}"
         )
 
 
 @given("a LoadBalancer Service answers the operator's workstation", target_fixture="announced")
 def announced_service(
-    start_greeters: StartGreeters, load_balancers: LoadBalancers, inventory: Planned, workstation: Vantage
-) -> Announced:
+    start_greeters: StartEchoPods, load_balancers: LoadBalancers, inventory: Planned, workstation: Vantage
+) -> AnnouncedService:
     greeters = create_first(start_greeters, load_balancers, inventory)
     load_balancers.answered(workstation, load_balancers.address(FIRST), greeters)
-    return Announced(load_balancers.address(FIRST), greeters, load_balancers.announcer(FIRST))
+    return AnnouncedService(load_balancers.address(FIRST), greeters, load_balancers.announcer(FIRST))
 
 
 @when("the node that announces its address is powered off")
-def announcer_off(power: Power, announced: Announced) -> None:
-    switch(power, (announced.announcer,), "off")
+def announcer_off(power: Power, announced: AnnouncedService) -> None:
+    switch_power(power, (announced.announcer,), "off")
 
 
 @then("it answers again in time")
 def answers_again(
-    load_balancers: LoadBalancers, workstation: Vantage, announced: Announced, timeouts: Table
+    load_balancers: LoadBalancers, workstation: Vantage, announced: AnnouncedService, timeouts: TimeoutsByName
 ) -> None:
     recovery_timeouts = Timeouts(within=timeouts["balancer_recovers"].within, every=0.25)
     answer = load_balancers.answered(workstation, announced.address, announced.greeters, recovery_timeouts)
@@ -203,7 +205,7 @@ def answers_again(
 
 
 @then("another node announces its address")
-def another_announces(load_balancers: LoadBalancers, announced: Announced) -> None:
+def another_announces(load_balancers: LoadBalancers, announced: AnnouncedService) -> None:
     load_balancers.announcer(FIRST, other_than=[announced.announcer])
     with blaming(ADDRESS_NOT_AS_PLANNED, _METALLB):
         address = load_balancers.address(FIRST)

@@ -21,17 +21,17 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.networking.rules import ALLOWED_CLIENT_BLOCKED, POLICY_NOT_ENFORCED, POLICY_UNSTEADY
 from clusterspec.steps.vocabulary.load_balancers import CALL_SCRIPT, Balanced, parse_responses
-from clusterspec.steps.vocabulary.pods import StartGreeters
+from clusterspec.steps.vocabulary.pods import StartEchoPods
 from clusterspec.steps.vocabulary.record import nothing_found
-from clusterspec.steps.wiring import InPod, Scratch, Wait
+from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
 
 scenarios("networking/policies.feature")
 
-SERVER, CLIENT, STRANGER = "server", "client", "stranger"
+SERVER, CLIENT, OTHER_CLIENT = "server", "client", "stranger"
 # The client pods that must get a response, keyed by the wording of the step.
-ANSWERED: Mapping[str, tuple[str, ...]] = {
+ALLOWED_CLIENTS: Mapping[str, tuple[str, ...]] = {
     "neither": (),
-    "both": (CLIENT, STRANGER),
+    "both": (CLIENT, OTHER_CLIENT),
     "only the client": (CLIENT,),
 }
 HOLD_SECONDS = 5.0
@@ -72,23 +72,23 @@ class PolicyTestPods:
     def _call(self, name: str) -> Balanced:
         """Send one request from the named client. The result's `pods` is empty if the server did not respond."""
         # The time limit is inside the pod: a slow `kubectl exec` would look like a dropped packet.
-        url = f"http://{self.server.ip}:{greeting.PORT}/"
+        url = f"http://{self.server.ip}:{greeting.TEST_POD_PORT}/"
         return parse_responses(
             self.callers[name].run(["sh", "-c", CALL_SCRIPT, "call", url, "1"], timeout=60.0)
         )
 
 
-def _start_pods(start_greeters: StartGreeters, inventory: Planned, in_pod: InPod) -> PolicyTestPods:
+def _start_pods(start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage) -> PolicyTestPods:
     first, last = inventory.pod_nodes[0].name, inventory.pod_nodes[-1].name
     server = start_greeters([last], SERVER).pods[last]
     # Run both clients on one node, so that they differ only in their labels.
-    pods = {name: start_greeters([first], name).pods[first] for name in (CLIENT, STRANGER)}
+    pods = {name: start_greeters([first], name).pods[first] for name in (CLIENT, OTHER_CLIENT)}
     return PolicyTestPods(server, {name: in_pod(pod.namespace, pod.name) for name, pod in pods.items()})
 
 
 @given("a server on the last worker answers a client and another pod", target_fixture="guarded")
 def server_answers_everybody(
-    start_greeters: StartGreeters, inventory: Planned, in_pod: InPod, eventually: Wait
+    start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, eventually: Wait
 ) -> PolicyTestPods:
     guarded = _start_pods(start_greeters, inventory, in_pod)
     eventually(
@@ -115,12 +115,12 @@ def policy_is_deleted(scratch: Scratch) -> None:
     scratch.delete("NetworkPolicy", SERVER)
 
 
-@then(parsers.re(f"the server answers (?P<whom>{'|'.join(ANSWERED)})"))
+@then(parsers.re(f"the server answers (?P<whom>{'|'.join(ALLOWED_CLIENTS)})"))
 def server_answers(eventually: Wait, inventory: Planned, guarded: PolicyTestPods, whom: str) -> None:
     base_timeouts = inventory.timeouts["service_answers"]
     with blaming(POLICY_UNSTEADY, Ref("Node", "", guarded.server.node)):
         eventually(
-            lambda: tuple(guarded.find_violations(ANSWERED[whom])),
+            lambda: tuple(guarded.find_violations(ALLOWED_CLIENTS[whom])),
             nothing_found,
             expected=f"the server answers {whom}",
             timeouts=replace(base_timeouts, within=base_timeouts.within + HOLD_SECONDS, hold=HOLD_SECONDS),

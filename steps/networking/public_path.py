@@ -17,7 +17,7 @@ from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Acme, Planned
-from clusterspec.probes.cluster.kubeapi import OURS
+from clusterspec.probes.cluster.kubeapi import TEST_OBJECTS_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
@@ -27,7 +27,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM, Timeouts
+from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts
 from clusterspec.probes.web import anonymous, ingresses, pages, sessions
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.ingresses import Ingress
@@ -52,7 +52,7 @@ from clusterspec.steps.vocabulary.name_rules import (
     RECORD_LEFT_BEHIND,
     ZONE_NOT_SERVED,
 )
-from clusterspec.steps.vocabulary.names import Table, ZoneRecords
+from clusterspec.steps.vocabulary.names import TimeoutsByName, ZoneRecords
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import (
     RECORD_NOT_WRITTEN,
@@ -60,11 +60,11 @@ from clusterspec.steps.vocabulary.rules import (
     UNEXPECTED_DNS_ANSWER,
     ZONE_NOT_TRANSFERRED,
 )
-from clusterspec.steps.vocabulary.subjects import blaming_last
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
 from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
-    OwnAnswers,
-    Website,
+    ResponseClassifier,
+    ScratchWebsite,
     Websites,
     expand_wildcard,
     identify_responder,
@@ -101,12 +101,12 @@ class Publication:
 
     """
 
-    website: Website
-    began: float = field(default_factory=SYSTEM.now)
+    website: ScratchWebsite
+    began: float = field(default_factory=SYSTEM_CLOCK.now)
     passed: dict[str, float] = field(default_factory=dict[str, float])
 
     def complete_stage(self, hop: str) -> None:
-        self.passed[hop] = round(SYSTEM.now() - self.began, 1)
+        self.passed[hop] = round(SYSTEM_CLOCK.now() - self.began, 1)
 
     def __str__(self) -> str:
         hops = zip(self.passed.items(), [0.0, *self.passed.values()], strict=False)
@@ -123,7 +123,7 @@ class Neighbours:
 
     """
 
-    first: Website
+    first: ScratchWebsite
     before: Mapping[tuple[str, str], tuple[str, ...]]
 
 
@@ -142,9 +142,13 @@ def create_ingress(make_website: MakeWebsites) -> Publication:
 
 @then("the primary resolves the host to the VPS in time")
 def primary_resolves(
-    eventually: Wait, workstation: Vantage, inventory: Planned, publication: Publication, timeouts: Table
+    eventually: Wait,
+    workstation: Vantage,
+    inventory: Planned,
+    publication: Publication,
+    timeouts: TimeoutsByName,
 ) -> None:
-    with blaming(RECORD_NOT_WRITTEN, subjects.host(publication.website.host)):
+    with blaming(RECORD_NOT_WRITTEN, subjects.host_ref(publication.website.host)):
         eventually(
             lambda: resolve(workstation, _get_primary_address(inventory), publication.website.host),
             lambda answer: resolves_to(answer, _get_vps_address(inventory)),
@@ -163,7 +167,7 @@ def vps_resolves(
     publication: Publication,
     within_refresh: Timeouts,
 ) -> None:
-    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_get_vps_address(inventory))):
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(_get_vps_address(inventory))):
         eventually(
             lambda: resolve(internet, _get_vps_address(inventory), publication.website.host),
             lambda answer: resolves_to(answer, _get_vps_address(inventory)),
@@ -177,12 +181,12 @@ def vps_resolves(
 @then("cert-manager issues its certificate")
 def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) -> None:
     namespace = publication.website.namespace
-    with blaming(CERTIFICATE_NOT_ISSUED, subjects.host(publication.website.host)):
+    with blaming(CERTIFICATE_NOT_ISSUED, subjects.host_ref(publication.website.host)):
         eventually(
             # Requests, orders and challenges are observed for the report: they show where an issuance is stuck.
             lambda: (
-                *cert_manager.certificate_resources(api, namespace),
-                *cert_manager.issuance_steps(api, namespace),
+                *cert_manager.list_certificates(api, namespace),
+                *cert_manager.list_issuance_steps(api, namespace),
             ),
             lambda resources: any(
                 isinstance(resource, cert_manager.CertificateResource) and resource.ready
@@ -196,7 +200,7 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
 
 @then("it answers the public internet with a trusted certificate")
 def website_is_public(eventually: Wait, internet: Vantage, publication: Publication, acme: Acme) -> None:
-    with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
+    with blaming(UNEXPECTED_ANSWER, subjects.host_ref(publication.website.host)):
         eventually(
             lambda: identify_responder(request_https(internet, publication.website.host, acme.chosen.roots)),
             publication.website.served_by,
@@ -210,7 +214,7 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
 @then("the report has the seconds of each hop")
 def hops_are_reported(publication: Publication, record: Recorder, internet: Vantage) -> None:
     record("the hops of a new website", publication, internet)
-    with blaming(UNEXPECTED_ANSWER, subjects.host(publication.website.host)):
+    with blaming(UNEXPECTED_ANSWER, subjects.host_ref(publication.website.host)):
         assert tuple(publication.passed) == PUBLICATION_STAGES, (
             f"the completed publication stages are {format_value(tuple(publication.passed))}; expected "
             f"{format_value(PUBLICATION_STAGES)}"
@@ -226,7 +230,7 @@ def two_ingresses(
     inventory: Planned,
     websites: Websites,
     within_refresh: Timeouts,
-    timeouts: Table,
+    timeouts: TimeoutsByName,
 ) -> Neighbours:
     first, second = make_website("first"), make_website("second")
     _wait_for_records(
@@ -243,9 +247,9 @@ def two_ingresses(
 
 
 def _wait_for_records(
-    eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[Website, ...], within: float
+    eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[ScratchWebsite, ...], within: float
 ) -> None:
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host(_get_vps_address(inventory))):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host_ref(_get_vps_address(inventory))):
         eventually(
             lambda: {site.host: resolve(internet, _get_vps_address(inventory), site.host) for site in sites},
             lambda responses: all(
@@ -273,7 +277,7 @@ def _query_records(
 def _require_response(vantage: Vantage, server: str, host: str, kind: str) -> Answer:
     """Query a server and require a response, because two equal failures would count as unchanged records."""
     answer = dns.query(vantage, server, host, kind, recurse=False)
-    with blaming(ZONE_NOT_SERVED, subjects.host(server)):
+    with blaming(ZONE_NOT_SERVED, subjects.host_ref(server)):
         assert isinstance(answer, Answer), f"the DNS query to {server} failed: {answer}"
     return answer
 
@@ -289,9 +293,13 @@ def delete_first(scratch: Scratch, neighbours: Neighbours) -> None:
 
 @then("the primary answers NXDOMAIN for its host in time")
 def host_is_gone_at_primary(
-    eventually: Wait, workstation: Vantage, inventory: Planned, neighbours: Neighbours, timeouts: Table
+    eventually: Wait,
+    workstation: Vantage,
+    inventory: Planned,
+    neighbours: Neighbours,
+    timeouts: TimeoutsByName,
 ) -> None:
-    with blaming(RECORD_LEFT_BEHIND, subjects.host(neighbours.first.host)):
+    with blaming(RECORD_LEFT_BEHIND, subjects.host_ref(neighbours.first.host)):
         eventually(
             lambda: resolve(workstation, _get_primary_address(inventory), neighbours.first.host),
             _is_nxdomain,
@@ -309,7 +317,7 @@ def _is_nxdomain(answer: Answer | NetworkFailure) -> bool:
 def host_is_gone_at_vps(
     eventually: Wait, internet: Vantage, inventory: Planned, neighbours: Neighbours, within_refresh: Timeouts
 ) -> None:
-    with blaming(ZONE_NOT_TRANSFERRED, subjects.host(_get_vps_address(inventory))):
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(_get_vps_address(inventory))):
         eventually(
             lambda: resolve(internet, _get_vps_address(inventory), neighbours.first.host),
             _is_nxdomain,
@@ -329,7 +337,7 @@ def other_records_are_unchanged(
     )
     with blaming(
         OTHER_RECORD_CHANGED,
-        subjects.first_named(
+        subjects.first_name_ref(
             "Host",
             (key[1].partition(" ")[0] for key in records if records[key] != neighbours.before.get(key)),
         ),
@@ -341,19 +349,22 @@ def other_records_are_unchanged(
 
 @then("each website serves its own page to the public internet, with a trusted certificate")
 def websites_are_public(
-    internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, record: Recorder
+    internet: Vantage, websites: Websites, own_answers: ResponseClassifier, acme: Acme, record: Recorder
 ) -> None:
     responses = {
         host: request_https(internet, host, acme.chosen.roots, path=websites.path(host))
         for host in websites.hosts
     }
     failures = dict(_find_unserved(record("the websites", responses, internet), own_answers, internet, acme))
-    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", failures)):
+    with blaming(UNEXPECTED_ANSWER, subjects.first_name_ref("Host", failures)):
         assert failures == {}, f"websites do not serve their own page: {format_value(failures)}"
 
 
 def _find_unserved(
-    responses: Mapping[str, Response | NetworkFailure], own_answers: OwnAnswers, internet: Vantage, acme: Acme
+    responses: Mapping[str, Response | NetworkFailure],
+    own_answers: ResponseClassifier,
+    internet: Vantage,
+    acme: Acme,
 ) -> Iterable[tuple[str, str]]:
     for host, answer in responses.items():
         if not own_answers.is_own_response(host, answer):
@@ -371,7 +382,7 @@ def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websit
         for host in websites.hosts
     }
     planned = {host: (_get_vps_address(inventory),) for host in websites.hosts}
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.first_differing("Host", resolved, planned)):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.first_mismatch_ref("Host", resolved, planned)):
         assert (addresses := record("the addresses of the hosts", resolved, internet)) == planned, (
             describe_mismatch("the public resolver returns the wrong addresses", addresses, planned)
         )
@@ -380,7 +391,7 @@ def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websit
 @then("every host with a planned upload size accepts such a request from the public internet")
 def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     answers = {
-        host: sessions.announce(internet, host, size * MEGABYTE, acme.chosen.roots)
+        host: sessions.probe_body_size(internet, host, size * MEGABYTE, acme.chosen.roots)
         for host, size in inventory.uploads.items()
     }
     refused = {
@@ -388,7 +399,7 @@ def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, reco
         for host, answer in record("the answers to the announced sizes", answers, internet).items()
         if not isinstance(answer, Announced) or not answer.accepted
     }
-    with blaming(UPLOAD_NOT_ACCEPTED, subjects.first_named("Host", refused)):
+    with blaming(UPLOAD_NOT_ACCEPTED, subjects.first_name_ref("Host", refused)):
         assert refused == {}, (
             f"websites did not accept the upload size that the inventory requires: {format_value(refused)}"
         )
@@ -400,20 +411,22 @@ def only_planned_hosts_are_public(
     internet: Vantage,
     inventory: Planned,
     websites: Websites,
-    own_answers: OwnAnswers,
+    own_answers: ResponseClassifier,
     zone_records: ZoneRecords,
     eventually: Wait,
 ) -> None:
     vps = Pinned(internet, _get_vps_address(inventory))
-    with blaming_last(
+    with blaming_last_poll(
         UNPLANNED_HOST_PUBLIC,
-        lambda answers: subjects.first_named("Host", _list_served_hosts(answers, own_answers)),
+        lambda answers: subjects.first_name_ref("Host", _list_served_hosts(answers, own_answers)),
     ):
         eventually(
             lambda: _request_by_sni(
                 vps,
                 websites,
-                _list_unplanned_hosts(websites, zone_records(), ingresses.ingresses(api, selector=OURS)),
+                _list_unplanned_hosts(
+                    websites, zone_records(), ingresses.list_ingresses(api, selector=TEST_OBJECTS_SELECTOR)
+                ),
             ),
             lambda answers: not _list_served_hosts(answers, own_answers),
             expected="only hosts listed in the inventory are reachable from the public internet",
@@ -423,7 +436,7 @@ def only_planned_hosts_are_public(
 
 
 def _list_served_hosts(
-    answers: Mapping[str, Response | NetworkFailure], own_answers: OwnAnswers
+    answers: Mapping[str, Response | NetworkFailure], own_answers: ResponseClassifier
 ) -> list[str]:
     """Return the hosts whose response differs from the response for an unknown host."""
     return [
@@ -467,12 +480,14 @@ def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites,
 @then("each of them answers")
 def websites_answer(visits: Visits) -> None:
     unresponsive = [host for host, responses in visits.items() if not any(map(is_answer, responses.values()))]
-    with blaming(UNEXPECTED_ANSWER, subjects.first_named("Host", unresponsive)):
+    with blaming(UNEXPECTED_ANSWER, subjects.first_name_ref("Host", unresponsive)):
         assert unresponsive == [], f"websites did not respond: {format_value(unresponsive)}"
 
 
 @then("it serves only its public paths without a login")
 def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
     open_paths = record("the paths that lack a login", find_unprotected(inventory.logins, visits))
-    with blaming(PLANNED_LOGIN_MISSING, subjects.first_named("Host", (visit.host for visit in open_paths))):
+    with blaming(
+        PLANNED_LOGIN_MISSING, subjects.first_name_ref("Host", (visit.host for visit in open_paths))
+    ):
         assert open_paths == [], f"paths are served without a login: {format_value(open_paths)}"

@@ -53,7 +53,7 @@ def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: 
 
 def _read_source_addresses(vps: Vantage, addresses: Sequence[str], record: Recorder) -> Mapping[str, str]:
     """Return the source address of the VPS' packets to each address, or why it has no route."""
-    paths = record("the routes", {address: routes.path_to(vps, address) for address in addresses}, vps)
+    paths = record("the routes", {address: routes.get_route(vps, address) for address in addresses}, vps)
     return {
         destination: route.source if isinstance(route, NetworkPath) else str(route)
         for destination, route in paths.items()
@@ -72,7 +72,7 @@ def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -
 
 @then("its route to the public internet does not")
 def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Recorder) -> None:
-    route = record("the route to the public internet", routes.path_to(vps, address_of("internet")), vps)
+    route = record("the route to the public internet", routes.get_route(vps, address_of("internet")), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert isinstance(route, NetworkPath), f"the VPS has no route to the internet: {route}"
         assert route.source == (expected := address_of("vps")), (
@@ -85,7 +85,7 @@ def internet_route_is_direct(vps: Vantage, address_of: AddressOf, record: Record
 def internet_reaches_vps(internet: Vantage, address_of: AddressOf, record: Recorder) -> None:
     outcome = record("a connection to the VPS", tcp.connect(internet, address_of("vps"), SSH_PORT), internet)
     # A refused connection proves the same: only the VPS can have sent the RST.
-    with blaming(VPS_NOT_REACHED, subjects.host(address_of("vps"))):
+    with blaming(VPS_NOT_REACHED, subjects.host_ref(address_of("vps"))):
         assert isinstance(outcome, Connected | Refused), (
             f"the connection from the internet to the VPS failed: {outcome}"
         )
@@ -96,7 +96,7 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
     outcome = record(
         "a connection to the API VIP", tcp.connect(internet, str(inventory.vips.api), API_PORT), internet
     )
-    with blaming(API_VIP_PUBLIC, subjects.host(inventory.vips.api)):
+    with blaming(API_VIP_PUBLIC, subjects.host_ref(inventory.vips.api)):
         assert isinstance(outcome, TimedOut | Unreachable), (
             f"a connection from the internet reached the API VIP: {outcome}"
         )
@@ -104,7 +104,7 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
 
 @then(parsers.parse("the VPS's route to the API VIP has MTU {size:d}"))
 def route_has_mtu(vps: Vantage, inventory: Planned, record: Recorder, size: int) -> None:
-    route = record("the route to the API VIP", routes.path_to(vps, str(inventory.vips.api)), vps)
+    route = record("the route to the API VIP", routes.get_route(vps, str(inventory.vips.api)), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert isinstance(route, NetworkPath), f"the VPS has no route to the API VIP: {route}"
         assert route.mtu == size, (

@@ -4,7 +4,7 @@ The tailnet is the private Tailscale network that links the cluster to its publi
 server registers machines and approves routes. The control-plane nodes are subnet routers, and one of them serves
 the route at a time.
 
-Each method of the `tailnet` fixture that is called here runs one check and returns its findings. A `Place` is an
+Each method of the `tailnet` fixture that is called here runs one check and returns its findings. A `TcpEndpoint` is an
 (address, port) pair. "The planned days" is the minimum remaining validity that the inventory requires.
 """
 
@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.probes.tailnet.survey import Place, Survey, filter_reachable
+from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint, filter_reachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 
@@ -45,12 +45,16 @@ def route_is_accepted(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
 
 
 @given("the VIPs that accept a connection from the operator's workstation", target_fixture="open_vips")
-def vips_at_home(workstation: Vantage, vip_ports: tuple[Place, ...], record: Recorder) -> tuple[Place, ...]:
+def vips_at_home(
+    workstation: Vantage, vip_ports: tuple[TcpEndpoint, ...], record: Recorder
+) -> tuple[TcpEndpoint, ...]:
     return record("the VIPs that answer", filter_reachable(workstation, vip_ports))
 
 
 @then("each of them accepts a connection from the VPS")
-def router_forwards(tailnet: Survey, open_vips: tuple[Place, ...], vps: Vantage, record: Recorder) -> None:
+def router_forwards(
+    tailnet: Survey, open_vips: tuple[TcpEndpoint, ...], vps: Vantage, record: Recorder
+) -> None:
     no_findings(record("why connections fail", tailnet.forwarding(open_vips), vps))
 
 

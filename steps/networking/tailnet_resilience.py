@@ -2,8 +2,8 @@
 
 The tailnet is the private Tailscale network that links the cluster to its public server, the VPS. The control-plane
 nodes are its subnet routers. The checks of the `tailnet` fixture return findings; for example, `holder()` checks
-the router that currently serves the route. A `Place` is an (address, port) pair. The `breaking` fixture injects and
-reverts faults.
+the router that currently serves the route. A `TcpEndpoint` is an (address, port) pair. The `breaking` fixture injects
+and reverts faults.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ from pytest_bdd import given, parsers, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Node, Planned
-from clusterspec.probes.tailnet.survey import Place, Survey
+from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.networking.rules import VIP_NOT_REACHED
-from clusterspec.steps.vocabulary.fault_injection import Breaking
-from clusterspec.steps.vocabulary.power import switch
+from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
+from clusterspec.steps.vocabulary.power import switch_power
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.wiring import Power, Wait
 
@@ -34,7 +34,7 @@ RECONNECT_TIMEOUTS = Timeouts(within=120.0, every=1.0, hold=2.0)
 
 
 @dataclass(frozen=True, slots=True)
-class Loss:
+class RouterLoss:
     """The loss of a subnet router.
 
     Attributes:
@@ -59,7 +59,7 @@ def serving_router(tailnet: Survey, inventory: Planned, record: Recorder) -> Nod
 
 @given("every machine is in the tailnet, and the VPS reaches all VIPs")
 @then("every machine is in the tailnet again, and the VPS reaches all VIPs")
-def tailnet_works(eventually: Wait, tailnet: Survey, vip_ports: tuple[Place, ...]) -> None:
+def tailnet_works(eventually: Wait, tailnet: Survey, vip_ports: tuple[TcpEndpoint, ...]) -> None:
     with blaming(VIP_NOT_REACHED, Ref("TailnetRoute", "", str(tailnet.plan.route))):
         eventually(
             lambda: tailnet.connections() or tailnet.holder() or tailnet.forwarding(vip_ports),
@@ -71,20 +71,20 @@ def tailnet_works(eventually: Wait, tailnet: Survey, vip_ports: tuple[Place, ...
 
 
 @when("the approval of the serving router is withdrawn", target_fixture="loss")
-def withdraw(breaking: Breaking, serving_router: Node) -> Loss:
+def withdraw(breaking: ActiveFaults, serving_router: Node) -> RouterLoss:
     breaking.inject(ROUTE_UNAPPROVED_FAULT)
-    return Loss(serving_router, time.monotonic())
+    return RouterLoss(serving_router, time.monotonic())
 
 
 @when("the serving router is powered off", target_fixture="loss")
-def router_off(power: Power, serving_router: Node) -> Loss:
-    switch(power, (serving_router,), "off")
-    return Loss(serving_router, time.monotonic())
+def router_off(power: Power, serving_router: Node) -> RouterLoss:
+    switch_power(power, (serving_router,), "off")
+    return RouterLoss(serving_router, time.monotonic())
 
 
 @when("the router is powered on again")
-def router_on(power: Power, loss: Loss) -> None:
-    switch(power, (loss.router,), "on")
+def router_on(power: Power, loss: RouterLoss) -> None:
+    switch_power(power, (loss.router,), "on")
 
 
 @then("the VPS reaches a VIP through another router in time")
@@ -92,8 +92,8 @@ def route_fails_over(
     eventually: Wait,
     tailnet: Survey,
     inventory: Planned,
-    vip_ports: tuple[Place, ...],
-    loss: Loss,
+    vip_ports: tuple[TcpEndpoint, ...],
+    loss: RouterLoss,
     record: Recorder,
 ) -> None:
     eventually(
@@ -107,12 +107,12 @@ def route_fails_over(
 
 
 @when("the control server is stopped")
-def stop_control(breaking: Breaking) -> None:
+def stop_control(breaking: ActiveFaults) -> None:
     breaking.inject(CONTROL_SERVER_STOPPED_FAULT)
 
 
 @then(parsers.parse("the VPS reaches all VIPs for {seconds:d} s"))
-def traffic_goes_on(holds: Wait, tailnet: Survey, vip_ports: tuple[Place, ...], seconds: int) -> None:
+def traffic_goes_on(holds: Wait, tailnet: Survey, vip_ports: tuple[TcpEndpoint, ...], seconds: int) -> None:
     holds(
         lambda: tailnet.without_control(vip_ports),
         nothing_found,
@@ -123,5 +123,5 @@ def traffic_goes_on(holds: Wait, tailnet: Survey, vip_ports: tuple[Place, ...], 
 
 
 @when("the control server is started again")
-def start_control(breaking: Breaking) -> None:
+def start_control(breaking: ActiveFaults) -> None:
     breaking.revert()

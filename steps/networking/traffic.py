@@ -13,10 +13,10 @@ from pytest_bdd import parsers, scenarios, then
 from clusterspec.inventory import Acme
 from clusterspec.probes.network import traffic
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.egress_clients import Clients
-from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.vocabulary.egress_clients import EgressClients
+from clusterspec.steps.vocabulary.pods import EchoPods
 from clusterspec.steps.vocabulary.record import nothing_found
-from clusterspec.steps.wiring import InPod, Wait
+from clusterspec.steps.wiring import GetPodVantage, Wait
 
 scenarios("networking/traffic.feature")
 
@@ -24,13 +24,13 @@ HTTPS_PORT = 443
 
 
 @pytest.fixture
-def senders(greeters: Greeters, in_pod: InPod) -> dict[str, Vantage]:
+def senders(greeters: EchoPods, in_pod: GetPodVantage) -> dict[str, Vantage]:
     """A handle for running commands in each test pod, keyed by node name."""
     return {node: in_pod(pod.namespace, pod.name) for node, pod in greeters.pods.items()}
 
 
 @then(parsers.parse("each pod downloads {megabytes:d} MB from the pod on the next node"))
-def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vantage], megabytes: int) -> None:
+def pods_download(eventually: Wait, greeters: EchoPods, senders: dict[str, Vantage], megabytes: int) -> None:
     size, addresses = megabytes * 1_000_000, {node: pod.ip for node, pod in greeters.pods.items()}
     traffic.serve_large_file(senders, size)
     eventually(
@@ -42,7 +42,7 @@ def pods_download(eventually: Wait, greeters: Greeters, senders: dict[str, Vanta
 
 
 @then("each pod connects to the ACME server")
-def pods_connect(eventually: Wait, outside_clients: Clients, acme: Acme) -> None:
+def pods_connect(eventually: Wait, outside_clients: EgressClients, acme: Acme) -> None:
     server = urlsplit(acme.chosen.directory)
     eventually(
         lambda: outside_clients.check_connections(server.hostname or "", server.port or HTTPS_PORT),

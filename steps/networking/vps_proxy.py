@@ -33,11 +33,11 @@ from clusterspec.steps.networking.rules import (
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.certificates import PORT, HandshakesByHost, collect_handshakes
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
 from clusterspec.steps.vocabulary.websites import (
     MakeWebsites,
-    Website,
+    ScratchWebsite,
     Websites,
     identify_responder,
     is_same_response,
@@ -123,7 +123,7 @@ def chains_are_the_same(
         for host, chain in vps_chains.items()
         if isinstance(chain, str) or chain != ingress_chains[host]
     }
-    with blaming(VPS_CHAIN_DIFFERS, subjects.first_named("Host", mismatches)):
+    with blaming(VPS_CHAIN_DIFFERS, subjects.first_name_ref("Host", mismatches)):
         assert mismatches == {}, (
             f"the VPS does not present the ingress VIP's certificate chain: {format_value(mismatches)}"
         )
@@ -169,7 +169,7 @@ def own_sites_are_served(
         name: _list_served_sites(vantage, address, name, inventory, record)
         for name, (vantage, address) in endpoints.items()
     }
-    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host_ref(_get_vps_address(inventory))):
         assert served_sites == (expected := {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}), (
             describe_mismatch("certificates presented for the VPS's own websites", served_sites, expected)
         )
@@ -193,10 +193,10 @@ def _list_served_sites(
 @then("the certificates of the VPS' own websites are valid for the planned days")
 def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     handshakes = collect_handshakes(
-        internet, _get_vps_address(inventory), existing("own website", inventory.vps.own_sites), None
+        internet, _get_vps_address(inventory), require_any("own website", inventory.vps.own_sites), None
     )
     expiring = _find_expiring(record("the VPS' own certificates", handshakes, internet), acme.days_left)
-    with blaming(VPS_CERTIFICATE_NOT_VALID, subjects.first_named("Host", expiring)):
+    with blaming(VPS_CERTIFICATE_NOT_VALID, subjects.first_name_ref("Host", expiring)):
         assert expiring == {}, (
             f"certificates on the VPS are missing or expire within {acme.days_left} days: {format_value(expiring)}"
         )
@@ -219,10 +219,10 @@ def _find_expiring(handshakes: HandshakesByHost, days: int) -> dict[str, str]:
 def connection_is_idle(
     holds: Wait, internet: Vantage, inventory: Planned, acme: Acme, seconds: int
 ) -> Iterator[Session]:
-    with sessions.session(internet, inventory.host_of("test-app"), acme.chosen.roots) as connection:
-        with blaming(UNEXPECTED_ANSWER, subjects.host(inventory.host_of("test-app"))):
+    with sessions.open_session(internet, inventory.host_of("test-app"), acme.chosen.roots) as connection:
+        with blaming(UNEXPECTED_ANSWER, subjects.host_ref(inventory.host_of("test-app"))):
             assert isinstance(connection, Session), f"the connection to the test website failed: {connection}"
-        with blaming(IDLE_CONNECTION_LOST, subjects.host(inventory.host_of("test-app"))):
+        with blaming(IDLE_CONNECTION_LOST, subjects.host_ref(inventory.host_of("test-app"))):
             holds(
                 connection.idle,
                 lambda connection: not connection.closed,
@@ -236,16 +236,16 @@ def connection_is_idle(
 @then("the test website answers on the same connection")
 def website_answers_again(session: Session, internet: Vantage, record: Recorder) -> None:
     status = record("the status of the answer", session.status(), internet)
-    with blaming(IDLE_CONNECTION_LOST, subjects.host(session.host)):
+    with blaming(IDLE_CONNECTION_LOST, subjects.host_ref(session.host)):
         assert isinstance(status, int), f"the request on the idle connection failed: {status}"
 
 
 @given("a new website answers plain HTTP at the ingress VIP", target_fixture="website")
 def website_at_the_ingress(
     make_website: MakeWebsites, eventually: Wait, workstation: Vantage, inventory: Planned
-) -> Website:
+) -> ScratchWebsite:
     site = make_website("plain")
-    with blaming(UNEXPECTED_ANSWER, subjects.host(site.host)):
+    with blaming(UNEXPECTED_ANSWER, subjects.host_ref(site.host)):
         eventually(
             lambda: identify_responder(request_at(workstation, str(inventory.vips.ingress), site.host)),
             site.served_by,
@@ -258,7 +258,7 @@ def website_at_the_ingress(
 
 @when("a public client requests it over HTTP at the VPS", target_fixture="answer")
 def request_over_http(
-    internet: Vantage, inventory: Planned, website: Website, record: Recorder
+    internet: Vantage, inventory: Planned, website: ScratchWebsite, record: Recorder
 ) -> Response | NetworkFailure:
     return record(
         "the VPS' answer", request_at(internet, _get_vps_address(inventory), website.host), internet
@@ -270,11 +270,11 @@ def vps_answers_itself(
     answer: Response | NetworkFailure,
     workstation: Vantage,
     inventory: Planned,
-    website: Website,
+    website: ScratchWebsite,
     unknown_host: str,
     record: Recorder,
 ) -> None:
-    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host(_get_vps_address(inventory))):
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host_ref(_get_vps_address(inventory))):
         assert isinstance(answer, Response), f"the HTTP request to the VPS failed: {answer}"
         # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
         ingress_responses = record(

@@ -23,15 +23,21 @@ from clusterspec.steps.networking.rules import (
     WEBSITES_NOT_RECOVERED,
 )
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.fault_injection import Breaking
+from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
 from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, is_spread_as_planned
-from clusterspec.steps.vocabulary.load_balancers import announcer
-from clusterspec.steps.vocabulary.names import Table
-from clusterspec.steps.vocabulary.power import switch
+from clusterspec.steps.vocabulary.load_balancers import await_announcing_node
+from clusterspec.steps.vocabulary.names import TimeoutsByName
+from clusterspec.steps.vocabulary.power import switch_power
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import ADDRESS_NOT_ANNOUNCED, UNEXPECTED_ANSWER
-from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.vocabulary.websites import UP, Monitor, OwnAnswers, Websites, are_all_up
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
+from clusterspec.steps.vocabulary.websites import (
+    UP,
+    DowntimeMonitor,
+    ResponseClassifier,
+    Websites,
+    are_all_up,
+)
 from clusterspec.steps.wiring import KillPod, Power, Wait
 
 scenarios("networking/vps_proxy_resilience.feature")
@@ -46,10 +52,10 @@ ROUTES_NOT_ACCEPTED_FAULT = "routes_not_accepted"
 
 @given("every website answers the public internet", target_fixture="monitor")
 def websites_are_up(
-    internet: Vantage, websites: Websites, own_answers: OwnAnswers, acme: Acme, eventually: Wait
-) -> Monitor:
-    monitor = Monitor(internet, websites.hosts, acme.chosen.roots, own_answers)
-    with blaming_last(UNEXPECTED_ANSWER, _get_first_down_host):
+    internet: Vantage, websites: Websites, own_answers: ResponseClassifier, acme: Acme, eventually: Wait
+) -> DowntimeMonitor:
+    monitor = DowntimeMonitor(internet, websites.hosts, acme.chosen.roots, own_answers)
+    with blaming_last_poll(UNEXPECTED_ANSWER, _get_first_down_host):
         eventually(
             monitor.check,
             are_all_up,
@@ -61,11 +67,11 @@ def websites_are_up(
 
 
 def _get_first_down_host(states: Mapping[str, object]) -> Ref:
-    return subjects.first_named("Host", (host for host, state in states.items() if state != UP))
+    return subjects.first_name_ref("Host", (host for host, state in states.items() if state != UP))
 
 
 @when("an ingress pod is killed")
-def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: Monitor) -> None:
+def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: DowntimeMonitor) -> None:
     pod = next(pod for pod in controller_pods(api, inventory) if pod.ready and not pod.terminating)
     kill_pod(pod.namespace, pod.name)
     monitor.restart()
@@ -73,14 +79,14 @@ def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: M
 
 @then(parsers.parse("every website recovers from the lost {part:w} in time"))
 def websites_are_up_again(
-    eventually: Wait, monitor: Monitor, record: Recorder, timeouts: Table, part: str
+    eventually: Wait, monitor: DowntimeMonitor, record: Recorder, timeouts: TimeoutsByName, part: str
 ) -> None:
     recovery_timeouts = {
         "pod": timeouts["ingress_pod_lost"],
         "node": timeouts["ingress_node_lost"],
         "route": timeouts["route_returns"],
     }
-    with blaming_last(WEBSITES_NOT_RECOVERED, _get_first_down_host):
+    with blaming_last_poll(WEBSITES_NOT_RECOVERED, _get_first_down_host):
         eventually(
             monitor.check,
             are_all_up,
@@ -104,19 +110,21 @@ def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> No
 
 @when("the node that announces the ingress VIP is powered off", target_fixture="switched")
 def announcer_off(
-    power: Power, api: Api, inventory: Planned, eventually: Wait, monitor: Monitor
+    power: Power, api: Api, inventory: Planned, eventually: Wait, monitor: DowntimeMonitor
 ) -> tuple[Node, ...]:
-    switched = switch(power, (announcer(api, inventory, eventually, ingress_service(api, inventory)),), "off")
+    switched = switch_power(
+        power, (await_announcing_node(api, inventory, eventually, ingress_service(api, inventory)),), "off"
+    )
     monitor.restart()
     return switched
 
 
 @then("another node announces the ingress VIP")
 def another_announces(eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...]) -> None:
-    new_announcer = announcer(
+    new_announcer = await_announcing_node(
         api, inventory, eventually, ingress_service(api, inventory), other_than=switched
     )
-    with blaming(ADDRESS_NOT_ANNOUNCED, subjects.host(inventory.vips.ingress)):
+    with blaming(ADDRESS_NOT_ANNOUNCED, subjects.host_ref(inventory.vips.ingress)):
         assert new_announcer not in switched, (
             f"{new_announcer.name} still announces the ingress VIP after being powered off"
         )
@@ -124,20 +132,22 @@ def another_announces(eventually: Wait, api: Api, inventory: Planned, switched: 
 
 @when("the node is powered on again")
 def announcer_on(power: Power, switched: tuple[Node, ...]) -> None:
-    switch(power, switched, "on")
+    switch_power(power, switched, "on")
 
 
 @when("the VPS loses the tailnet route")
-def lose_route(breaking: Breaking, monitor: Monitor, inventory: Planned) -> None:
+def lose_route(breaking: ActiveFaults, monitor: DowntimeMonitor, inventory: Planned) -> None:
     breaking.inject(ROUTES_NOT_ACCEPTED_FAULT if inventory.tailnet else ROUTE_MISSING_FAULT)
     monitor.restart()
 
 
 @then("no website answers")
-def websites_are_down(eventually: Wait, monitor: Monitor) -> None:
-    with blaming_last(
+def websites_are_down(eventually: Wait, monitor: DowntimeMonitor) -> None:
+    with blaming_last_poll(
         TAILNET_BYPASSED,
-        lambda states: subjects.first_named("Host", (host for host, state in states.items() if state == UP)),
+        lambda states: subjects.first_name_ref(
+            "Host", (host for host, state in states.items() if state == UP)
+        ),
     ):
         eventually(
             monitor.check,
@@ -149,6 +159,6 @@ def websites_are_down(eventually: Wait, monitor: Monitor) -> None:
 
 
 @when("the tailnet route is restored")
-def restore_route(breaking: Breaking, monitor: Monitor) -> None:
+def restore_route(breaking: ActiveFaults, monitor: DowntimeMonitor) -> None:
     breaking.revert()
     monitor.restart()

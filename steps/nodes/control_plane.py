@@ -37,8 +37,13 @@ from clusterspec.steps.nodes.rules import (
 )
 from clusterspec.steps.vocabulary import etcd
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some
-from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing, first_named
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome
+from clusterspec.steps.vocabulary.subjects import (
+    CLUSTER,
+    blaming_last_poll,
+    first_mismatch_ref,
+    first_name_ref,
+)
 from clusterspec.steps.wiring import Target, Wait
 
 scenarios("nodes/control_plane.feature")
@@ -74,7 +79,7 @@ class AnonymousRequest:
 
 @then("every control-plane node has a healthy voting etcd member, and all name one leader")
 def etcd_is_healthy(
-    eventually: Wait, workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access
+    eventually: Wait, workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials
 ) -> None:
     # During an election the members do not agree.
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
@@ -93,9 +98,9 @@ def api_is_ready(
 ) -> None:
     addresses = _list_api_addresses(inventory, where)
     # /readyz fails for a moment when a busy machine reaches etcd too late.
-    with blaming_last(
+    with blaming_last_poll(
         API_NOT_READY,
-        lambda health_by_address: first_named(
+        lambda health_by_address: first_name_ref(
             "Host", (address for address in health_by_address if not health_by_address[address].answering)
         ),
     ):
@@ -150,7 +155,7 @@ def only_the_operator_is_authorized(
     }
     with blaming(
         ACCESS_DIFFERS,
-        first_differing(
+        first_mismatch_ref(
             requested.kind,
             anonymous_statuses,
             _get_expected_statuses(anonymous_statuses, status, target.inventory),
@@ -163,9 +168,9 @@ def only_the_operator_is_authorized(
                 _get_expected_statuses(anonymous_statuses, status, target.inventory),
             )
         )
-    with blaming_last(
+    with blaming_last_poll(
         ACCESS_DIFFERS,
-        lambda statuses: first_differing(requested.kind, statuses, dict.fromkeys(anonymous_statuses, ok)),
+        lambda statuses: first_mismatch_ref(requested.kind, statuses, dict.fromkeys(anonymous_statuses, ok)),
     ):
         eventually(
             lambda: map_concurrently(
@@ -205,7 +210,9 @@ def _request_as_operator(
 
 
 @then(parsers.parse("a control-plane node renews the lease of the {component}"))
-def component_has_leader(eventually: Wait, api: Api, inventory: Planned, some: Some, component: str) -> None:
+def component_has_leader(
+    eventually: Wait, api: Api, inventory: Planned, some: RequireSome, component: str
+) -> None:
     before = some(f"lease of the {component}", leadership.get_leadership(api, component))
     with blaming(LEASE_NOT_RENEWED, Ref("Lease", "kube-system", component)):
         assert before is not None
@@ -231,7 +238,7 @@ def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping
 
 @then(parsers.parse('only its own node is allowed; the others are answered "{status:d} Forbidden"'))
 def only_its_own_node(
-    annotating: Mapping[str, Allowed | Denied], inventory: Planned, some: Some, status: int
+    annotating: Mapping[str, Allowed | Denied], inventory: Planned, some: RequireSome, status: int
 ) -> None:
     own_node = inventory.workers[0].name
     some(f"node that the user system:node:{own_node} may change", Allowed() in annotating.values())
@@ -265,7 +272,7 @@ def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: in
 
 @then(parsers.parse("every kubelet refuses connections on port {port:d}, but answers the API server"))
 def kubelets_have_no_port(
-    api: Api, workstation: Vantage, inventory: Planned, record: Recorder, some: Some, port: int
+    api: Api, workstation: Vantage, inventory: Planned, record: Recorder, some: RequireSome, port: int
 ) -> None:
     connections = {node.name: tcp.connect(workstation, str(node.address), port) for node in inventory.nodes}
     some(
@@ -274,7 +281,7 @@ def kubelets_have_no_port(
     )
     with blaming(
         ACCESS_DIFFERS,
-        first_differing(
+        first_mismatch_ref(
             "Node",
             states := _read_kubelet_states(api, connections),
             dict.fromkeys(connections, _EXPECTED_KUBELET_STATE),
@@ -315,7 +322,7 @@ def tokens_expire(api: Api, record: Recorder) -> None:
     permanent = list(access.find_permanent_tokens(tokens))
     with blaming(
         BOOTSTRAP_TOKEN_PERMANENT,
-        first_named("Secret", (f"kube-system/{token.secret}" for token in permanent)),
+        first_name_ref("Secret", (f"kube-system/{token.secret}" for token in permanent)),
     ):
         assert [str(token) for token in permanent] == [], (
             f"bootstrap tokens never expire: {format_value(permanent)}"

@@ -8,7 +8,7 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Planned
-from clusterspec.probes.cluster.etcd import Member, Status, endpoint
+from clusterspec.probes.cluster.etcd import Member, Status, etcd_client_url
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
@@ -23,7 +23,7 @@ scenarios("nodes/etcd.feature")
 
 @then("the member list has exactly the control-plane nodes, and each member has started")
 def members_are_planned(
-    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
+    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials, record: Recorder
 ) -> None:
     members = record(
         "the members of etcd", etcd.list_members(workstation, inventory, etcd_certificates), workstation
@@ -44,7 +44,7 @@ def _get_started_address(member: Member) -> str:
 
 @then("no member answers a client without a certificate, but each answers the operator")
 def clients_need_a_certificate(
-    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.Access, record: Recorder
+    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials, record: Recorder
 ) -> None:
     anonymous_responses = record(
         "etcd's answers without a certificate", _request_anonymously(workstation, inventory), workstation
@@ -64,5 +64,5 @@ def clients_need_a_certificate(
 
 
 def _request_anonymously(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:
-    urls = {node.name: f"{endpoint(node.address)}/version" for node in inventory.controlplanes}
+    urls = {node.name: f"{etcd_client_url(node.address)}/version" for node in inventory.controlplanes}
     return {name: anonymous.get(workstation, url) for name, url in urls.items()}

@@ -23,11 +23,11 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.nodes.rules import API_NOT_READY, ETCD_STATE_DIFFERS, WRITE_WITHOUT_QUORUM
 from clusterspec.steps.vocabulary import etcd, platform
-from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.power import Outages
 from clusterspec.steps.vocabulary.rules import NODE_STATE_DIFFERS
-from clusterspec.steps.vocabulary.subjects import blaming_last, first_differing
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_mismatch_ref
 from clusterspec.steps.wiring import Scratch, Target, Wait
 
 scenarios("nodes/high_availability.feature")
@@ -65,7 +65,7 @@ def lease_for_writes(scratch: Scratch, workstation: Vantage, target: Target) -> 
 
 
 @then("the API VIP answers and accepts writes in time")
-def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: Table) -> None:
+def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: TimeoutsByName) -> None:
     vip, kubeconfig = str(inventory.vips.api), writer.target.kubeconfig
     with blaming(API_NOT_READY, Ref("Host", "", vip)):
         eventually(
@@ -79,7 +79,9 @@ def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeo
 
 
 @then("the API VIP accepts writes again in time")
-def quorum_returns(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: Table) -> None:
+def quorum_returns(
+    eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: TimeoutsByName
+) -> None:
     with blaming(API_NOT_READY, Ref("Host", "", str(inventory.vips.api))):
         assert vip_accepts_writes(eventually, writer, inventory, timeouts["quorum_returns"].within)
 
@@ -102,7 +104,7 @@ def control_plane_is_whole_again(
     inventory: Planned,
     power: Outages,
     workstation: Vantage,
-    etcd_certificates: etcd.Access,
+    etcd_certificates: etcd.EtcdCredentials,
 ) -> None:
     platform.every_node_is_ready_again(eventually, api, inventory, power)
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
@@ -120,7 +122,7 @@ def quorum_is_lost(
     eventually: Wait,
     workstation: Vantage,
     inventory: Planned,
-    etcd_certificates: etcd.Access,
+    etcd_certificates: etcd.EtcdCredentials,
     alive: int,
     all_: int,
 ) -> None:
@@ -134,7 +136,7 @@ def quorum_is_lost(
         )
 
 
-def _list_leaders(states: etcd.States) -> list[str]:
+def _list_leaders(states: etcd.EtcdStates) -> list[str]:
     """Return the leader that each responding etcd member reports, or "" for a member without a leader."""
     return [status.leader for status in states.values() if isinstance(status, Status)]
 
@@ -164,10 +166,12 @@ def _list_refusing_servers(outcomes: Mapping[str, Outcome]) -> list[str]:
 
 @then("it alone becomes NotReady in time")
 def only_this_one_is_not_ready(
-    eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: Table
+    eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: TimeoutsByName
 ) -> None:
     expected_readiness = {node.name: node not in switched for node in inventory.nodes}
-    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, expected_readiness)):
+    with blaming_last_poll(
+        NODE_STATE_DIFFERS, lambda ready: first_mismatch_ref("Node", ready, expected_readiness)
+    ):
         eventually(
             lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
             lambda ready: ready == expected_readiness,

@@ -28,8 +28,8 @@ from clusterspec.steps.nodes.rules import (
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS, TEST_POD_NOT_READY
-from clusterspec.steps.vocabulary.subjects import blaming_last, first_differing, first_named
-from clusterspec.steps.wiring import InPod, OnNode, Scratch, ServicesOn, Wait
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_mismatch_ref, first_name_ref
+from clusterspec.steps.wiring import GetPodVantage, ListNodeServices, OnNode, Scratch, Wait
 
 scenarios("nodes/kernel.feature")
 
@@ -80,13 +80,13 @@ def first_runs(
     api: Api,
     scratch: Scratch,
     inventory: Planned,
-    in_pod: InPod,
+    in_pod: GetPodVantage,
     settings: tuple[Setting, Setting],
 ) -> None:
     sysctl, value = settings[0]
-    with blaming_last(
+    with blaming_last_poll(
         TEST_POD_NOT_READY,
-        lambda pods_by_node: first_named(
+        lambda pods_by_node: first_name_ref(
             "Node",
             (
                 machine.name
@@ -107,12 +107,12 @@ def first_runs(
     _require_value(pods, in_pod, sysctl, value)
 
 
-def _require_value(pods: Mapping[str, Pod], in_pod: InPod, sysctl: str, value: str) -> None:
+def _require_value(pods: Mapping[str, Pod], in_pod: GetPodVantage, sysctl: str, value: str) -> None:
     """Assert that the sysctl has this value inside each pod."""
     command = ["cat", f"/proc/sys/{sysctl.replace('.', '/')}"]
     values = {name: in_pod(pod.namespace, pod.name).run(command).stdout.strip() for name, pod in pods.items()}
     expected = dict.fromkeys(pods, value)
-    with blaming(SYSCTLS_DIFFER, first_differing("Node", values, expected)):
+    with blaming(SYSCTLS_DIFFER, first_mismatch_ref("Node", values, expected)):
         assert values == expected, describe_mismatch(
             f"the value of {sysctl} in the test pod, by node", values, expected
         )
@@ -129,9 +129,9 @@ def other_fails(
 ) -> None:
     sysctl, _ = settings[1]
     expected_phases = {machine.name: ("Failed", reason) for machine in inventory.nodes}
-    with blaming_last(
+    with blaming_last_poll(
         SYSCTLS_DIFFER,
-        lambda pods_by_node: first_differing("Node", _get_phases(pods_by_node), expected_phases),
+        lambda pods_by_node: first_mismatch_ref("Node", _get_phases(pods_by_node), expected_phases),
     ):
         eventually(
             lambda: _list_pods(api, scratch, sysctl),
@@ -149,7 +149,7 @@ def _get_phases(pods: Mapping[str, Pod]) -> dict[str, tuple[str, str]]:
 def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     allowed = {machine.name: node.unsafe_sysctls(api, machine.name) for machine in inventory.nodes}
     planned = dict.fromkeys(allowed, frozenset(inventory.node.unsafe_sysctls))
-    with blaming(SYSCTLS_DIFFER, first_differing("Node", allowed, planned)):
+    with blaming(SYSCTLS_DIFFER, first_mismatch_ref("Node", allowed, planned)):
         assert (sysctls := record("the unsafe sysctls that the kubelets allow", allowed)) == planned, (
             describe_mismatch("the unsafe sysctls that each kubelet allows", sysctls, planned)
         )
@@ -166,7 +166,7 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
             timeouts="pod_ready",
         )
     skewed = {name: str(offset) for name, offset in offsets.items() if abs(offset.seconds) > seconds}
-    with blaming(CLOCK_DIFFERS, first_named("Node", skewed)):
+    with blaming(CLOCK_DIFFERS, first_name_ref("Node", skewed)):
         assert skewed == {}, (
             f"node clocks are more than {seconds} s off the workstation's: {format_value(skewed)}"
         )
@@ -177,7 +177,7 @@ def _measure_offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str,
 
     Raises CannotObserve if a measurement is too imprecise to tell whether the offset exceeds `seconds`.
     """
-    offsets = {machine.name: node.clock(api, machine.name) for machine in inventory.nodes}
+    offsets = {machine.name: node.measure_clock_offset(api, machine.name) for machine in inventory.nodes}
     slow = [f"{name}: {offset}" for name, offset in offsets.items() if is_inconclusive(offset, seconds)]
     if slow:
         reason = f"the nodes respond too slowly: {', '.join(slow)}"
@@ -191,12 +191,12 @@ def is_inconclusive(offset: ClockOffset, seconds: int) -> bool:
 
 
 @then("containerd, the kubelet and all other services run on every node")
-def services_run(inventory: Planned, services_on: ServicesOn, record: Recorder) -> None:
+def services_run(inventory: Planned, services_on: ListNodeServices, record: Recorder) -> None:
     services = record(
         "the nodes' services", {machine.name: services_on(machine.name) for machine in inventory.nodes}
     )
     with blaming(
-        NODE_SERVICE_DOWN, first_named("Node", _find_unhealthy_nodes(services, inventory.node.services))
+        NODE_SERVICE_DOWN, first_name_ref("Node", _find_unhealthy_nodes(services, inventory.node.services))
     ):
         assert (
             stopped := {
@@ -233,14 +233,16 @@ def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) ->
         f"the IPv4 addresses of {inventory.node.interface}", _read_node_addresses(inventory, on_node)
     )
     planned = {machine.name: (str(machine.address),) for machine in inventory.nodes}
-    with blaming(NODE_ADDRESS_DIFFERS, first_differing("Node", addresses, planned)):
+    with blaming(NODE_ADDRESS_DIFFERS, first_mismatch_ref("Node", addresses, planned)):
         assert addresses == planned, describe_mismatch(
             f"the IPv4 addresses of {inventory.node.interface}, by node", addresses, planned
         )
 
 
 def _read_node_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, ...]]:
-    node_interfaces = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
+    node_interfaces = {
+        machine.name: node.list_interfaces(on_node(machine.name)) for machine in inventory.nodes
+    }
     return {
         name: list_addresses(interfaces, inventory.node.interface, but=str(inventory.vips.api))
         for name, interfaces in node_interfaces.items()

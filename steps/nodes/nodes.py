@@ -26,11 +26,11 @@ from clusterspec.health.nodes import conditions as node_risks
 from clusterspec.health.nodes.optional_nodes import is_optional_node
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.inventory import Acme, Planned
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import resolvers
-from clusterspec.probes.network.pod_ranges import pod_ranges
+from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.nodes import node, skew, talos
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
@@ -45,10 +45,22 @@ from clusterspec.steps.nodes.rules import (
 )
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.nodes import present_nodes
-from clusterspec.steps.vocabulary.pods import Greeters
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings, nothing_found
-from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing, first_named
-from clusterspec.steps.wiring import At, InPod, JudgedObjects, OnNode, Unhealthy, Wait
+from clusterspec.steps.vocabulary.pods import EchoPods
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, nothing_found, require_any
+from clusterspec.steps.vocabulary.subjects import (
+    CLUSTER,
+    blaming_last_poll,
+    first_mismatch_ref,
+    first_name_ref,
+)
+from clusterspec.steps.wiring import (
+    GetHealthSnapshot,
+    GetNodeVantage,
+    GetPodVantage,
+    OnNode,
+    RunHealthCheck,
+    Wait,
+)
 
 scenarios("nodes/nodes.feature")
 
@@ -59,13 +71,13 @@ Addresses = Mapping[str, tuple[str, ...]]
 # The key of the API server's version in a mapping that is otherwise keyed by node name.
 API = "the API"
 CONTROL_PLANE = "control-plane"
-NEUTRAL = node_risks.NEUTRAL
+NEUTRAL = node_risks.NEUTRAL_CONDITIONS
 TAINT = "node-role.kubernetes.io/control-plane=:NoSchedule"
 
 
 @then("exactly the nodes of the inventory exist and stay Ready")
 def stay_ready(
-    unhealthy: Unhealthy, judged_objects: JudgedObjects, holds: Wait, api: Api, inventory: Planned
+    unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, holds: Wait, api: Api, inventory: Planned
 ) -> None:
     planned = [node.name for node in inventory.nodes]
     no_findings((*unhealthy("nodes"), *compare_nodes_with_inventory(judged_objects(), planned)))
@@ -90,14 +102,16 @@ def _require_stable_readiness(holds: Wait, api: Api, inventory: Planned, snapsho
 
 
 @then("every pod says its own name")
-def pods_say_their_names(greeters: Greeters, in_pod: InPod, record: Recorder) -> None:
+def pods_say_their_names(greeters: EchoPods, in_pod: GetPodVantage, record: Recorder) -> None:
     hostnames = {
         pod.name: in_pod(pod.namespace, pod.name).run(["hostname"]).stdout.strip()
         for pod in greeters.pods.values()
     }
     with blaming(
         POD_HOSTNAME_DIFFERS,
-        first_named("Node", (name for name, pod in greeters.pods.items() if hostnames[pod.name] != pod.name)),
+        first_name_ref(
+            "Node", (name for name, pod in greeters.pods.items() if hostnames[pod.name] != pod.name)
+        ),
     ):
         actual = record("the pods' hostnames", hostnames)
         assert actual == (expected := {name: name for name in hostnames}), describe_mismatch(
@@ -112,7 +126,9 @@ def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Address
     )
     with blaming(
         NODE_ADDRESS_DIFFERS,
-        first_differing("Node", _match_planned_addresses(addresses, inventory), _expect_all_nodes(inventory)),
+        first_mismatch_ref(
+            "Node", _match_planned_addresses(addresses, inventory), _expect_all_nodes(inventory)
+        ),
     ):
         assert _match_planned_addresses(addresses, inventory) == _expect_all_nodes(inventory), (
             f"the nodes' InternalIPs are {format_value(addresses)}; the inventory expects "
@@ -137,7 +153,7 @@ def no_second_address(addresses: Addresses, inventory: Planned) -> None:
         multihomed = {
             name: node_addresses for name, node_addresses in addresses.items() if len(node_addresses) > 1
         }
-        with blaming(NODE_ADDRESS_DIFFERS, first_named("Node", multihomed)):
+        with blaming(NODE_ADDRESS_DIFFERS, first_name_ref("Node", multihomed)):
             assert multihomed == {}, f"nodes have more than one IPv4 InternalIP: {format_value(multihomed)}"
 
 
@@ -147,14 +163,14 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
         "the addresses of the network cards", _read_interface_addresses(inventory, on_node)
     )
     with blaming(
-        NODE_ADDRESS_DIFFERS, first_named("Node", _find_missing_addresses(interface_addresses, inventory))
+        NODE_ADDRESS_DIFFERS, first_name_ref("Node", _find_missing_addresses(interface_addresses, inventory))
     ):
         assert (nodes := _find_missing_addresses(interface_addresses, inventory)) == [], (
             "the node's IP address from the inventory is not assigned to interface "
             f"{inventory.node.interface} on these nodes: {format_value(nodes)}"
         )
     # The nodes are queried in sequence, so a moving VIP may appear on no node or on two.
-    with blaming_last(
+    with blaming_last_poll(
         NODE_ADDRESS_DIFFERS,
         lambda extra_addresses: _locate_stray_address(extra_addresses, str(inventory.vips.api)),
     ):
@@ -172,7 +188,7 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
 
 def _read_interface_addresses(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
     """Return the IPv4 addresses of each node's configured interface, or () if the interface is missing."""
-    interfaces = {machine.name: node.interfaces(on_node(machine.name)) for machine in inventory.nodes}
+    interfaces = {machine.name: node.list_interfaces(on_node(machine.name)) for machine in inventory.nodes}
     return {
         name: next(
             (interface.ipv4 for interface in node_interfaces if interface.name == inventory.node.interface),
@@ -216,7 +232,7 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
         {node.name: (node.roles, node.taints) for node in present_nodes(api, inventory)},
     )
     actual_roles = {name: (CONTROL_PLANE in roles, taints) for name, (roles, taints) in nodes.items()}
-    with blaming(NODE_ROLE_DIFFERS, first_differing("Node", actual_roles, _get_expected_roles(inventory))):
+    with blaming(NODE_ROLE_DIFFERS, first_mismatch_ref("Node", actual_roles, _get_expected_roles(inventory))):
         assert actual_roles == _get_expected_roles(inventory), describe_mismatch(
             "control-plane role and taints, by node", actual_roles, _get_expected_roles(inventory)
         )
@@ -259,11 +275,13 @@ def _read_versions(api: Api, inventory: Planned) -> Mapping[str, str]:
 
 def _locate_version_mismatch(versions: Mapping[str, str], planned: str, kubelets: Iterable[str]) -> Ref:
     """Return the object to report: the cluster if the API version is wrong, else the first of `kubelets`."""
-    return first_named("Node", kubelets) if versions[API] == planned else CLUSTER
+    return first_name_ref("Node", kubelets) if versions[API] == planned else CLUSTER
 
 
 def _find_unsupported_versions(versions: Mapping[str, str]) -> Mapping[str, str]:
-    return {name: version for name, version in versions.items() if not skew.supports(versions[API], version)}
+    return {
+        name: version for name, version in versions.items() if not skew.is_supported(versions[API], version)
+    }
 
 
 @then("on the roadmap's platform, every kubelet has the planned version too")
@@ -271,17 +289,17 @@ def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
     if inventory.conventions:
         names = (API, *(machine.name for machine in inventory.nodes))
         planned = dict.fromkeys(names, inventory.cluster.kubernetes_version)
-        with blaming(KUBERNETES_VERSION_DIFFERS, first_differing("Node", versions, planned)):
+        with blaming(KUBERNETES_VERSION_DIFFERS, first_mismatch_ref("Node", versions, planned)):
             assert versions == planned, describe_mismatch(
                 "Kubernetes versions differ from the inventory", versions, planned
             )
 
 
 @then("all pod CIDRs are in the pod network, without overlap")
-def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: Some) -> None:
-    cidrs = some("node with a pod CIDR", _drop_unassigned(record("the pod CIDRs", pod_ranges(api))))
+def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: RequireSome) -> None:
+    cidrs = some("node with a pod CIDR", _drop_unassigned(record("the pod CIDRs", read_pod_cidrs(api))))
     _require_cidrs_in_pod_network(cidrs, api, inventory)
-    with blaming(POD_RANGE_DIFFERS, first_named("Node", (name for (name, _), _ in _find_overlaps(cidrs)))):
+    with blaming(POD_RANGE_DIFFERS, first_name_ref("Node", (name for (name, _), _ in _find_overlaps(cidrs)))):
         assert _find_overlaps(cidrs) == [], f"pod CIDRs overlap: {format_value(_find_overlaps(cidrs))}"
 
 
@@ -290,7 +308,7 @@ def _require_cidrs_in_pod_network(cidrs: Mapping[str, tuple[str, ...]], api: Api
         node.name: _is_in_pod_network(cidrs.get(node.name, ()), inventory)
         for node in present_nodes(api, inventory)
     }
-    with blaming(POD_RANGE_DIFFERS, first_differing("Node", inside, _expect_all_nodes(inventory))):
+    with blaming(POD_RANGE_DIFFERS, first_mismatch_ref("Node", inside, _expect_all_nodes(inventory))):
         assert inside == _expect_all_nodes(inventory), describe_mismatch(
             f"whether each node has pod CIDRs inside {inventory.cluster.pod_network}",
             inside,
@@ -317,7 +335,7 @@ def _find_overlaps(cidrs: Mapping[str, tuple[str, ...]]) -> list[tuple[tuple[str
 
 
 @then("no node has a condition that reports a problem")
-def nodes_report_no_problem(unhealthy: Unhealthy) -> None:
+def nodes_report_no_problem(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("node-conditions"))
 
 
@@ -329,23 +347,23 @@ def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -
     ]
     with blaming(
         NODE_ROLE_DIFFERS,
-        first_named("Node", (worker.name for worker in worker_nodes if not worker.balanced)),
+        first_name_ref("Node", (worker.name for worker in worker_nodes if not worker.balanced)),
     ):
         assert (
-            excluded := [node.name for node in existing("worker", worker_nodes) if not node.balanced]
+            excluded := [node.name for node in require_any("worker", worker_nodes) if not node.balanced]
         ) == [], f"workers are labelled as excluded from load balancers: {format_value(excluded)}"
 
 
 @pytest.fixture
 def node_resolvers(
-    at_node: At,
+    at_node: GetNodeVantage,
     workstation: Vantage,
     talosconfig: Path | None,
     inventory: Planned,
     acme: Acme,
     record: Recorder,
 ) -> Resolvers:
-    on_talos = as_written(inventory).node.services == "talos"
+    on_talos = to_plain_inventory(inventory).node.services == "talos"
     configured = {
         machine.name: resolvers.resolvers(
             at_node(machine.name),
@@ -363,7 +381,7 @@ def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
         name: bool(configured) and all(resolver.works for resolver in configured)
         for name, configured in node_resolvers.items()
     }
-    with blaming(NODE_RESOLVER_UNFIT, first_named("Node", (name for name in works if not works[name]))):
+    with blaming(NODE_RESOLVER_UNFIT, first_name_ref("Node", (name for name in works if not works[name]))):
         assert works == dict.fromkeys(node_resolvers, True), (
             "nodes have no DNS resolver, or one that fails: "
             f"{format_value({name: node_resolvers[name] for name in works if not works[name]})}"
@@ -378,7 +396,7 @@ def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None
         for name, configured in node_resolvers.items()
         if has_only_resolvers_in(cluster_networks, name, configured)
     ]
-    with blaming(NODE_RESOLVER_UNFIT, first_named("Node", dependent)):
+    with blaming(NODE_RESOLVER_UNFIT, first_name_ref("Node", dependent)):
         assert dependent == [], f"nodes have no DNS resolver outside the cluster: {format_value(dependent)}"
 
 

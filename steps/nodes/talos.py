@@ -49,7 +49,7 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
-class Machines:
+class TalosNodes:
     """Runs talosctl queries from the workstation against every node in the inventory."""
 
     nodes: tuple[Node, ...]
@@ -91,8 +91,8 @@ class Machines:
 @pytest.fixture
 def machines(
     inventory: Planned, workstation: Vantage, talosconfig: Path | None, record: Recorder
-) -> Machines:
-    return Machines(inventory.nodes, workstation, talosconfig, record)
+) -> TalosNodes:
+    return TalosNodes(inventory.nodes, workstation, talosconfig, record)
 
 
 @pytest.fixture
@@ -106,7 +106,7 @@ def _get_node_ref(node: Node) -> Ref:
 
 
 @then("every node tells talosctl its version")
-def every_node_answers(machines: Machines) -> None:
+def every_node_answers(machines: TalosNodes) -> None:
     no_findings(machines.check_nodes("the versions of Talos", talos_api.version, _check_reachable))
 
 
@@ -126,7 +126,7 @@ def own_checks_pass(
     control_planes, workers = (
         [str(machine.address) for machine in role] for role in (inventory.controlplanes, inventory.workers)
     )
-    health = talos_health.health(
+    health = talos_health.run_health_checks(
         workstation, control_planes, talosconfig, workers, inventory.timeouts["talos_healthy"].within
     )
     no_findings(
@@ -137,8 +137,8 @@ def own_checks_pass(
 
 
 @then('every node is in Talos\' stage "running"')
-def every_node_has_booted(machines: Machines) -> None:
-    no_findings(machines.check_nodes("the stages of Talos", talos_api.machine, _check_stage))
+def every_node_has_booted(machines: TalosNodes) -> None:
+    no_findings(machines.check_nodes("the stages of Talos", talos_api.get_machine_status, _check_stage))
 
 
 def _check_stage(node: Node, machine: Machine) -> Iterator[Finding]:
@@ -155,8 +155,10 @@ def _check_stage(node: Node, machine: Machine) -> Iterator[Finding]:
 
 
 @then("no node waits for its time, its network, a service, a static pod or its Node")
-def conditions_are_met(machines: Machines) -> None:
-    no_findings(machines.check_nodes("the conditions of Talos", talos_api.machine, _check_conditions))
+def conditions_are_met(machines: TalosNodes) -> None:
+    no_findings(
+        machines.check_nodes("the conditions of Talos", talos_api.get_machine_status, _check_conditions)
+    )
 
 
 def _check_conditions(node: Node, machine: Machine) -> Iterator[Finding]:
@@ -167,7 +169,7 @@ def _check_conditions(node: Node, machine: Machine) -> Iterator[Finding]:
 
 
 @then("Talos lists no diagnostic on any node")
-def no_diagnostics(machines: Machines) -> None:
+def no_diagnostics(machines: TalosNodes) -> None:
     no_findings(machines.check_nodes("the diagnostics of Talos", talos_api.diagnostics, _report_diagnostics))
 
 
@@ -179,7 +181,7 @@ def _report_diagnostics(node: Node, diagnostics: tuple[Diagnostic, ...]) -> Iter
 
 
 @then("every node has the planned version of Talos")
-def planned_version(machines: Machines, planned_image: Talos) -> None:
+def planned_version(machines: TalosNodes, planned_image: Talos) -> None:
     def check_version(node: Node, version: str) -> Iterator[Finding]:
         if version != planned_image.version:
             yield Finding.of(
@@ -199,7 +201,7 @@ def _read_version(
 
 
 @then("every node has exactly the system extensions that are planned for its role")
-def planned_extensions(machines: Machines, planned_image: Talos) -> None:
+def planned_extensions(machines: TalosNodes, planned_image: Talos) -> None:
     no_findings(
         machines.check_nodes(
             "the extensions of Talos",
@@ -219,7 +221,7 @@ def _compare_extensions(node: Node, installed: frozenset[str], planned: frozense
 
 
 @then("every node asks a client without a certificate for one, but answers the operator at the same address")
-def strangers_are_refused(machines: Machines) -> None:
+def strangers_are_refused(machines: TalosNodes) -> None:
     no_findings(
         machines.check_nodes(
             "the answers to a client without a certificate", _probe_anonymous_access, _check_anonymous_access
@@ -327,5 +329,5 @@ def _check_talos_running(workstation: Vantage, node: Node, talosconfig: Path | N
         _check_reachable(node, talos_api.version(workstation, str(node.address), talosconfig))
     ):
         return unreachable
-    machine = talos_api.machine(workstation, str(node.address), talosconfig)
+    machine = talos_api.get_machine_status(workstation, str(node.address), talosconfig)
     return [*_check_stage(node, machine), *_check_conditions(node, machine)]

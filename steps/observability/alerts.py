@@ -23,14 +23,19 @@ from clusterspec.probes import deadlines, kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import alertmanager, dispatch, flows, notifications, rules
 from clusterspec.probes.observability.deliveries import Followed, inbox
-from clusterspec.probes.observability.history import Past
+from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
-from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.monitoring import (
+    CONFIG_CHECK_TIMEOUTS,
+    AwaitNoFindings,
+    Monitoring,
+    RequirePrerequisite,
+)
+from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.vocabulary.subjects import first_named
-from clusterspec.steps.wiring import SayUnsupported, Scratch, Wait
+from clusterspec.steps.vocabulary.subjects import first_name_ref
+from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
 
 scenarios("observability/alerts.feature")
 
@@ -41,7 +46,7 @@ POD = "failing"
 def own_route(eventually: Wait, monitoring: Monitoring, scratch: Scratch, workstation: Vantage) -> Followed:
     alert = _build_test_alert(monitoring, scratch.namespace, workstation)
     # Ignore [[accepted]] here: a misrouted test alert would page a real person.
-    Settles(eventually)(
+    AwaitNoFindings(eventually)(
         lambda: alert.misrouted({"pod": POD, "container": POD}),
         f"alert {alert.name} is routed only to receiver {alert.receiver}",
         timeouts=CONFIG_CHECK_TIMEOUTS,
@@ -62,7 +67,7 @@ def _build_test_alert(monitoring: Monitoring, namespace: str, workstation: Vanta
 
 
 @when("a pod fails again and again")
-def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, timeouts: Table) -> None:
+def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, timeouts: TimeoutsByName) -> None:
     scratch.apply("failing.yaml", name=POD, image=pod_image, seconds=_compute_lifetime(timeouts))
     with blaming(TEST_POD_NOT_READY, Ref("Pod", scratch.namespace, POD)):
         eventually(
@@ -73,14 +78,14 @@ def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, time
         )
 
 
-def _compute_lifetime(timeouts: Table) -> int:
+def _compute_lifetime(timeouts: TimeoutsByName) -> int:
     """Return the pod's maximum lifetime in seconds: enough for it to start and its alert to fire and be delivered."""
     waits = (timeouts[name] for name in ("pod_ready", "alert", "alert"))
     return math.ceil(sum(deadlines.compute_cap(wait.within) + wait.hold for wait in waits))
 
 
 @then("its alert fires")
-def alert_fires(settles: Settles, alert: Followed) -> None:
+def alert_fires(settles: AwaitNoFindings, alert: Followed) -> None:
     settles(alert.not_firing, f"{alert.name} fires", timeouts="alert")
 
 
@@ -90,12 +95,12 @@ def pod_is_deleted(scratch: Scratch) -> None:
 
 
 @then("its alert ends")
-def alert_ends(settles: Settles, alert: Followed) -> None:
+def alert_ends(settles: AwaitNoFindings, alert: Followed) -> None:
     settles(alert.still_firing, f"{alert.name} stops firing", timeouts="alert")
 
 
 @then(parsers.re("the receiver is told that it is (?P<state>firing|resolved)"))
-def receiver_is_told(settles: Settles, alert: Followed, state: str) -> None:
+def receiver_is_told(settles: AwaitNoFindings, alert: Followed, state: str) -> None:
     settles(
         lambda: alert.undelivered(state), f"{alert.receiver} has received the {state} alert", timeouts="alert"
     )
@@ -103,11 +108,11 @@ def receiver_is_told(settles: Settles, alert: Followed, state: str) -> None:
 
 @then("the alert that always fires is active in Alertmanager")
 def watchdog_is_active(
-    settles: Settles, monitoring: Monitoring, inventory: Planned, requires: Requires
+    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, requires: RequirePrerequisite
 ) -> None:
     name = inventory.alerts.watchdog
     requires(
-        lambda: any(rule.name == name for rule in rules.alerting(monitoring.metrics())),
+        lambda: any(rule.name == name for rule in rules.list_alerting_rules(monitoring.metrics())),
         f"Prometheus has no rule {name}",
         promised=name != WATCHDOG,
     )
@@ -118,7 +123,9 @@ def watchdog_is_active(
 
 
 @then("an alert with the labels of each critical rule would be sent now, and at every hour of the week")
-def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+def alerts_are_routed(
+    settles: AwaitNoFindings, monitoring: Monitoring, requires: RequirePrerequisite
+) -> None:
     _require_rules(requires, monitoring, rules.CRITICAL)
     settles(
         lambda: dispatch.find_unsent_critical(monitoring.metrics(), monitoring.alerts(), time.time()),
@@ -127,7 +134,7 @@ def alerts_are_routed(settles: Settles, monitoring: Monitoring, requires: Requir
     )
 
 
-def _require_rules(requires: Requires, monitoring: Monitoring, severity: str) -> None:
+def _require_rules(requires: RequirePrerequisite, monitoring: Monitoring, severity: str) -> None:
     requires(
         lambda: rules.list_by_severity(monitoring.metrics(), severity),
         f"no alerting rule has the severity {severity}",
@@ -135,7 +142,9 @@ def _require_rules(requires: Requires, monitoring: Monitoring, severity: str) ->
 
 
 @then("every warning that has a route to somebody would be sent at some hour of the week")
-def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+def warnings_are_sent(
+    settles: AwaitNoFindings, monitoring: Monitoring, requires: RequirePrerequisite
+) -> None:
     _require_rules(requires, monitoring, rules.WARNING)
     settles(
         lambda: dispatch.find_muted_warnings(monitoring.metrics(), monitoring.alerts(), time.time()),
@@ -146,7 +155,7 @@ def warnings_are_sent(settles: Settles, monitoring: Monitoring, requires: Requir
 
 @then("the last notifications by every integration were delivered")
 def notifications_are_delivered(
-    settles: Settles, monitoring: Monitoring, unsupported: SayUnsupported
+    settles: AwaitNoFindings, monitoring: Monitoring, unsupported: StopAsUnsupported
 ) -> None:
     settles(
         lambda: notifications.find_failing_integrations(
@@ -160,7 +169,11 @@ def notifications_are_delivered(
 
 @then("notifications that never paused for a week go on, and none are sent at five times their earlier rate")
 def notifications_are_steady(
-    settles: Settles, monitoring: Monitoring, past: Past, unsupported: SayUnsupported, requires: Requires
+    settles: AwaitNoFindings,
+    monitoring: Monitoring,
+    past: HistoryCache,
+    unsupported: StopAsUnsupported,
+    requires: RequirePrerequisite,
 ) -> None:
     settles(
         lambda: flows.check_notifications(
@@ -175,7 +188,7 @@ def notifications_are_steady(
     requires(past.has_baseline, "there are too few earlier readings to determine the usual notification rate")
 
 
-def _require_notification_metrics(monitoring: Monitoring, unsupported: SayUnsupported) -> Server:
+def _require_notification_metrics(monitoring: Monitoring, unsupported: StopAsUnsupported) -> Server:
     if not notifications.is_counted(server := monitoring.metrics()):
         unsupported("Prometheus has no Alertmanager notification metrics")
     if not notifications.has_sent_any(server):
@@ -184,26 +197,28 @@ def _require_notification_metrics(monitoring: Monitoring, unsupported: SayUnsupp
 
 
 def _get_alertmanager_ref(monitoring: Monitoring) -> Ref:
-    return first_named("Service", [monitoring.alerts.service])
+    return first_name_ref("Service", [monitoring.alerts.service])
 
 
 @then("there are critical alerting rules, and none of them fires")
-def nothing_is_critical(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+def nothing_is_critical(
+    settles: AwaitNoFindings, monitoring: Monitoring, requires: RequirePrerequisite
+) -> None:
     _require_rules(requires, monitoring, rules.CRITICAL)
-    settles(lambda: rules.critical(monitoring.metrics()), "no critical alert fires")
+    settles(lambda: rules.check_critical_alerts(monitoring.metrics()), "no critical alert fires")
 
 
 @then("every silence names an alert or an object, and ends in time")
-def silences_are_narrow(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
+def silences_are_narrow(settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned) -> None:
     settles(
-        lambda: alertmanager.silences(monitoring.alerts(), inventory.alerts.longest_silence),
+        lambda: alertmanager.check_silences(monitoring.alerts(), inventory.alerts.longest_silence),
         "no Alertmanager silence is too broad or lasts too long",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
 @then("the last reload of every Alertmanager succeeded, and each knows the others")
-def alertmanager_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
+def alertmanager_has_reloaded(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
     settles(
         lambda: alertmanager.check_replicas(monitoring.alerts.servers()),
         "no reload has failed",

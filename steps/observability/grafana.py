@@ -14,13 +14,18 @@ from pytest_bdd import scenarios, then
 from clusterspec.inventory import Planned
 from clusterspec.inventory.observability import NODE_DASHBOARDS
 from clusterspec.probes.observability import grafana
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
+from clusterspec.steps.vocabulary.monitoring import (
+    CONFIG_CHECK_TIMEOUTS,
+    AwaitNoFindings,
+    Monitoring,
+    RequirePrerequisite,
+)
 
 scenarios("observability/grafana.feature")
 
 
 @then("Grafana reaches every one of its data sources")
-def data_sources_are_healthy(settles: Settles, monitoring: Monitoring) -> None:
+def data_sources_are_healthy(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
     settles(
         lambda: grafana.check_data_sources(monitoring.dashboards()),
         "no data source fails",
@@ -30,7 +35,7 @@ def data_sources_are_healthy(settles: Settles, monitoring: Monitoring) -> None:
 
 @then("every panel of the node dashboards has data for every node of the inventory")
 def dashboards_have_data(
-    settles: Settles, monitoring: Monitoring, inventory: Planned, requires: Requires
+    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, requires: RequirePrerequisite
 ) -> None:
     titles = inventory.dashboards.of_nodes
     requires(

@@ -23,13 +23,18 @@ from clusterspec.inventory.needs import explain_first_unmet
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import collection, flows, logs, retention, shipping
-from clusterspec.probes.observability.history import Past
-from clusterspec.probes.observability.servers import span
+from clusterspec.probes.observability.history import HistoryCache
+from clusterspec.probes.observability.servers import format_duration
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
+from clusterspec.steps.vocabulary.monitoring import (
+    CONFIG_CHECK_TIMEOUTS,
+    AwaitNoFindings,
+    Monitoring,
+    RequirePrerequisite,
+)
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.wiring import SayUnsupported, Scratch
+from clusterspec.steps.wiring import Scratch, StopAsUnsupported
 
 scenarios("observability/logs.feature")
 
@@ -39,17 +44,19 @@ def pipeline(monitoring: Monitoring, inventory: Planned, api: Api) -> Callable[[
     """Return a function that locates the running log store and its collector."""
     settings = inventory.logs
     labels = Labels(settings.namespace_label, settings.pod_label, settings.node_label)
-    return lambda: Pipeline(api, logs.store(settings.kind, monitoring.logs()), labels, settings.collector)
+    return lambda: Pipeline(
+        api, logs.make_log_store(settings.kind, monitoring.logs()), labels, settings.collector
+    )
 
 
 @dataclass(frozen=True, slots=True)
-class Printers:
+class LoggingPods:
     """Starts test pods that write log lines."""
 
     api: Api
     scratch: Scratch
     image: str
-    settles: Settles
+    settles: AwaitNoFindings
     pipeline: Callable[[], Pipeline]
 
     def __call__(self, nodes: Iterable[str], command: str) -> Printed:
@@ -71,10 +78,10 @@ class Printers:
 
 @pytest.fixture
 def printers(
-    api: Api, scratch: Scratch, pod_image: str, settles: Settles, pipeline: Callable[[], Pipeline]
-) -> Printers:
+    api: Api, scratch: Scratch, pod_image: str, settles: AwaitNoFindings, pipeline: Callable[[], Pipeline]
+) -> LoggingPods:
     """Return a function that starts log-writing pods in the scenario's namespace."""
-    return Printers(api, scratch, pod_image, settles, pipeline)
+    return LoggingPods(api, scratch, pod_image, settles, pipeline)
 
 
 def _pick_one_node(inventory: Planned) -> list[str]:
@@ -82,24 +89,26 @@ def _pick_one_node(inventory: Planned) -> list[str]:
 
 
 @when(parsers.parse("a pod on every node prints {count:d} numbered lines"), target_fixture="printed")
-def every_node_prints(printers: Printers, inventory: Planned, count: int) -> Printed:
-    return printers((node.name for node in inventory.nodes), shipping.prints_numbered(count))
+def every_node_prints(printers: LoggingPods, inventory: Planned, count: int) -> Printed:
+    return printers((node.name for node in inventory.nodes), shipping.numbered_lines_command(count))
 
 
 @when(parsers.parse("one pod prints {count:d} numbered lines at once"), target_fixture="printed")
-def one_pod_bursts(printers: Printers, inventory: Planned, count: int) -> Printed:
-    return printers(_pick_one_node(inventory), shipping.prints_numbered(count))
+def one_pod_bursts(printers: LoggingPods, inventory: Planned, count: int) -> Printed:
+    return printers(_pick_one_node(inventory), shipping.numbered_lines_command(count))
 
 
 @when("a pod prints a stack trace and a line of 100 KB", target_fixture="printed")
-def one_pod_prints_long_lines(printers: Printers, inventory: Planned) -> Printed:
-    return printers(_pick_one_node(inventory), shipping.PRINTS_LONG)
+def one_pod_prints_long_lines(printers: LoggingPods, inventory: Planned) -> Printed:
+    return printers(_pick_one_node(inventory), shipping.TRACE_AND_LONG_LINE_COMMAND)
 
 
 @then(
     parsers.parse("each of the {count:d} lines is found in time and once, with its namespace, pod and node")
 )
-def lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed, count: int) -> None:
+def lines_are_found(
+    settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], printed: Printed, count: int
+) -> None:
     settles(
         lambda: pipeline().check_numbered_lines(printed, count, time.time()),
         f"all {count} test log lines are stored exactly once",
@@ -108,7 +117,9 @@ def lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed:
 
 
 @then("both are found in time and whole")
-def long_lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], printed: Printed) -> None:
+def long_lines_are_found(
+    settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], printed: Printed
+) -> None:
     settles(
         lambda: pipeline().check_long_lines(printed, time.time()),
         "no line is truncated",
@@ -117,7 +128,7 @@ def long_lines_are_found(settles: Settles, pipeline: Callable[[], Pipeline], pri
 
 
 @then("the store has lines of every namespace in which a pod has printed in the last hour")
-def namespaces_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api) -> None:
+def namespaces_are_logged(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], api: Api) -> None:
     settles(
         lambda: pipeline().find_missing_namespaces(shipping.list_running_pods(api), time.time()),
         "no namespace is missing",
@@ -125,7 +136,9 @@ def namespaces_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], ap
 
 
 @then("the store has the latest lines that the kubelets have of the running pods")
-def pods_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api, requires: Requires) -> None:
+def pods_are_logged(
+    settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], api: Api, requires: RequirePrerequisite
+) -> None:
     requires(
         lambda: collection.has_pod_label(pipeline(), time.time()),
         "no log line has the label configured in logs.pod_label",
@@ -140,12 +153,12 @@ def pods_are_logged(settles: Settles, pipeline: Callable[[], Pipeline], api: Api
     "every namespace that never paused for a week still logs, and none logs ten times as much as ever before"
 )
 def lines_are_steady(
-    settles: Settles,
+    settles: AwaitNoFindings,
     pipeline: Callable[[], Pipeline],
-    past: Past,
+    past: HistoryCache,
     api: Api,
     inventory: Planned,
-    requires: Requires,
+    requires: RequirePrerequisite,
 ) -> None:
     label = inventory.logs.namespace_label
     settles(
@@ -164,20 +177,20 @@ def lines_are_steady(
 @then(
     "the log store has the required retention setting, and lines as far back as its age and that retention allow"
 )
-def lines_are_kept(settles: Settles, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
+def lines_are_kept(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
     settings = inventory.logs
     settles(
-        lambda: retention.logs_lost(
+        lambda: retention.check_log_retention(
             pipeline().store, settings.namespace_label, settings.retention, time.time()
         ),
-        f"the logs of the last {span(settings.retention)} are retained",
+        f"the logs of the last {format_duration(settings.retention)} are retained",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
 @then("the lines of its retention fit into the log store's size limit and its volume")
 def lines_fit(
-    settles: Settles, monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported
+    settles: AwaitNoFindings, monitoring: Monitoring, record: Recorder, unsupported: StopAsUnsupported
 ) -> None:
     settles(
         lambda: _check_capacity(monitoring, record, unsupported),
@@ -187,10 +200,10 @@ def lines_fit(
 
 
 def _check_capacity(
-    monitoring: Monitoring, record: Recorder, unsupported: SayUnsupported
+    monitoring: Monitoring, record: Recorder, unsupported: StopAsUnsupported
 ) -> Iterator[Finding]:
     settings = monitoring.inventory.logs
-    store = logs.store(settings.kind, monitoring.logs())
+    store = logs.make_log_store(settings.kind, monitoring.logs())
     # Loki does not report its disk usage, so read the kubelet's volume metrics from Prometheus if available.
     metrics = (
         None

@@ -19,16 +19,21 @@ from clusterspec.inventory import Planned
 from clusterspec.inventory.observability import NODE_JOBS
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import flows, prometheus, retention, rules, series, shipping
-from clusterspec.probes.observability.history import Past
-from clusterspec.probes.observability.servers import Failed, span
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Requires, Settles
+from clusterspec.probes.observability.history import HistoryCache
+from clusterspec.probes.observability.servers import Failed, format_duration
+from clusterspec.steps.vocabulary.monitoring import (
+    CONFIG_CHECK_TIMEOUTS,
+    AwaitNoFindings,
+    Monitoring,
+    RequirePrerequisite,
+)
 from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("observability/metrics.feature")
 
 
 @pytest.fixture
-def node_jobs(monitoring: Monitoring, inventory: Planned, requires: Requires) -> tuple[str, ...]:
+def node_jobs(monitoring: Monitoring, inventory: Planned, requires: RequirePrerequisite) -> tuple[str, ...]:
     """The scrape jobs that must cover every node, taken from the inventory or detected in Prometheus."""
     jobs = inventory.metrics.node_jobs
     if jobs == NODE_JOBS and not inventory.conventions:
@@ -42,7 +47,7 @@ def node_jobs(monitoring: Monitoring, inventory: Planned, requires: Requires) ->
 
 
 @then("every job for nodes has a target on every node of the inventory, which is up")
-def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
+def nodes_are_exported(settles: AwaitNoFindings, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
     jobs, nodes = node_jobs, monitoring.nodes
     settles(
         lambda: prometheus.check_node_targets(monitoring.metrics(), nodes, jobs),
@@ -53,7 +58,9 @@ def nodes_are_exported(settles: Settles, monitoring: Monitoring, node_jobs: tupl
 @then(
     "every job for nodes stores samples, and every node has its processor, memory, disk and network metrics"
 )
-def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
+def node_series_are_stored(
+    settles: AwaitNoFindings, monitoring: Monitoring, node_jobs: tuple[str, ...]
+) -> None:
     settles(
         lambda: series.check_node_series(monitoring.metrics(), monitoring.nodes, node_jobs),
         f"Prometheus has metrics for nodes {', '.join(monitoring.nodes)}",
@@ -61,7 +68,9 @@ def node_series_are_stored(settles: Settles, monitoring: Monitoring, node_jobs: 
 
 
 @then("no metric that an alert reads is dropped after its scrape, or stored under another job")
-def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requires) -> None:
+def rules_have_series(
+    settles: AwaitNoFindings, monitoring: Monitoring, requires: RequirePrerequisite
+) -> None:
     requires(lambda: series.map_selectors_to_alerts(monitoring.metrics()), "no alerting rule reads a metric")
     settles(
         lambda: series.find_unreadable_series(monitoring.metrics()),
@@ -74,7 +83,11 @@ def rules_have_series(settles: Settles, monitoring: Monitoring, requires: Requir
     "every pod, job and metric of an alert that had series still has them, and no job has ten times as many"
 )
 def series_are_steady(
-    settles: Settles, monitoring: Monitoring, past: Past, api: Api, requires: Requires
+    settles: AwaitNoFindings,
+    monitoring: Monitoring,
+    past: HistoryCache,
+    api: Api,
+    requires: RequirePrerequisite,
 ) -> None:
     settles(
         lambda: flows.check_series(monitoring.metrics(), past, shipping.list_running_pods(api), time.time()),
@@ -84,35 +97,35 @@ def series_are_steady(
 
 
 @then("every target of Prometheus is up")
-def targets_are_up(settles: Settles, monitoring: Monitoring) -> None:
+def targets_are_up(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
     settles(lambda: prometheus.find_down_targets(monitoring.metrics()), "no target is down")
 
 
 @then("every scrape job, ServiceMonitor and PodMonitor has a target")
-def monitors_select(settles: Settles, monitoring: Monitoring, api: Api) -> None:
+def monitors_select(settles: AwaitNoFindings, monitoring: Monitoring, api: Api) -> None:
     settles(
-        lambda: prometheus.find_idle_monitors(monitoring.metrics(), prometheus.monitors(api)),
+        lambda: prometheus.find_idle_monitors(monitoring.metrics(), prometheus.list_monitors(api)),
         "every Prometheus monitor has a scrape target",
     )
 
 
 @then("every job has a sample of its last three scrapes")
-def samples_are_fresh(settles: Settles, monitoring: Monitoring) -> None:
+def samples_are_fresh(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
     settles(lambda: prometheus.find_stale_jobs(monitoring.metrics()), "every scrape job has a recent sample")
 
 
 @then("Prometheus has the promised retention, and a sample as old as its retention or its own age")
-def samples_are_kept(settles: Settles, monitoring: Monitoring, inventory: Planned) -> None:
+def samples_are_kept(settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned) -> None:
     required_retention = inventory.metrics.retention
     settles(
-        lambda: retention.metrics_lost(monitoring.metrics(), required_retention, time.time()),
-        f"the samples of the last {span(required_retention)} are retained",
+        lambda: retention.check_metrics_retention(monitoring.metrics(), required_retention, time.time()),
+        f"the samples of the last {format_duration(required_retention)} are retained",
         timeouts=CONFIG_CHECK_TIMEOUTS,
     )
 
 
 @then("the samples of its retention fit into Prometheus' size limit and its volume")
-def samples_fit(settles: Settles, monitoring: Monitoring, record: Recorder) -> None:
+def samples_fit(settles: AwaitNoFindings, monitoring: Monitoring, record: Recorder) -> None:
     settles(
         lambda: _check_capacity(monitoring, record),
         "Prometheus has enough space for its retention period",
@@ -131,13 +144,21 @@ def _check_capacity(monitoring: Monitoring, record: Recorder) -> Iterator[Findin
 
 
 @then("every PrometheusRule is loaded, and every rule is evaluated in time and without error")
-def rules_evaluate(settles: Settles, monitoring: Monitoring, api: Api, requires: Requires) -> None:
-    requires(lambda: rules.groups(monitoring.metrics()) or rules.declared(api), "Prometheus has no rule")
-    settles(lambda: rules.find_failing_rules(monitoring.metrics(), rules.declared(api)), "no rule fails")
+def rules_evaluate(
+    settles: AwaitNoFindings, monitoring: Monitoring, api: Api, requires: RequirePrerequisite
+) -> None:
+    requires(
+        lambda: rules.list_rule_groups(monitoring.metrics()) or rules.list_prometheus_rules(api),
+        "Prometheus has no rule",
+    )
+    settles(
+        lambda: rules.find_failing_rules(monitoring.metrics(), rules.list_prometheus_rules(api)),
+        "no rule fails",
+    )
 
 
 @then("the last reload of every Prometheus succeeded")
-def prometheus_has_reloaded(settles: Settles, monitoring: Monitoring) -> None:
+def prometheus_has_reloaded(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
     settles(
         lambda: (
             finding for server in monitoring.metrics.servers() for finding in prometheus.check_reload(server)

@@ -15,7 +15,7 @@ from clusterspec.probes.cluster import usage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.observability.rules import USAGE_NOT_REPORTED
-from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.vocabulary.pods import EchoPods
 from clusterspec.steps.wiring import Target, Wait
 
 scenarios("observability/metrics_server.feature")
@@ -49,7 +49,7 @@ def nodes_have_metrics(
 
 
 @then("the Metrics API has the memory use of these pods")
-def pods_have_metrics(eventually: Wait, api: Api, greeters: Greeters) -> None:
+def pods_have_metrics(eventually: Wait, api: Api, greeters: EchoPods) -> None:
     pod_names = {pod.name for pod in greeters.pods.values()}
     with blaming(USAGE_NOT_REPORTED, METRICS_API):
         eventually(

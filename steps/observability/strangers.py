@@ -17,7 +17,7 @@ from clusterspec.health.ingress import hosts as published
 from clusterspec.probes.observability import strangers
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.web import routes
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Settles
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, AwaitNoFindings, Monitoring
 from clusterspec.steps.wiring import Target
 
 scenarios("observability/strangers.feature")
@@ -30,7 +30,9 @@ _PRODUCTS = {"metrics": "prometheus", "alerts": "alertmanager", "dashboards": "g
         "the server for {store} answers the operator, and no Ingress, route or Service exposes it anonymously"
     )
 )
-def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Target, store: str) -> None:
+def strangers_get_nothing(
+    settles: AwaitNoFindings, monitoring: Monitoring, target: Target, store: str
+) -> None:
     settles(
         lambda: _find_anonymous_access(monitoring, target, store),
         "no monitoring endpoint allows anonymous access",
@@ -41,7 +43,9 @@ def strangers_get_nothing(settles: Settles, monitoring: Monitoring, target: Targ
 def _find_anonymous_access(monitoring: Monitoring, target: Target, store: str) -> Iterator[Finding]:
     server: Server = getattr(monitoring, store)()
     product: str = _PRODUCTS.get(store) or getattr(monitoring.inventory, store).kind
-    entrances = strangers.entrances(monitoring.api, server.namespace, next(iter(monitoring.nodes.values())))
+    entrances = strangers.list_exposed_addresses(
+        monitoring.api, server.namespace, next(iter(monitoring.nodes.values()))
+    )
     lan = target.vantages["workstation"]
     if "internet" not in target.vantages:
         # The workstation acts as the anonymous client here, but it is allowed to reach internal hosts.

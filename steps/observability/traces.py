@@ -18,14 +18,14 @@ from clusterspec.probes.observability import traces
 from clusterspec.probes.observability.servers import Backend
 from clusterspec.probes.observability.traces import Trace
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, Monitoring, Settles
-from clusterspec.steps.wiring import At
+from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, AwaitNoFindings, Monitoring
+from clusterspec.steps.wiring import GetNodeVantage
 
 scenarios("observability/traces.feature")
 
 
 @when("a pod sends a trace of three spans by OTLP", target_fixture="sent_trace")
-def pod_sends_trace(settles: Settles, api: Api, inventory: Planned, pod_on: At) -> Trace:
+def pod_sends_trace(settles: AwaitNoFindings, api: Api, inventory: Planned, pod_on: GetNodeVantage) -> Trace:
     pod, trace = pod_on((inventory.workers or inventory.nodes)[0].name), Trace.new()
     settles(
         lambda: _send_trace(api, inventory, pod, trace),
@@ -44,7 +44,9 @@ def _send_trace(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Ite
 
 
 @then("the store has each span with its parent, name, duration and attribute")
-def trace_is_whole(settles: Settles, monitoring: Monitoring, inventory: Planned, sent_trace: Trace) -> None:
+def trace_is_whole(
+    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, sent_trace: Trace
+) -> None:
     settles(
         lambda: traces.check_stored_trace(inventory.traces.kind, monitoring.traces(), sent_trace),
         "no span is missing",

@@ -1,6 +1,6 @@
 """Steps that check that ActivityWatch stores a user's events and hides them from anonymous users.
 
-A `Walker` is an HTTP client that keeps cookies like a browser. `people` creates temporary users at the identity
+A `LoginSession` is an HTTP client that keeps cookies like a browser. `people` creates temporary users at the identity
 provider.
 """
 
@@ -18,14 +18,14 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.signin import Callback, Denied
-from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.planned.rules import (
     DATA_NOT_STORED,
     OPEN_TO_STRANGERS,
 )
-from clusterspec.steps.vocabulary.people import People
+from clusterspec.steps.vocabulary.people import SsoUsers
 from clusterspec.steps.vocabulary.products import host_of
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
@@ -38,7 +38,7 @@ _PRODUCT = "ActivityWatch"
 class Buckets(Protocol):
     """Creates temporary buckets, ActivityWatch's containers for events."""
 
-    def make(self, user: Walker, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
+    def make(self, user: LoginSession, host: str, text: str) -> tuple[str, Page | NetworkFailure]:
         """Store an event with this text in a new bucket. Return the bucket's events URL and the last response."""
         ...
 
@@ -59,7 +59,7 @@ def _get_site_ref(inventory: Planned) -> Ref:
     return Ref("Host", "", host_of(inventory, _PRODUCT))
 
 
-def _open_site(user: Walker, inventory: Planned) -> Page | NetworkFailure:
+def _open_site(user: LoginSession, inventory: Planned) -> Page | NetworkFailure:
     """Open ActivityWatch and follow redirects until one points to the identity provider."""
     provider = f"https://{inventory.host_of('identity')}/"
     return user.follow(
@@ -67,7 +67,7 @@ def _open_site(user: Walker, inventory: Planned) -> Page | NetworkFailure:
     )
 
 
-def _sign_in(user: Walker, inventory: Planned, people: People) -> Page | Denied | NetworkFailure:
+def _sign_in(user: LoginSession, inventory: Planned, people: SsoUsers) -> Page | Denied | NetworkFailure:
     """Sign in and return the resulting page. If no login is required, the scenario's last step reports that."""
     page = _open_site(user, inventory)
     if not isinstance(page, Page) or not page.location:
@@ -80,12 +80,12 @@ def _sign_in(user: Walker, inventory: Planned, people: People) -> Page | Denied 
 
 
 @given("a user on the public internet", target_fixture="user")
-def user_outside(inventory: Planned, internet: Vantage) -> Walker:
-    return Walker(internet, inventory.public_roots)
+def user_outside(inventory: Planned, internet: Vantage) -> LoginSession:
+    return LoginSession(internet, inventory.public_roots)
 
 
 @when("the user signs in to ActivityWatch")
-def signs_in(inventory: Planned, people: People, record: Recorder, user: Walker) -> None:
+def signs_in(inventory: Planned, people: SsoUsers, record: Recorder, user: LoginSession) -> None:
     page = record("the page after the login", _sign_in(user, inventory, people), user.vantage)
     with blaming(LOGIN_NOT_COMPLETED, _get_site_ref(inventory)):
         assert isinstance(page, Page) and page.status == HTTPStatus.OK, (  # noqa: PT018 - one check
@@ -94,14 +94,16 @@ def signs_in(inventory: Planned, people: People, record: Recorder, user: Walker)
 
 
 @when("the user stores an event", target_fixture="event")
-def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: Walker) -> Event:
+def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: LoginSession) -> Event:
     url, answer = buckets.make(user, _get_site_ref(inventory).name, text := secrets.token_hex(16))
     record("the answer to the event", answer, user.vantage)
     return Event(url, text)
 
 
 @then("the user reads it back")
-def reads_back(inventory: Planned, internet: Vantage, record: Recorder, user: Walker, event: Event) -> None:
+def reads_back(
+    inventory: Planned, internet: Vantage, record: Recorder, user: LoginSession, event: Event
+) -> None:
     page = record("the events", user.get(event.url), internet)
     with blaming(DATA_NOT_STORED, _get_site_ref(inventory)):
         assert event.is_in(page), f"the test event is missing from the response: {page}"
@@ -110,7 +112,7 @@ def reads_back(inventory: Planned, internet: Vantage, record: Recorder, user: Wa
 @then("a stranger does not get it")
 def stranger_is_refused(inventory: Planned, internet: Vantage, record: Recorder, event: Event) -> None:
     page = record(
-        "the events, without a login", Walker(internet, inventory.public_roots).get(event.url), internet
+        "the events, without a login", LoginSession(internet, inventory.public_roots).get(event.url), internet
     )
     if not isinstance(page, Page) or page.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
         raise CannotObserve("the response to an anonymous user", internet.name, str(page))

@@ -28,7 +28,7 @@ from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("planned/bazel_cache.feature")
 
-Answers = tuple[Response | NetworkFailure, ...]
+CacheResponses = tuple[Response | NetworkFailure, ...]
 
 
 class Entries(Protocol):
@@ -43,11 +43,11 @@ class Cache(Protocol):
 
     @property
     def host(self) -> str: ...
-    def store(self, client: Vantage, *, stranger: bool = ...) -> tuple[Entries, Answers]:
+    def store(self, client: Vantage, *, stranger: bool = ...) -> tuple[Entries, CacheResponses]:
         """Upload new test entries and return them with the responses. `stranger=True` uploads anonymously."""
         ...
 
-    def fetch(self, client: Vantage, entries: Entries) -> Answers:
+    def fetch(self, client: Vantage, entries: Entries) -> CacheResponses:
         """Download both entries and return the responses."""
         ...
 
@@ -57,7 +57,7 @@ def remote_cache(inventory: Planned, cache_at: Callable[[str], Cache]) -> Cache:
     return cache_at(host_of(inventory, "Bazel Remote Cache"))
 
 
-def _collect_statuses(answers: Answers) -> set[int | None]:
+def _collect_statuses(answers: CacheResponses) -> set[int | None]:
     return {response.status if isinstance(response, Response) else None for response in answers}
 
 
@@ -68,7 +68,7 @@ def client_stores(internet: Vantage, record: Recorder, remote_cache: Cache) -> E
     return entries
 
 
-def _require_responses(subject: str, vantage: Vantage, answers: Answers) -> Answers:
+def _require_responses(subject: str, vantage: Vantage, answers: CacheResponses) -> CacheResponses:
     """Return the responses, or raise CannotObserve if the cache is down: an outage is not a rejection."""
     if any(
         status is None or status >= HTTPStatus.INTERNAL_SERVER_ERROR for status in _collect_statuses(answers)

@@ -23,17 +23,17 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.names import Table, has_only_address
+from clusterspec.steps.vocabulary.names import TimeoutsByName, has_only_address
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.wiring import Scratch, Wait
-from clusterspec.text import duration
+from clusterspec.text import format_duration
 
 scenarios("planned/dns_propagation.feature")
 
 
 @dataclass(frozen=True, slots=True)
-class NewName:
+class NewHostname:
     """The hostname of a new Ingress.
 
     `server` is the zone's public name server, and `refresh` is how many seconds that server may lag behind.
@@ -45,17 +45,17 @@ class NewName:
     refresh: float = 0.0
 
 
-Create = Callable[[str, str, float], NewName]
+CreateHostname = Callable[[str, str, float], NewHostname]
 
 
 @pytest.fixture
-def create_name(scratch: Scratch, inventory: Planned) -> Create:
+def create_name(scratch: Scratch, inventory: Planned) -> CreateHostname:
     """Return a function that creates an Ingress with a unique host: ``create_name(zone, server, refresh)``."""
 
-    def create(zone: str, server: str, refresh: float) -> NewName:
+    def create(zone: str, server: str, refresh: float) -> NewHostname:
         host = f"new-{scratch.host_label}.{zone}"
         scratch.apply("names.yaml", name="new", class_name=inventory.ingress.class_name, hosts=[host])
-        return NewName(host, zone, server, refresh)
+        return NewHostname(host, zone, server, refresh)
 
     return create
 
@@ -71,12 +71,12 @@ def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> N
 
 
 @when("an Ingress is created in the zone that is written at the VPS", target_fixture="new_name")
-def name_at_vps(create_name: Create, inventory: Planned) -> NewName:
+def name_at_vps(create_name: CreateHostname, inventory: Planned) -> NewHostname:
     return create_name(str(inventory.dns.direct_zone), inventory.address_of("vps"), 0.0)
 
 
 @when("an Ingress is created in the zone that is written at the provider", target_fixture="new_name")
-def name_at_provider(create_name: Create, inventory: Planned) -> NewName:
+def name_at_provider(create_name: CreateHostname, inventory: Planned) -> NewHostname:
     return create_name(str(inventory.dns.hosted_zone), str(inventory.dns.parent_server), 0.0)
 
 
@@ -85,8 +85,8 @@ def name_at_provider(create_name: Create, inventory: Planned) -> NewName:
     target_fixture="new_name",
 )
 def name_by_refresh(
-    create_name: Create, internet: Vantage, inventory: Planned, record: Recorder, most: int
-) -> NewName:
+    create_name: CreateHostname, internet: Vantage, inventory: Planned, record: Recorder, most: int
+) -> NewHostname:
     """Create the Ingress after checking that the zone's refresh interval is at most `most` minutes."""
     zone, vps = str(inventory.dns.short_refresh_zone), inventory.address_of("vps")
     return create_name(zone, vps, _require_short_refresh(internet, vps, zone, record, most * 60))
@@ -99,18 +99,19 @@ def _require_short_refresh(
     answer = record(
         f"the SOA of {zone} at the VPS", dns.query(internet, vps, zone, "SOA", recurse=False), internet
     )
-    soa = serials.soa(answer)
+    soa = serials.extract_soa(answer)
     with blaming(NOT_YET_BUILT, Ref("Zone", "", zone)):
         assert soa is not None, f"the VPS returned no SOA record for the zone: {answer}"
         assert soa.refresh <= max_seconds, (
-            f"the zone's refresh interval is {duration(soa.refresh)}; the limit is {duration(max_seconds)}"
+            f"the zone's refresh interval is {format_duration(soa.refresh)}; the limit is "
+            f"{format_duration(max_seconds)}"
         )
     return soa.refresh
 
 
 @then("its name is public in time")
 def name_is_public(
-    eventually: Wait, internet: Vantage, inventory: Planned, timeouts: Table, new_name: NewName
+    eventually: Wait, internet: Vantage, inventory: Planned, timeouts: TimeoutsByName, new_name: NewHostname
 ) -> None:
     vps, lag = (
         inventory.address_of("vps"),
@@ -125,7 +126,9 @@ def name_is_public(
     )
 
 
-def _check_propagation(internet: Vantage, resolver: str, name: NewName, address: str) -> tuple[Finding, ...]:
+def _check_propagation(
+    internet: Vantage, resolver: str, name: NewHostname, address: str
+) -> tuple[Finding, ...]:
     """Return a finding if the host does not resolve. Query the resolver last, since it would cache NXDOMAIN."""
     for server, recurse in ((name.server, False), (resolver, True)):
         answer = dns.query(internet, server, name.host, "A", recurse=recurse)

@@ -13,7 +13,7 @@ from clusterspec.steps.planned.rules import (
     DATA_NOT_STORED,
     FILE_LOST,
 )
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.wiring import Wait
 
 scenarios("planned/drive_backup.feature")
@@ -65,7 +65,7 @@ def backup_runs(eventually: Wait, drive_backup: Backup) -> None:
 
 @given("the CronJob that copies Google Drive")
 def cron_job_exists(drive_backup: Backup | None) -> None:
-    existing("CronJob that copies a Drive by rclone", drive_backup, Ref("CronJob", "", ""))
+    require_any("CronJob that copies a Drive by rclone", drive_backup, Ref("CronJob", "", ""))
 
 
 @when("a file is put into the Drive", target_fixture="text")

@@ -16,15 +16,15 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import LeftOut, Planned
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes import kubernetes, planned
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.nodes import runtimes
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.planned.rules import NOT_SANDBOXED, VOLUME_ORPHANED
-from clusterspec.steps.vocabulary.record import Recorder, existing
-from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.wiring import InPod, Scratch, Wait
+from clusterspec.steps.vocabulary.record import Recorder, require_any
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
+from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
 
 scenarios("planned/machines.feature")
 
@@ -37,8 +37,8 @@ Disks = Callable[[], tuple[str, ...]]
 
 @given("a RuntimeClass for gVisor", target_fixture="runtime_class")
 def gvisor_class(api: Api, record: Recorder) -> str:
-    handlers = record("the handler of each RuntimeClass", runtimes.classes(api))
-    return existing(
+    handlers = record("the handler of each RuntimeClass", runtimes.read_runtime_handlers(api))
+    return require_any(
         "RuntimeClass for gVisor",
         [name for name in handlers if _GVISOR.search(f"{name} {handlers[name]}")],
         Ref("RuntimeClass", "", "gvisor"),
@@ -58,9 +58,13 @@ def pod_runs(api: Api, scratch: Scratch, pod_image: str, eventually: Wait, runti
 
 
 @then("its kernel is not that of its node")
-def other_kernel(api: Api, in_pod: InPod, record: Recorder, sandboxed: Pod, runtime_class: str) -> None:
+def other_kernel(
+    api: Api, in_pod: GetPodVantage, record: Recorder, sandboxed: Pod, runtime_class: str
+) -> None:
     pod_kernel = record(
-        "the pod's kernel", runtimes.kernel_at(in_pod(sandboxed.namespace, sandboxed.name)), "the pod"
+        "the pod's kernel",
+        runtimes.read_kernel_release(in_pod(sandboxed.namespace, sandboxed.name)),
+        "the pod",
     )
     node_kernel = record(f"the kernel of {sandboxed.node}", runtimes.kernel_of_node(api, sandboxed.node))
     with blaming(NOT_SANDBOXED, Ref("RuntimeClass", "", runtime_class)):
@@ -74,7 +78,7 @@ def disks(workstation: Vantage, inventory: Planned) -> Disks:
     The command is `storage.list_volumes`, or else the one in `rebuild.residue` that lists volumes left over after a
     destroy. If neither is set, `LeftOut` marks the scenario as unsupported.
     """
-    storage, rebuild = as_written(inventory).storage, inventory.rebuild
+    storage, rebuild = to_plain_inventory(inventory).storage, inventory.rebuild
     if storage and storage.list_volumes:
         return partial(planned.read_command_output, workstation, storage.list_volumes, Path())
     if rebuild and "volumes" in rebuild.residue:
@@ -84,13 +88,13 @@ def disks(workstation: Vantage, inventory: Planned) -> Disks:
 
 @given("the hypervisor has volumes")
 def volumes_on_hypervisor(disks: Disks, record: Recorder) -> None:
-    existing("volume on the hypervisor", record("the volumes on the hypervisor", disks()))
+    require_any("volume on the hypervisor", record("the volumes on the hypervisor", disks()))
 
 
 @then("each of them belongs to a PersistentVolume")
 def no_orphan(api: Api, disks: Disks, eventually: Wait) -> None:
     # Poll, because a new disk is created shortly before its PersistentVolume.
-    with blaming_last(VOLUME_ORPHANED, lambda orphans: Ref("Volume", "", next(iter(orphans), ""))):
+    with blaming_last_poll(VOLUME_ORPHANED, lambda orphans: Ref("Volume", "", next(iter(orphans), ""))):
         eventually(
             lambda: _find_orphans(disks(), planned.volume_names(api)),
             lambda orphans: orphans == [],

@@ -36,7 +36,7 @@ _PUBLIC_KEY_PATH = "/key?v=106"
 @given("the VPS runs Headscale")
 def runs_headscale(vps: Vantage, record: Recorder) -> None:
     with blaming(NOT_YET_BUILT, Ref("VPS", "", "")):
-        assert record("Headscale runs", "headscale" in listening.programs(vps), vps), (
+        assert record("Headscale runs", "headscale" in listening.list_running_programs(vps), vps), (
             "Headscale is not running on the VPS"
         )
 

@@ -24,12 +24,12 @@ from clusterspec.probes.workloads import workload_images
 from clusterspec.steps.planned.rules import IMAGE_NOT_CACHED, NOT_YET_BUILT
 from clusterspec.steps.vocabulary import node_addresses
 from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.fault_injection import Breaking
-from clusterspec.steps.vocabulary.images import Cache, Image
+from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
+from clusterspec.steps.vocabulary.images import Image, RegistryCache
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED, UNEXPECTED_ANSWER
 from clusterspec.steps.vocabulary.subjects import CLUSTER
-from clusterspec.steps.wiring import At, Scratch, Wait
+from clusterspec.steps.wiring import GetNodeVantage, Scratch, Wait
 
 scenarios("planned/pull_through_cache.feature")
 
@@ -38,7 +38,7 @@ FAULT = "upstream_registries_down"
 _MANIFESTS = (
     "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json"
 )
-Pullers = dict[str, Image]
+ImagesByPod = dict[str, Image]
 """The image of each pod, by the pod's name."""
 
 
@@ -46,13 +46,13 @@ Pullers = dict[str, Image]
     "several upstream registries, and of each an image that neither the cache nor a node has",
     target_fixture="images",
 )
-def unseen_images(inventory: Planned, api: Api, cache: Cache, record: Recorder) -> list[Image]:
+def unseen_images(inventory: Planned, api: Api, cache: RegistryCache, record: Recorder) -> list[Image]:
     with blaming(NOT_YET_BUILT, CLUSTER):
         assert len(inventory.registry.mirrored) > 1, "registry.mirrored names only one registry"
     return record("the images", _pick_uncached_images(inventory, api, cache))
 
 
-def _pick_uncached_images(inventory: Planned, api: Api, cache: Cache) -> list[Image]:
+def _pick_uncached_images(inventory: Planned, api: Api, cache: RegistryCache) -> list[Image]:
     """Pick an uncached image per registry from the end of the list, as a parallel scenario uses the first."""
     present = workload_images.list_node_images(api)
     candidates = [
@@ -65,7 +65,7 @@ def _pick_uncached_images(inventory: Planned, api: Api, cache: Cache) -> list[Im
 
 
 @given("these images were pulled once through the cache, with all their layers")
-def pulled_once(cache: Cache, images: list[Image]) -> None:
+def pulled_once(cache: RegistryCache, images: list[Image]) -> None:
     # Pull directly, because a node would skip the layers that it already has from other images.
     for image in images:
         answer = _pull(cache, image)
@@ -73,7 +73,7 @@ def pulled_once(cache: Cache, images: list[Image]) -> None:
             assert _is_ok(answer), f"the pull through the cache failed: {answer}"
 
 
-def _pull(cache: Cache, image: Image) -> Response | NetworkFailure:
+def _pull(cache: RegistryCache, image: Image) -> Response | NetworkFailure:
     """Request the manifest and every blob. Return the first failed response, or else the manifest."""
     endpoint = next(mirror.endpoints[0] for mirror in cache.mirrors if mirror.registry == image.registry)
     get = partial(http.get, cache.workstation, verify=cache.roots, headers={"Accept": _MANIFESTS})
@@ -93,17 +93,22 @@ def _is_ok(answer: Response | NetworkFailure) -> bool:
 
 
 @when(parsers.re("pods on (?P<where>the .+) use these images"), target_fixture="pullers")
-def pods_use_images(scratch: Scratch, inventory: Planned, images: list[Image], where: str) -> Pullers:
+def pods_use_images(scratch: Scratch, inventory: Planned, images: list[Image], where: str) -> ImagesByPod:
     pullers = {f"{where.split()[1]}-{number}": image for number, image in enumerate(images)}
     for name, image in pullers.items():
         scratch.apply(
-            "puller.yaml", name=name, node=node_addresses.node(inventory, where).name, image=image.reference
+            "puller.yaml",
+            name=name,
+            node=node_addresses.select_node(inventory, where).name,
+            image=image.reference,
         )
     return pullers
 
 
 @then("the pods run, and the cache has these images")
-def pods_run(api: Api, scratch: Scratch, eventually: Wait, cache: Cache, pullers: Pullers) -> None:
+def pods_run(
+    api: Api, scratch: Scratch, eventually: Wait, cache: RegistryCache, pullers: ImagesByPod
+) -> None:
     for name, image in pullers.items():
         with blaming(IMAGE_NOT_PULLED, Ref("Image", "", image.reference)):
             eventually(
@@ -126,7 +131,9 @@ def _is_ready(pods: tuple[Pod, ...]) -> bool:
 
 
 @when("the upstream registries are down")
-def upstreams_are_down(breaking: Breaking, inventory: Planned, at_node: At, eventually: Wait) -> None:
+def upstreams_are_down(
+    breaking: ActiveFaults, inventory: Planned, at_node: GetNodeVantage, eventually: Wait
+) -> None:
     breaking.inject(FAULT)
     node = at_node(inventory.workers[1].name)
     with blaming(UNEXPECTED_ANSWER, Ref("Registry", "", inventory.registry.mirrored[0])):

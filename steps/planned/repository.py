@@ -20,12 +20,12 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.repository import automation, hooks
 from clusterspec.repository.hooks import Commit, ScratchCheckout
-from clusterspec.repository.operator import SETTINGS, Operator
+from clusterspec.repository.operator import TFLINT_CONFIG, CheckoutTools
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.text import join_with_and
 
 if TYPE_CHECKING:
@@ -35,27 +35,27 @@ if TYPE_CHECKING:
 scenarios("planned/repository.feature")
 
 # The source that the report shows for these observations.
-FROM = "the repository"
+REPOSITORY_VANTAGE = "the repository"
 REPOSITORY = Ref("Repository", "", "")
 Blocks = dict[str, tuple[str, ...]]
 """The type and name of each Terraform block, keyed by its address or location."""
 
 
 @pytest.fixture
-def operator(workstation: Vantage, inventory: Planned) -> Operator:
+def operator(workstation: Vantage, inventory: Planned) -> CheckoutTools:
     """A runner for the commands in the inventory's `[repository]` table, such as the Terraform plan."""
-    return Operator(workstation, cast("services.Repository", inventory.repository))
+    return CheckoutTools(workstation, cast("services.Repository", inventory.repository))
 
 
 @pytest.fixture
-def written(operator: Operator, empty_folder: Path) -> Repository:
+def written(operator: CheckoutTools, empty_folder: Path) -> Repository:
     """The parsed YAML, rendered manifests and HCL of the checkout, without its documentation."""
     return read(operator.repository.path.absolute(), empty_folder.parent, kinds=("yaml", "rendered", "hcl"))
 
 
 @given("a copy of the repository with its hooks", target_fixture="copy")
-def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path) -> ScratchCheckout:
-    kustomization = existing(
+def copy_with_hooks(operator: CheckoutTools, written: Repository, empty_folder: Path) -> ScratchCheckout:
+    kustomization = require_any(
         "Flux Kustomization whose path is a folder in the repository",
         hooks.find_template_kustomization(written),
         REPOSITORY,
@@ -66,13 +66,15 @@ def copy_with_hooks(operator: Operator, written: Repository, empty_folder: Path)
 
 @given("they accept a commit of two Kustomizations, each with a ConfigMap of its own")
 def harmless_commit(copy: ScratchCheckout, record: Recorder) -> None:
-    if not (commit := record("the harmless commit", copy.add_two(), FROM)).accepted:
-        raise CannotObserve("which commits the Git hooks reject", FROM, f"even a harmless commit is {commit}")
+    if not (commit := record("the harmless commit", copy.add_two(), REPOSITORY_VANTAGE)).accepted:
+        raise CannotObserve(
+            "which commits the Git hooks reject", REPOSITORY_VANTAGE, f"even a harmless commit is {commit}"
+        )
 
 
 @when("a commit gives both ConfigMaps the same name", target_fixture="commit")
 def commit_with_two_owners(copy: ScratchCheckout, record: Recorder) -> Commit:
-    return record("the commit", copy.share_a_name(), FROM)
+    return record("the commit", copy.share_a_name(), REPOSITORY_VANTAGE)
 
 
 @then("the hooks refuse it")
@@ -85,24 +87,26 @@ def commit_is_refused(commit: Commit) -> None:
 
 @given("the Terraform blocks of the repository that create a key for the tailnet", target_fixture="makers")
 def blocks_with_keys(written: Repository, record: Recorder) -> Blocks:
-    blocks = record("the blocks that create a key", automation.key_blocks(written), FROM)
-    return existing("Terraform block that creates a tailnet key", blocks, REPOSITORY)
+    blocks = record(
+        "the blocks that create a key", automation.find_auth_key_blocks(written), REPOSITORY_VANTAGE
+    )
+    return require_any("Terraform block that creates a tailnet key", blocks, REPOSITORY)
 
 
 @given("the tailnet has keys", target_fixture="keys_before")
-def tailnet_has_keys(operator: Operator, record: Recorder) -> int:
-    return existing(
+def tailnet_has_keys(operator: CheckoutTools, record: Recorder) -> int:
+    return require_any(
         "key for the tailnet", record("the lines in the list of keys", operator.keys()), REPOSITORY
     )
 
 
 @when("the operator plans again", target_fixture="made")
-def operator_plans(operator: Operator, record: Recorder) -> Blocks:
+def operator_plans(operator: CheckoutTools, record: Recorder) -> Blocks:
     return record("what the plan would create or read", operator.plan())
 
 
 @then("the tailnet has no further key")
-def no_further_key(operator: Operator, record: Recorder, keys_before: int) -> None:
+def no_further_key(operator: CheckoutTools, record: Recorder, keys_before: int) -> None:
     key_count = record("the lines in the list of keys after the plan", operator.keys())
     with blaming(KEY_MADE_AGAIN, REPOSITORY):
         assert key_count <= keys_before, "running the Terraform plan created a tailnet key"
@@ -118,18 +122,18 @@ def keys_on_demand(makers: Blocks, made: Blocks) -> None:
 
 @then("with the repository's settings, TFLint finds a module's violations of these rules")
 def rules_are_enabled(
-    operator: Operator, empty_folder: Path, record: Recorder, datatable: list[list[str]]
+    operator: CheckoutTools, empty_folder: Path, record: Recorder, datatable: list[list[str]]
 ) -> None:
     reported_rules = {
         issue.rule for issue in record("the issues of the module", operator.issues_of_sample(empty_folder))
     }
     inactive_rules = [rule for (rule,) in datatable if rule not in reported_rules]
-    with blaming(LINT_RULE_OFF, Ref("File", "", SETTINGS)):
+    with blaming(LINT_RULE_OFF, Ref("File", "", TFLINT_CONFIG)):
         assert not inactive_rules, f"TFLint reports no violation of {join_with_and(inactive_rules)}"
 
 
 @then("it finds nothing in the repository")
-def repository_is_clean(operator: Operator, record: Recorder) -> None:
+def repository_is_clean(operator: CheckoutTools, record: Recorder) -> None:
     issues = record("the issues of the repository", operator.issues())
     with blaming(LINT_ISSUE, Ref("File", "", issues[0].file if issues else "")):
         assert list(map(str, issues)) == [], f"TFLint reports issues: {format_value(issues)}"

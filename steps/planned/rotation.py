@@ -19,7 +19,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery import databases
@@ -29,11 +29,11 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.planned.rules import NOT_FROM_VAULT, NOT_YET_BUILT, PASSWORD_NOT_ROTATED
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import SERVICE_NOT_ANSWERING
-from clusterspec.steps.vocabulary.subjects import first
+from clusterspec.steps.vocabulary.subjects import first_object_ref
 from clusterspec.steps.vocabulary.vault import ChangePassword, Password, PasswordChange
-from clusterspec.steps.wiring import At, InPod, Wait
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Wait
 from clusterspec.text import join_with_and
 
 if TYPE_CHECKING:
@@ -46,19 +46,21 @@ DAY = timedelta(days=1)
 
 @given("the ExternalSecrets of the platform", target_fixture="synced")
 def of_the_platform(api: Api, record: Recorder) -> tuple[ExternalSecret, ...]:
-    platform_secrets = external_secrets.external_secrets(api, selector=NOT_OURS)
-    return existing("ExternalSecret", record("the ExternalSecrets", platform_secrets))
+    platform_secrets = external_secrets.list_external_secrets(api, selector=NON_TEST_SELECTOR)
+    return require_any("ExternalSecret", record("the ExternalSecrets", platform_secrets))
 
 
 @then("each of them has all its values from Vault, and none from a generator")
 def no_generator(api: Api, record: Recorder, synced: tuple[ExternalSecret, ...]) -> None:
     vaults = [
-        store for store in record("the stores", external_secrets.stores(api)) if store.provider == "vault"
+        store
+        for store in record("the stores", external_secrets.list_stores(api))
+        if store.provider == "vault"
     ]
     not_from_vault = [
         secret for secret in synced if secret.generators or not any(map(secret.is_from, vaults))
     ]
-    with blaming(NOT_FROM_VAULT, first("ExternalSecret", not_from_vault)):
+    with blaming(NOT_FROM_VAULT, first_object_ref("ExternalSecret", not_from_vault)):
         assert not not_from_vault, (
             f"ExternalSecrets with a value from a generator or another store: {_format_names(not_from_vault)}"
         )
@@ -69,7 +71,7 @@ def refreshed_daily(synced: tuple[ExternalSecret, ...]) -> None:
     stale = [
         secret for secret in synced if not secret.ready or secret.refresh is None or secret.refresh > DAY
     ]
-    with blaming(NOT_YET_BUILT, first("ExternalSecret", stale)):
+    with blaming(NOT_YET_BUILT, first_object_ref("ExternalSecret", stale)):
         assert not stale, (
             f"ExternalSecrets that are not Ready, or refreshed less often than daily: {_format_names(stale)}"
         )
@@ -84,12 +86,12 @@ class Database:
     """A database that reads its password from the Secret `secret`."""
 
     api: Api
-    in_pod: InPod
+    in_pod: GetPodVantage
     secret: Ref
 
     def logins(self) -> list[databases.Login]:
         """Return a login for each running database pod. Raise CannotObserve if there is none, as during a restart."""
-        if logins := databases.logins_by(self.api, self.secret.namespace, self.secret.name):
+        if logins := databases.list_logins_using_secret(self.api, self.secret.namespace, self.secret.name):
             return logins
         raise CannotObserve(
             "the database",
@@ -102,7 +104,7 @@ class Database:
         login = self.logins()[0]
         container = self.in_pod(login.namespace, login.pod, login.container)
         return {
-            str(password): databases.accepts(login, password.reveal().encode(), container)
+            str(password): databases.accepts_password(login, password.reveal().encode(), container)
             for password in passwords
         }
 
@@ -142,18 +144,20 @@ def rotation(inventory: Planned) -> Rotation:
 def copier(api: Api, rotation: Rotation) -> ExternalSecret:
     """The ExternalSecret that copies the database password from Vault into a Secret."""
     namespace, _, name = rotation.secret.partition("/")
-    matches = [secret for secret in external_secrets.external_secrets(api, namespace) if secret.name == name]
-    return existing("such ExternalSecret", matches, Ref("ExternalSecret", namespace, name))[0]
+    matches = [
+        secret for secret in external_secrets.list_external_secrets(api, namespace) if secret.name == name
+    ]
+    return require_any("such ExternalSecret", matches, Ref("ExternalSecret", namespace, name))[0]
 
 
 @pytest.fixture
-def database(api: Api, in_pod: InPod, copier: ExternalSecret) -> Database:
+def database(api: Api, in_pod: GetPodVantage, copier: ExternalSecret) -> Database:
     """The database that reads the ExternalSecret's Secret."""
     return Database(api, in_pod, Ref("Secret", copier.namespace, copier.target))
 
 
 @pytest.fixture
-def application(api: Api, at_node: At, inventory: Planned, rotation: Rotation) -> Application:
+def application(api: Api, at_node: GetNodeVantage, inventory: Planned, rotation: Rotation) -> Application:
     """The application that uses this database."""
     namespace, _, name = rotation.application.partition("/")
     node = at_node(inventory.workers[0].name)
@@ -173,7 +177,7 @@ def change(
     key = login.key
     vault_fields = [
         (*store.place(source.path), source.property or key)
-        for store in external_secrets.stores(api)
+        for store in external_secrets.list_stores(api)
         if copier.is_from(store) and (store.provider, store.version) == ("vault", "v2")
         for source in sorted(copier.sources, key=lambda candidate: not candidate.key)
         if source.key in {key, ""}

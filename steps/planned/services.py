@@ -37,7 +37,8 @@ def service_answers(
     # Background worker pods use the same image but serve no HTTP port.
     pod = next((candidate for candidate in running if candidate.container(service).port), running[0])
     answer = record(
-        f"{planned.MARKS[service][0]} in {pod.name}", _query_application(api, inventory, pod, service)
+        f"{planned.PRODUCT_MARKERS[service][0]} in {pod.name}",
+        _query_application(api, inventory, pod, service),
     )
     with blaming(APPLICATION_UNHEALTHY, Ref("Pod", pod.namespace, pod.name)):
         assert isinstance(answer, Answered) and answer.itself, f"{service}: {answer}"  # noqa: PT018 - one check
@@ -45,14 +46,14 @@ def service_answers(
 
 def _query_application(api: Api, inventory: Planned, pod: Running, service: str) -> Answered | NetworkFailure:
     loopback, port = planned.forward_to_product(api, pod, service)
-    return planned.product(loopback, host_of(inventory, service), service, None, port=port)
+    return planned.probe_product(loopback, host_of(inventory, service), service, None, port=port)
 
 
 @then(parsers.parse("from the public internet a login to {service} leads to the identity provider"))
 def login_leads_to_provider(
     internet: Vantage, inventory: Planned, acme: Acme, record: Recorder, service: str
 ) -> None:
-    path = planned.LOGINS.get(service, "/").format(provider=inventory.identity.kind)
+    path = planned.SSO_LOGIN_PATHS.get(service, "/").format(provider=inventory.identity.kind)
     page = pages.visit(
         internet, f"https://{host_of(inventory, service)}{path}", acme.chosen.roots, abroad=True
     )

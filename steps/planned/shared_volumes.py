@@ -13,7 +13,7 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import StorageClass
@@ -21,7 +21,7 @@ from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.steps.planned.rules import NOT_YET_BUILT, WRITES_NOT_SHARED
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import InPod, Scratch, Wait
+from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
 
 scenarios("planned/shared_volumes.feature")
 
@@ -33,14 +33,14 @@ _ADVICE = "Install an NFS provisioner, or set storage.shared_class_name to a Sto
 
 @given("a StorageClass for shared volumes", target_fixture="storage_class")
 def sharing_class(api: Api, inventory: Planned, record: Recorder) -> StorageClass:
-    classes = _find_shared_classes(record("the StorageClasses", storage.classes(api)), inventory)
+    classes = _find_shared_classes(record("the StorageClasses", storage.list_storage_classes(api)), inventory)
     with blaming(NONE_EXISTS, Ref("StorageClass", "", ""), _ADVICE):
         assert classes, "there is no StorageClass for shared volumes"
     return classes[0]
 
 
 def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Planned) -> list[StorageClass]:
-    settings = as_written(inventory).storage
+    settings = to_plain_inventory(inventory).storage
     if class_name := settings and settings.shared_class_name:
         return [storage_class for storage_class in classes if storage_class.name == class_name]
     return [
@@ -73,7 +73,7 @@ def pods_mount_volume(
 
 
 @when("each of them writes a file")
-def write_files(in_pod: InPod, sharers: Mapping[str, Pod]) -> None:
+def write_files(in_pod: GetPodVantage, sharers: Mapping[str, Pod]) -> None:
     for node, pod in sharers.items():
         process = in_pod(pod.namespace, pod.name).run(["sh", "-c", f"echo {node} > /{NAME}/{node}.txt"])
         with blaming(NOT_YET_BUILT, Ref("Pod", pod.namespace, pod.name)):
@@ -82,7 +82,7 @@ def write_files(in_pod: InPod, sharers: Mapping[str, Pod]) -> None:
 
 @then("in time each of them reads both files")
 def read_files(
-    in_pod: InPod, sharers: Mapping[str, Pod], storage_class: StorageClass, eventually: Wait
+    in_pod: GetPodVantage, sharers: Mapping[str, Pod], storage_class: StorageClass, eventually: Wait
 ) -> None:
     # Poll, because an NFS client may cache a directory listing for 30 seconds.
     with blaming(WRITES_NOT_SHARED, Ref("StorageClass", "", storage_class.name)):
@@ -94,5 +94,5 @@ def read_files(
         )
 
 
-def _read_files(in_pod: InPod, pod: Pod) -> list[str]:
+def _read_files(in_pod: GetPodVantage, pod: Pod) -> list[str]:
     return sorted(in_pod(pod.namespace, pod.name).run(["sh", "-c", f"cat /{NAME}/*.txt"]).stdout.split())

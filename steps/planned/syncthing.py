@@ -52,7 +52,7 @@ class Folders(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Shared:
+class SharedFolder:
     """A shared folder's name, the content of its test file, and the laptop that wrote the file."""
 
     folder: str
@@ -66,14 +66,14 @@ def _get_syncthing_ref(running: tuple[Running, ...]) -> Ref:
 
 
 @when("a laptop on the internet shares a folder with a file", target_fixture="shared_folder")
-def laptop_shares(shared_folders: Folders) -> Shared:
+def laptop_shares(shared_folders: Folders) -> SharedFolder:
     folder, text = shared_folders.make(), secrets.token_hex(16)
-    return Shared(folder, text, shared_folders.join(folder, text))
+    return SharedFolder(folder, text, shared_folders.join(folder, text))
 
 
 @then("Syncthing has the file in time")
 def has_file(
-    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
+    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: SharedFolder
 ) -> None:
     with blaming(DATA_NOT_STORED, _get_syncthing_ref(running)):
         eventually(
@@ -85,7 +85,7 @@ def has_file(
 
 
 @when("the laptop is switched off, and Syncthing's pod is killed")
-def pod_is_killed(kill_pod: KillPod, running: tuple[Running, ...], shared_folder: Shared) -> None:
+def pod_is_killed(kill_pod: KillPod, running: tuple[Running, ...], shared_folder: SharedFolder) -> None:
     shared_folder.laptop.leave()
     for pod in running:
         kill_pod(pod.namespace, pod.name)
@@ -93,7 +93,7 @@ def pod_is_killed(kill_pod: KillPod, running: tuple[Running, ...], shared_folder
 
 @then("its next pod knows the folder in time")
 def knows_folder(
-    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
+    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: SharedFolder
 ) -> None:
     with blaming(FILE_LOST, _get_syncthing_ref(running)):
         eventually(
@@ -106,7 +106,7 @@ def knows_folder(
 
 @then("another laptop gets the file from it in time")
 def another_gets_it(
-    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: Shared
+    eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: SharedFolder
 ) -> None:
     second_laptop = shared_folders.join(shared_folder.folder)
     with blaming(FILE_LOST, _get_syncthing_ref(running)):

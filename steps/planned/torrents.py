@@ -16,7 +16,7 @@ from pytest_bdd import scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.probes.network.egress import Egress, egress
+from clusterspec.probes.network.egress import Egress, probe_egress
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.workloads.products import Running
 from clusterspec.steps.planned.rules import (
@@ -26,12 +26,12 @@ from clusterspec.steps.planned.rules import (
 from clusterspec.steps.vocabulary.products import host_of
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
-from clusterspec.steps.wiring import At, InPod, Wait
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Wait
 
 scenarios("planned/torrents.feature")
 
 _PRODUCT, _VPS = "qBittorrent", "the VPS"
-Leaving = Callable[[str], Egress]
+ProbeEgress = Callable[[str], Egress]
 
 
 class Swarm(Protocol):
@@ -62,7 +62,7 @@ class Swarm(Protocol):
         ...
 
 
-class Cuts(Protocol):
+class VpnOutages(Protocol):
     """Simulates a VPN outage."""
 
     def make(self, pod: Running, address: str) -> str:
@@ -74,7 +74,7 @@ def _get_pod_ref(running: tuple[Running, ...]) -> Ref:
     return Ref("Pod", running[0].namespace, running[0].name)
 
 
-def _get_container(in_pod: InPod, pod: Running) -> Vantage:
+def _get_container(in_pod: GetPodVantage, pod: Running) -> Vantage:
     return in_pod(pod.namespace, pod.name, pod.container(_PRODUCT).name)
 
 
@@ -109,7 +109,7 @@ def download_completes(eventually: Wait, running: tuple[Running, ...], swarm: Sw
 @then("neither tracker nor seed has seen the address of the other pods")
 def home_is_hidden(
     inventory: Planned,
-    pod_on: At,
+    pod_on: GetNodeVantage,
     record: Recorder,
     running: tuple[Running, ...],
     swarm: Swarm,
@@ -127,31 +127,31 @@ def home_is_hidden(
 
 @pytest.fixture
 def leaving(
-    inventory: Planned, in_pod: InPod, record: Recorder, running: tuple[Running, ...], swarm: Swarm
-) -> Leaving:
+    inventory: Planned, in_pod: GetPodVantage, record: Recorder, running: tuple[Running, ...], swarm: Swarm
+) -> ProbeEgress:
     """Return a function that tests qBittorrent's egress. Its argument names the interface that is down, if any."""
     container, name = _get_container(in_pod, running[0]), host_of(inventory, _PRODUCT)
     return lambda down: record(
         f"{'without' if down else 'with'} the tunnel {down}".strip(),
-        egress(container, swarm.url, name, without=down),
+        probe_egress(container, swarm.url, name, without=down),
         container,
     )
 
 
 @then("its container reaches the tracker, and resolves a public name")
-def all_leaves(running: tuple[Running, ...], leaving: Leaving) -> None:
+def all_leaves(running: tuple[Running, ...], leaving: ProbeEgress) -> None:
     traffic = leaving("")
     with blaming(UNEXPECTED_ANSWER, _get_pod_ref(running)):
         assert traffic == Egress(request=True, lookup=True), f"with the tunnel, {traffic}"
 
 
 @when("its tunnel is cut", target_fixture="tunnel")
-def tunnel_is_cut(cuts: Cuts, running: tuple[Running, ...], swarm: Swarm) -> str:
+def tunnel_is_cut(cuts: VpnOutages, running: tuple[Running, ...], swarm: Swarm) -> str:
     return cuts.make(running[0], swarm.address)
 
 
 @then("its container does neither")
-def nothing_leaves(running: tuple[Running, ...], leaving: Leaving, tunnel: str) -> None:
+def nothing_leaves(running: tuple[Running, ...], leaving: ProbeEgress, tunnel: str) -> None:
     traffic = leaving(tunnel)
     with blaming(TUNNEL_BYPASSED, _get_pod_ref(running)):
         assert traffic == Egress(request=False, lookup=False), f"without the tunnel, {traffic}"

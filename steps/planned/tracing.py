@@ -17,10 +17,10 @@ from clusterspec.probes.kubernetes import Api, Service
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.pods import StartGreeters
+from clusterspec.steps.vocabulary.pods import StartEchoPods
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import InPod
+from clusterspec.steps.wiring import GetPodVantage
 
 scenarios("planned/tracing.feature")
 
@@ -44,7 +44,7 @@ def _find_services_by_port(api: Api, port: int) -> list[Service]:
 
 @when("a pod sends it a span", target_fixture="reply")
 def pod_sends_span(
-    start_greeters: StartGreeters, inventory: Planned, in_pod: InPod, collector: Service
+    start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, collector: Service
 ) -> Response | NetworkFailure:
     node = inventory.workers[0].name
     pod = start_greeters([node]).pods[node]

@@ -22,10 +22,10 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.flux import OwnFlux
-from clusterspec.steps.vocabulary.names import Table
-from clusterspec.steps.vocabulary.pods import StartGreeters
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.flux import ScratchFlux
+from clusterspec.steps.vocabulary.names import TimeoutsByName
+from clusterspec.steps.vocabulary.pods import StartEchoPods
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER, UNEXPECTED_CERTIFICATE
 from clusterspec.steps.vocabulary.websites import request_https
 from clusterspec.steps.wiring import EditFile, GitBranch, ReadFolder, Scratch, Wait
@@ -106,9 +106,9 @@ def _render_kustomization(*lines: str) -> dict[str, str]:
 def application_in_git(
     read_folder: ReadFolder,
     inventory: Planned,
-    own_flux: OwnFlux,
+    own_flux: ScratchFlux,
     git_branch: GitBranch,
-    start_greeters: StartGreeters,
+    start_greeters: StartEchoPods,
 ) -> Application:
     files = _read_https_component(read_folder, inventory, own_flux)
     greeters = start_greeters([inventory.workers[0].name])
@@ -116,16 +116,16 @@ def application_in_git(
 
 
 def _read_https_component(
-    read_folder: ReadFolder, inventory: Planned, own_flux: OwnFlux
+    read_folder: ReadFolder, inventory: Planned, own_flux: ScratchFlux
 ) -> Mapping[str, str]:
     component = str(inventory.gitops.https_component)
     files = read_folder(own_flux.platform.branch, component)
-    existing(f"folder {component}", files, Ref("Folder", "", component))
+    require_any(f"folder {component}", files, Ref("Folder", "", component))
     return files
 
 
 def _deploy_application(
-    component: Mapping[str, str], label: str, inventory: Planned, own_flux: OwnFlux, git_branch: GitBranch
+    component: Mapping[str, str], label: str, inventory: Planned, own_flux: ScratchFlux, git_branch: GitBranch
 ) -> Application:
     """Commit the component's files and a Service that selects `app=<label>`, and have Flux apply the Service."""
     name = f"line-{own_flux.scratch.host_label}"
@@ -151,7 +151,7 @@ def application_is_public(
     internet: Vantage,
     inventory: Planned,
     acme: Acme,
-    timeouts: Table,
+    timeouts: TimeoutsByName,
     application: Application,
 ) -> None:
     # The DNS record and the ACME challenge may each take one zone refresh to reach the VPS.

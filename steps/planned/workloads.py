@@ -14,7 +14,7 @@ from clusterspec.probes.workloads import products
 from clusterspec.probes.workloads.products import Running
 from clusterspec.steps.planned.rules import NOT_YET_BUILT
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.subjects import first
+from clusterspec.steps.vocabulary.subjects import first_object_ref
 from clusterspec.text import join_with_and
 
 scenarios("planned/workloads.feature")
@@ -23,7 +23,7 @@ scenarios("planned/workloads.feature")
 @then("each of them has a persistent volume")
 def has_volume(running: tuple[Running, ...]) -> None:
     failing_pods = [pod for pod in running if not pod.volumes]
-    with blaming(NOT_YET_BUILT, first("Pod", failing_pods)):
+    with blaming(NOT_YET_BUILT, first_object_ref("Pod", failing_pods)):
         assert not failing_pods, f"pods without a persistent volume: {_format_names(failing_pods)}"
 
 
@@ -31,7 +31,7 @@ def has_volume(running: tuple[Running, ...]) -> None:
 def shares_volume(api: Api, record: Recorder, running: tuple[Running, ...], product: str) -> None:
     others = record(f"the ready pods of {product}", products.ready_pods(api, product))
     failing_pods = [pod for pod in running if not any(pod.volumes & other.volumes for other in others)]
-    with blaming(NOT_YET_BUILT, first("Pod", failing_pods)):
+    with blaming(NOT_YET_BUILT, first_object_ref("Pod", failing_pods)):
         assert not failing_pods, f"pods that share no volume with {product}: {_format_names(failing_pods)}"
 
 

@@ -10,8 +10,8 @@ from pytest_bdd import scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS
-from clusterspec.steps.vocabulary.fault_injection import Breaking
-from clusterspec.steps.vocabulary.images import Cache, Image
+from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
+from clusterspec.steps.vocabulary.images import Image, RegistryCache
 from clusterspec.steps.wiring import Wait
 
 scenarios("platform/cache_down.feature")
@@ -21,7 +21,7 @@ FAULT = "registry_down"
 
 
 @when("the cache is down")
-def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Image) -> None:
+def cache_is_down(breaking: ActiveFaults, eventually: Wait, cache: RegistryCache, image: Image) -> None:
     breaking.inject(FAULT)
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
@@ -33,7 +33,7 @@ def cache_is_down(breaking: Breaking, eventually: Wait, cache: Cache, image: Ima
 
 
 @when("the cache is up again")
-def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image) -> None:
+def cache_is_up(breaking: ActiveFaults, eventually: Wait, cache: RegistryCache, image: Image) -> None:
     breaking.revert()
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
@@ -45,7 +45,7 @@ def cache_is_up(breaking: Breaking, eventually: Wait, cache: Cache, image: Image
 
 
 @then("the cache does not have the image")
-def cache_lacks_image(eventually: Wait, cache: Cache, image: Image) -> None:
+def cache_lacks_image(eventually: Wait, cache: RegistryCache, image: Image) -> None:
     # Each ingress pod detects the cache's recovery independently, and any of them may serve the request.
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(

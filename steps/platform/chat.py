@@ -1,7 +1,7 @@
 """Steps that check private rooms, invitations and file transfer between two Matrix users.
 
-A `Party` is an OIDC relying party: an application that users sign in to through SSO. `people` creates temporary
-users. `position` marks the point in the room's timeline from which the invited user reads messages.
+A `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. `people` creates
+temporary users. `position` marks the point in the room's timeline from which the invited user reads messages.
 """
 
 from __future__ import annotations
@@ -21,10 +21,10 @@ from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.platform.rules import CONTENT_DIFFERS
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.people import SsoUser, SsoUsers
 from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
 
@@ -45,10 +45,10 @@ class Chat:
         return Ref("Host", "", self.guest.session.host)
 
 
-def _sign_in_client(party: Party, person: Person, sign_in: SignIn, record: Recorder) -> Client:
+def _sign_in_client(party: SsoApplication, person: SsoUser, sign_in: SignIn, record: Recorder) -> Client:
     def try_login() -> Login | Refusal | NetworkFailure:
         attempt = sign_in(party, person)
-        token = api.login_token(attempt.visitor, attempt.callback.url)
+        token = api.fetch_login_token(attempt.visitor, attempt.callback.url)
         return api.login(attempt.visitor, party.host, token) if isinstance(token, str) else token
 
     login = retry_rate_limited(try_login(), try_login, party.eventually)
@@ -62,7 +62,9 @@ def _sign_in_client(party: Party, person: Person, sign_in: SignIn, record: Recor
 @given(
     "a user has created a private room with an alias, and another user has signed in", target_fixture="chat"
 )
-def room_and_users(relying_party: GetParty, people: People, sign_in: SignIn, record: Recorder) -> Chat:
+def room_and_users(
+    relying_party: GetSsoApplication, people: SsoUsers, sign_in: SignIn, record: Recorder
+) -> Chat:
     owner, guest = (
         _sign_in_client(relying_party("Matrix"), people.make(), sign_in, record) for _ in range(2)
     )

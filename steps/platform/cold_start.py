@@ -1,6 +1,6 @@
 """Steps that check that the platform recovers from a power failure without intervention.
 
-The router connects the cluster to the internet, and may come back later than the nodes. A `Party` is an OIDC
+The router connects the cluster to the internet, and may come back later than the nodes. A `SsoApplication` is an OIDC
 relying party: an application that users sign in to through SSO. `own_flux` creates temporary Flux objects for the
 scenario.
 """
@@ -19,7 +19,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import stale_status
-from clusterspec.probes.cluster.kubeapi import OURS
+from clusterspec.probes.cluster.kubeapi import TEST_OBJECTS_SELECTOR
 from clusterspec.probes.gitops import flux
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import resolvers
@@ -28,15 +28,15 @@ from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.platform.rules import NOT_STARTED_AFTER_POWER_CUT
-from clusterspec.steps.vocabulary.flux import INTERVAL, OwnFlux, build_reconcile_timeouts, filter_by_name
-from clusterspec.steps.vocabulary.names import Table
-from clusterspec.steps.vocabulary.people import Person
-from clusterspec.steps.vocabulary.power import Outages, switch
+from clusterspec.steps.vocabulary.flux import INTERVAL, ScratchFlux, build_reconcile_timeouts, filter_by_name
+from clusterspec.steps.vocabulary.names import TimeoutsByName
+from clusterspec.steps.vocabulary.people import SsoUser
+from clusterspec.steps.vocabulary.power import Outages, switch_power
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SsoApplication
 from clusterspec.steps.vocabulary.services import NamespacesOf
-from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_named
-from clusterspec.steps.wiring import At, Router, Wait
+from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last_poll, first_name_ref
+from clusterspec.steps.wiring import GetNodeVantage, Router, Wait
 
 scenarios("platform/cold_start.feature")
 
@@ -81,7 +81,7 @@ class ColdStart:
         ready_times = sorted(stale_status.ready_since(self.api).items(), key=lambda entry: entry[1])
         return {namespace: self.seconds(since) for namespace, since in ready_times}
 
-    def sign_in(self, party: Party, kind: str, person: Person) -> object:
+    def sign_in(self, party: SsoApplication, kind: str, person: SsoUser) -> object:
         """Try to sign in to the application, unless an earlier attempt succeeded, and return the result.
 
         `kind` names the identity provider product, such as "keycloak".
@@ -106,14 +106,14 @@ def router_off(router: Router) -> None:
 
 @when("all nodes lose power, and it returns", target_fixture="cold")
 def power_is_cut(
-    api: Api, power: Outages, inventory: Planned, at_node: At, acme: Acme, record: Recorder
+    api: Api, power: Outages, inventory: Planned, at_node: GetNodeVantage, acme: Acme, record: Recorder
 ) -> ColdStart:
     record(
         "the resolvers before the power cut",
         resolvers.resolvers(at_node(first := inventory.nodes[0].name), acme.chosen.host),
         first,
     )
-    switch(power, switch(power, tuple(inventory.nodes), "off"), "on")
+    switch_power(power, switch_power(power, tuple(inventory.nodes), "off"), "on")
     return ColdStart(api, power)
 
 
@@ -123,7 +123,7 @@ def services_start(
     namespaces_of: NamespacesOf,
     eventually: Wait,
     record: Recorder,
-    timeouts: Table,
+    timeouts: TimeoutsByName,
     services: str,
 ) -> None:
     namespaces = set(namespaces_of(*services.split(", ")).values())
@@ -146,15 +146,15 @@ def router_on(router: Router, cold: ColdStart, record: Recorder) -> None:
 @then("the user signs in to every application in time")
 def user_signs_in(
     cold: ColdStart,
-    relying_party: GetParty,
+    relying_party: GetSsoApplication,
     inventory: Planned,
-    person: Person,
+    person: SsoUser,
     eventually: Wait,
     record: Recorder,
-    timeouts: Table,
+    timeouts: TimeoutsByName,
 ) -> None:
     parties = [relying_party(name) for name in inventory.relying_parties]
-    with blaming_last(NOT_STARTED_AFTER_POWER_CUT, partial(_get_first_failed_host, parties)):
+    with blaming_last_poll(NOT_STARTED_AFTER_POWER_CUT, partial(_get_first_failed_host, parties)):
         eventually(
             lambda: {party.name: cold.sign_in(party, inventory.identity.kind, person) for party in parties},
             lambda outcomes: (
@@ -167,14 +167,14 @@ def user_signs_in(
     record("seconds from power-on until the first login", cold.logins, "the public internet")
 
 
-def _get_first_failed_host(parties: Collection[Party], outcomes: Mapping[str, object]) -> Ref:
-    return first_named(
+def _get_first_failed_host(parties: Collection[SsoApplication], outcomes: Mapping[str, object]) -> Ref:
+    return first_name_ref(
         "Host", (party.host for party in parties if not isinstance(outcomes[party.name], SignedIn))
     )
 
 
 @then("every workload has new, ready pods in time")
-def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeouts: Table) -> None:
+def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeouts: TimeoutsByName) -> None:
     with blaming(NOT_STARTED_AFTER_POWER_CUT, CLUSTER):
         eventually(
             cold.pending,
@@ -186,8 +186,8 @@ def workloads_start(cold: ColdStart, eventually: Wait, record: Recorder, timeout
 
 
 @then("Flux fetches the platform's repository")
-def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
-    with blaming_last(
+def flux_fetches(own_flux: ScratchFlux, eventually: Wait) -> None:
+    with blaming_last_poll(
         NOT_STARTED_AFTER_POWER_CUT, lambda source: Ref("GitRepository", source.namespace, source.name)
     ):
         eventually(
@@ -201,7 +201,8 @@ def flux_fetches(own_flux: OwnFlux, eventually: Wait) -> None:
     with blaming(NOT_STARTED_AFTER_POWER_CUT, Ref("GitRepository", *own_flux.place(TEST_SOURCE_NAME))):
         eventually(
             lambda: filter_by_name(
-                flux.sources(own_flux.platform.api, OURS), *own_flux.place(TEST_SOURCE_NAME)
+                flux.list_sources(own_flux.platform.api, TEST_OBJECTS_SELECTOR),
+                *own_flux.place(TEST_SOURCE_NAME),
             ),
             lambda sources: any(source.ready for source in sources),
             expected="a new GitRepository of the platform's branch is Ready",

@@ -16,9 +16,9 @@ from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
 from clusterspec.steps.platform.rules import DEPENDENCY_CYCLE, VAULT_DEPENDENCY_MISSING
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.services import NamespacesOf
-from clusterspec.steps.vocabulary.subjects import CLUSTER, first_named
+from clusterspec.steps.vocabulary.subjects import CLUSTER, first_name_ref
 
 scenarios("platform/dependencies.feature")
 
@@ -26,7 +26,7 @@ scenarios("platform/dependencies.feature")
 @given("the Secrets that each workload needs to start, and their sources", target_fixture="needs")
 def start_dependencies(api: Api, inventory: Planned, record: Recorder) -> Needs:
     namespaces = {name: service.namespace for name, service in inventory.services.items()}
-    return record("the dependencies", dependencies.needs(api, namespaces))
+    return record("the dependencies", dependencies.build_graph(api, namespaces))
 
 
 @then("every application with single sign-on depends on Vault")
@@ -44,7 +44,7 @@ def applications_need_vault(
     )
     with blaming(
         VAULT_DEPENDENCY_MISSING,
-        first_named(
+        first_name_ref(
             "Namespace", (applications[name] for name in vault_dependencies if not vault_dependencies[name])
         ),
     ):
@@ -61,6 +61,6 @@ def _list_dependencies(needs: Needs, namespace: str, source_namespace: str) -> l
 
 @then("no dependency leads back to itself")
 def dependencies_have_no_cycle(needs: Needs) -> None:
-    existing("workload with a dependency", needs.of)
+    require_any("workload with a dependency", needs.of)
     with blaming(DEPENDENCY_CYCLE, next(map(Ref.read, needs.cycle), CLUSTER)):
         assert needs.cycle == (), f"the startup dependencies form a cycle: {format_value(needs.cycle)}"

@@ -1,7 +1,7 @@
 """Steps that check that a user can push a commit to Gitea and clone it again.
 
 `sign_in` authenticates a temporary user at the identity provider, and `attempt.returns()` completes the SSO login
-by following the redirect back to Gitea. A `Walker` is an HTTP client that keeps cookies like a browser.
+by following the redirect back to Gitea. A `LoginSession` is an HTTP client that keeps cookies like a browser.
 """
 
 from __future__ import annotations
@@ -14,11 +14,11 @@ from pytest_bdd import given, parsers, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.oidc.relying_party import SignedIn
-from clusterspec.probes.oidc.walk import Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, host_of
 from clusterspec.steps.platform.rules import CONTENT_DIFFERS
-from clusterspec.steps.vocabulary.people import People
+from clusterspec.steps.vocabulary.people import SsoUsers
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetParty, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 
 scenarios("platform/git_server.feature")
@@ -38,10 +38,10 @@ class Repository(Protocol):
     target_fixture="own_repository",
 )
 def user_with_repository(
-    relying_party: GetParty,
-    people: People,
+    relying_party: GetSsoApplication,
+    people: SsoUsers,
     sign_in: SignIn,
-    new_repository: Callable[[Walker, str], Repository],
+    new_repository: Callable[[LoginSession, str], Repository],
 ) -> Repository:
     attempt = sign_in(relying_party("Gitea"), people.make())
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):

@@ -8,31 +8,31 @@ from __future__ import annotations
 from pytest_bdd import scenarios, then
 
 from clusterspec.steps.vocabulary.record import no_findings
-from clusterspec.steps.wiring import Unhealthy
+from clusterspec.steps.wiring import RunHealthCheck
 
 scenarios("platform/health.feature")
 
 
 @then("every Service has ready endpoints, on a port that exists")
-def services_have_endpoints(unhealthy: Unhealthy) -> None:
+def services_have_endpoints(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("services"))
 
 
 @then("every object, key and port that another object needs exists")
-def references_resolve(unhealthy: Unhealthy) -> None:
+def references_resolve(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("references"))
 
 
 @then("no last Job has failed, and every CronJob starts its Jobs")
-def jobs_have_succeeded(unhealthy: Unhealthy) -> None:
+def jobs_have_succeeded(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("jobs"))
 
 
 @then("no object has been Terminating for too long")
-def nothing_is_terminating(unhealthy: Unhealthy) -> None:
+def nothing_is_terminating(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("terminating"))
 
 
 @then("no object of any kind reports a failure")
-def objects_are_ready(unhealthy: Unhealthy) -> None:
+def objects_are_ready(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("conditions"))

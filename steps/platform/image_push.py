@@ -1,7 +1,7 @@
 """Steps that push a test image to the cluster's registry and check that a node can pull it.
 
-`PULLER` is the name of the test pod that triggers the pull. `part` and `parts` read a nested object or list from a
-JSON document. `scratch` is the scenario's temporary namespace.
+`PULL_POD_NAME` is the name of the test pod that triggers the pull. `get_mapping` and `get_list` read a nested object
+or list from a JSON document. `scratch` is the scenario's temporary namespace.
 """
 
 from __future__ import annotations
@@ -13,10 +13,10 @@ from pytest_bdd import parsers, scenarios, then, when
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.vocabulary.images import PULLER
+from clusterspec.steps.vocabulary.images import PULL_POD_NAME
 from clusterspec.steps.vocabulary.record import Recorder, nothing_found
 from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED
 from clusterspec.steps.wiring import Scratch, Wait
@@ -32,14 +32,14 @@ def image_is_pushed(
     push_image: Callable[[int, str], str], api: Api, inventory: Planned, record: Recorder, megabytes: int
 ) -> str:
     name = inventory.workers[0].name
-    node = part(api.get(f"the node {name}", f"/api/v1/nodes/{name}") or {}, "status", "nodeInfo")
+    node = get_mapping(api.get(f"the node {name}", f"/api/v1/nodes/{name}") or {}, "status", "nodeInfo")
     return record("the pushed image", push_image(megabytes, str(node["architecture"])))
 
 
 @then("a worker pulls that image by its digest")
 def worker_pulls(scratch: Scratch, api: Api, inventory: Planned, eventually: Wait, reference: str) -> None:
     node = inventory.workers[0].name
-    scratch.apply("pull_only.yaml", name=PULLER, node=node, image=reference)
+    scratch.apply("pull_only.yaml", name=PULL_POD_NAME, node=node, image=reference)
     eventually(
         lambda: _check_image_pulled(api, scratch.namespace, node),
         nothing_found,
@@ -49,8 +49,8 @@ def worker_pulls(scratch: Scratch, api: Api, inventory: Planned, eventually: Wai
 
 
 def _check_image_pulled(api: Api, namespace: str, node: str) -> tuple[Finding, ...]:
-    pod = api.get(f"the pod {PULLER}", f"/api/v1/namespaces/{namespace}/pods/{PULLER}") or {}
-    if any(status.get("imageID") for status in parts(pod, "status", "containerStatuses")):
+    pod = api.get(f"the pod {PULL_POD_NAME}", f"/api/v1/namespaces/{namespace}/pods/{PULL_POD_NAME}") or {}
+    if any(status.get("imageID") for status in get_list(pod, "status", "containerStatuses")):
         return ()
     events = kubernetes.events(api, namespace)
     failures = (event.message for event in events if event.message.startswith("Failed to pull"))

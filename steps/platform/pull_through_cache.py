@@ -16,11 +16,11 @@ from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS, MIRRORS_DIFFER
-from clusterspec.steps.vocabulary.images import Cache, Image
+from clusterspec.steps.vocabulary.images import Image, RegistryCache
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, existing
-from clusterspec.steps.vocabulary.subjects import first_named
-from clusterspec.steps.wiring import At, Wait
+from clusterspec.steps.vocabulary.record import Recorder, require_any
+from clusterspec.steps.vocabulary.subjects import first_name_ref
+from clusterspec.steps.wiring import GetNodeVantage, Wait
 
 scenarios("platform/pull_through_cache.feature")
 
@@ -29,7 +29,7 @@ Mirrors = Mapping[str, tuple[Mirror, ...]]
 
 
 @then("the cache has the image")
-def cache_has_image(eventually: Wait, cache: Cache, image: Image) -> None:
+def cache_has_image(eventually: Wait, cache: RegistryCache, image: Image) -> None:
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
             lambda: cache.images(image.registry),
@@ -40,11 +40,14 @@ def cache_has_image(eventually: Wait, cache: Cache, image: Image) -> None:
 
 
 @then("every node has a mirror for each planned registry", target_fixture="found")
-def nodes_have_mirrors(inventory: Planned, at_node: At, record: Recorder) -> Mirrors:
+def nodes_have_mirrors(inventory: Planned, at_node: GetNodeVantage, record: Recorder) -> Mirrors:
     node_mirrors = record(
-        "the mirrors", {node.name: mirrors.mirrors(at_node(node.name)) for node in inventory.nodes}
+        "the mirrors",
+        {node.name: mirrors.read_registry_mirrors(at_node(node.name)) for node in inventory.nodes},
     )
-    with blaming(MIRRORS_DIFFER, first_named("Node", _find_nodes_without_mirrors(node_mirrors, inventory))):
+    with blaming(
+        MIRRORS_DIFFER, first_name_ref("Node", _find_nodes_without_mirrors(node_mirrors, inventory))
+    ):
         assert (nodes := _find_nodes_without_mirrors(node_mirrors, inventory)) == [], (
             f"nodes lack a mirror for a registry in registry.mirrored: {format_value(nodes)}"
         )
@@ -56,7 +59,7 @@ def _find_nodes_without_mirrors(node_mirrors: Mirrors, inventory: Planned) -> li
 
 
 def _find_missing_mirrors(configured: tuple[Mirror, ...], inventory: Planned) -> set[str]:
-    return {*existing("planned mirror", inventory.registry.mirrored)} - {
+    return {*require_any("planned mirror", inventory.registry.mirrored)} - {
         mirror.registry for mirror in configured
     }
 
@@ -70,7 +73,7 @@ def mirrors_fall_back(found: Mirrors, inventory: Planned) -> None:
         for mirror in found[node]
         if not _has_upstream_fallback(mirror, cache)
     ]
-    with blaming(MIRRORS_DIFFER, first_named("Node", (node for node, _ in misordered))):
+    with blaming(MIRRORS_DIFFER, first_name_ref("Node", (node for node, _ in misordered))):
         assert [f"{node}: {mirror}" for node, mirror in misordered] == [], (
             "mirrors do not try the cache first and the upstream registry last: "
             f"{format_value([f'{node}: {mirror}' for node, mirror in misordered])}"

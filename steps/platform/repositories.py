@@ -1,7 +1,7 @@
 """Steps that check that a private Gitea repository works for its owner and is closed to everyone else.
 
-A `Party` is an OIDC relying party: an application that users sign in to through SSO. A `Walker` is an HTTP client
-that keeps cookies like a browser.
+A `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. A `LoginSession` is an
+HTTP client that keeps cookies like a browser.
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ from clusterspec.applications.session import Session
 from clusterspec.findings.blame import blaming
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.tokens import Revealed
-from clusterspec.probes.oidc.walk import Walker
-from clusterspec.steps.vocabulary.people import People
+from clusterspec.probes.oidc.walk import LoginSession
+from clusterspec.steps.vocabulary.people import SsoUsers
 from clusterspec.steps.vocabulary.record import Recorder, no_findings, nothing_found
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
 
@@ -42,7 +42,7 @@ class Repository(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Pushed:
+class PushedRepository:
     """A test repository after a push.
 
     Attributes:
@@ -55,7 +55,7 @@ class Pushed:
     commit: str
 
 
-def _sign_in_new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
+def _sign_in_new_user(party: SsoApplication, people: SsoUsers, sign_in: SignIn) -> LoginSession:
     """Create a temporary user, complete an SSO login, and return the signed-in HTTP client."""
     attempt = sign_in(party, people.make())
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
@@ -65,26 +65,28 @@ def _sign_in_new_user(party: Party, people: People, sign_in: SignIn) -> Walker:
     return attempt.visitor
 
 
-def _open_repository(party: Party, repository: Repository) -> HostedRepository:
+def _open_repository(party: SsoApplication, repository: Repository) -> HostedRepository:
     token = {"Authorization": f"token {repository.token.reveal()}"}
     return HostedRepository(Session("gitea", party.host, party.internet, party.roots, token), repository.url)
 
 
 @given("a user has pushed a commit to a new private repository", target_fixture="pushed")
 def user_has_pushed(
-    relying_party: GetParty,
-    people: People,
+    relying_party: GetSsoApplication,
+    people: SsoUsers,
     sign_in: SignIn,
-    new_repository: Callable[[Walker, str], Repository],
+    new_repository: Callable[[LoginSession, str], Repository],
     record: Recorder,
-) -> Pushed:
+) -> PushedRepository:
     party = relying_party(GITEA)
     repository = new_repository(_sign_in_new_user(party, people, sign_in), party.host)
-    return Pushed(_open_repository(party, repository), record("the pushed commit", repository.push(0)))
+    return PushedRepository(
+        _open_repository(party, repository), record("the pushed commit", repository.push(0))
+    )
 
 
 @then("the Git server shows the commit, and the address to which it was pushed")
-def commit_is_shown(eventually: Wait, pushed: Pushed) -> None:
+def commit_is_shown(eventually: Wait, pushed: PushedRepository) -> None:
     eventually(
         lambda: tuple(pushed.hosted.check_push_visible(pushed.commit)),
         nothing_found,
@@ -96,10 +98,12 @@ def commit_is_shown(eventually: Wait, pushed: Pushed) -> None:
 @then(
     'the user commits and reads a file with "#" in its name, on a branch with "/", and downloads an archive'
 )
-def user_edits(pushed: Pushed) -> None:
+def user_edits(pushed: PushedRepository) -> None:
     no_findings(pushed.hosted.edit())
 
 
 @then("neither a visitor nor another user gets the repository")
-def repository_is_closed(pushed: Pushed, relying_party: GetParty, people: People, sign_in: SignIn) -> None:
+def repository_is_closed(
+    pushed: PushedRepository, relying_party: GetSsoApplication, people: SsoUsers, sign_in: SignIn
+) -> None:
     no_findings(pushed.hosted.check_access_control(_sign_in_new_user(relying_party(GITEA), people, sign_in)))

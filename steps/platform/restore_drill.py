@@ -16,13 +16,13 @@ from clusterspec.findings.ref import Ref
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import Job, Snapshot
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.platform.rules import SECRET_NOT_WRITTEN, SNAPSHOT_NOT_RESTORED, SNAPSHOT_NOT_TAKEN
-from clusterspec.steps.vocabulary.drills import EtcdDrill, VaultDrill
+from clusterspec.steps.vocabulary.drills import EtcdRestoreTest, VaultRestoreTest
 from clusterspec.steps.vocabulary.etcd import ETCD
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
@@ -35,7 +35,7 @@ NAME, KEY, ORIGINAL, CHANGED = "note", "text", "original-value", "changed-value"
 
 
 @dataclass(frozen=True, slots=True)
-class Restored:
+class RestoreServer:
     """A temporary server into which a snapshot is restored.
 
     Attributes:
@@ -50,12 +50,12 @@ class Restored:
     snapshot: Snapshot
 
 
-def _take_snapshot(drill: EtcdDrill | VaultDrill, api: Api, eventually: Wait) -> None:
+def _take_snapshot(drill: EtcdRestoreTest | VaultRestoreTest, api: Api, eventually: Wait) -> None:
     """Run the platform's snapshot job now."""
     job = drill.take()
     with blaming(SNAPSHOT_NOT_TAKEN, Ref("Job", drill.namespace, job)):
         eventually(
-            lambda: backups.job(api, drill.namespace, job),
+            lambda: backups.get_job(api, drill.namespace, job),
             lambda status: bool(status.succeeded),
             expected=f"the snapshot Job {drill.namespace}/{job} succeeds",
             timeouts="snapshot_taken",
@@ -67,16 +67,18 @@ def _describe_job_failure(job: Job) -> str | None:
     return str(job) if job.over else None
 
 
-def _prepare_restore(drill: EtcdDrill | VaultDrill, eventually: Wait, record: Recorder) -> Restored:
+def _prepare_restore(
+    drill: EtcdRestoreTest | VaultRestoreTest, eventually: Wait, record: Recorder
+) -> RestoreServer:
     """Start a pod with access to the snapshots, and choose the newest one."""
     job = drill.begin()
     with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, job)):
         pod = eventually(lambda: drill.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready")
         assert pod is not None
-    snapshots = record("the snapshots", backups.snapshots(pod), pod)
+    snapshots = record("the snapshots", backups.list_snapshots_in_pod(pod), pod)
     with blaming(SNAPSHOT_NOT_TAKEN, Ref("Namespace", "", drill.namespace)):
-        assert snapshots, f"there is no snapshot in {backups.FOLDER}"
-    return Restored(job, pod, snapshots[-1])
+        assert snapshots, f"there is no snapshot in {backups.SNAPSHOT_DIR}"
+    return RestoreServer(job, pod, snapshots[-1])
 
 
 @given("a ConfigMap in the cluster")
@@ -92,12 +94,12 @@ def write_secret(scratch_kv: ScratchKv) -> None:
 
 
 @when("a snapshot of etcd is taken")
-def take_of_etcd(etcd_drill: EtcdDrill, api: Api, eventually: Wait) -> None:
+def take_of_etcd(etcd_drill: EtcdRestoreTest, api: Api, eventually: Wait) -> None:
     _take_snapshot(etcd_drill, api, eventually)
 
 
 @when("a snapshot of Vault is taken")
-def take_of_vault(vault_drill: VaultDrill, api: Api, eventually: Wait) -> None:
+def take_of_vault(vault_drill: VaultRestoreTest, api: Api, eventually: Wait) -> None:
     _take_snapshot(vault_drill, api, eventually)
 
 
@@ -114,23 +116,23 @@ def change_secret(scratch_kv: ScratchKv) -> None:
 
 
 @when("a new etcd restores the newest snapshot", target_fixture="restored")
-def restore_etcd(etcd_drill: EtcdDrill, eventually: Wait, record: Recorder) -> Restored:
+def restore_etcd(etcd_drill: EtcdRestoreTest, eventually: Wait, record: Recorder) -> RestoreServer:
     restored = _prepare_restore(etcd_drill, eventually, record)
     etcd_drill.restore(restored.place, restored.snapshot)
     return restored
 
 
 @when("a new Vault server restores the newest snapshot", target_fixture="restored")
-def restore_vault(vault_drill: VaultDrill, eventually: Wait, record: Recorder) -> Restored:
+def restore_vault(vault_drill: VaultRestoreTest, eventually: Wait, record: Recorder) -> RestoreServer:
     restored = _wait_for_server(vault_drill, _prepare_restore(vault_drill, eventually, record), eventually)
     vault_drill.restore(restored.job, restored.place, restored.snapshot)
     return restored
 
 
-def _wait_for_server(drill: VaultDrill, restored: Restored, eventually: Wait) -> Restored:
+def _wait_for_server(drill: VaultRestoreTest, restored: RestoreServer, eventually: Wait) -> RestoreServer:
     with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, restored.job)):
         eventually(
-            lambda: vault.member(drill.client(restored.job, anonymous=True), restored.job),
+            lambda: vault.read_server_state(drill.client(restored.job, anonymous=True), restored.job),
             lambda member: isinstance(member, Member),
             expected="the new Vault server responds",
             timeouts="restored",
@@ -139,7 +141,7 @@ def _wait_for_server(drill: VaultDrill, restored: Restored, eventually: Wait) ->
 
 
 @then("it is at the snapshot's revision")
-def etcd_is_at_revision(restored: Restored, eventually: Wait, record: Recorder) -> None:
+def etcd_is_at_revision(restored: RestoreServer, eventually: Wait, record: Recorder) -> None:
     revision = backups.etcd_snapshot_revision(restored.place, restored.snapshot)
     with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
         assert not record("the snapshot's revision", revision, restored.place).empty, "the snapshot is empty"
@@ -153,7 +155,7 @@ def etcd_is_at_revision(restored: Restored, eventually: Wait, record: Recorder) 
 
 
 @then("it has the original ConfigMap")
-def etcd_has_config_map(restored: Restored, scratch: Scratch, record: Recorder) -> None:
+def etcd_has_config_map(restored: RestoreServer, scratch: Scratch, record: Recorder) -> None:
     key = f"/registry/configmaps/{scratch.namespace}/{NAME}"
     stored_value = record(
         f"{key} in the restored etcd", backups.etcd_value(restored.place, key), restored.place
@@ -166,10 +168,10 @@ def etcd_has_config_map(restored: Restored, scratch: Scratch, record: Recorder) 
 
 
 @then("it is unsealed")
-def vault_is_unsealed(vault_drill: VaultDrill, restored: Restored, eventually: Wait) -> None:
+def vault_is_unsealed(vault_drill: VaultRestoreTest, restored: RestoreServer, eventually: Wait) -> None:
     with blaming(SNAPSHOT_NOT_RESTORED, VAULT):
         eventually(
-            lambda: vault.member(vault_drill.client(restored.job, anonymous=True), restored.job),
+            lambda: vault.read_server_state(vault_drill.client(restored.job, anonymous=True), restored.job),
             lambda member: isinstance(member, Member) and member.state is vault.State.ACTIVE,
             expected="the restored Vault server is unsealed and active",
             timeouts="restored",
@@ -178,9 +180,9 @@ def vault_is_unsealed(vault_drill: VaultDrill, restored: Restored, eventually: W
 
 @then("it has the original secret")
 def vault_has_secret(
-    vault_drill: VaultDrill, restored: Restored, scratch_kv: ScratchKv, eventually: Wait
+    vault_drill: VaultRestoreTest, restored: RestoreServer, scratch_kv: ScratchKv, eventually: Wait
 ) -> None:
-    original = KvSecret(1, {KEY: digest(ORIGINAL)})
+    original = KvSecret(1, {KEY: short_sha256(ORIGINAL)})
     # The new server knows the token only once it has loaded the snapshot.
     with refusals.allow_retries(), blaming(SNAPSHOT_NOT_RESTORED, VAULT):
         eventually(

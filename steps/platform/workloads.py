@@ -14,27 +14,29 @@ from pytest_bdd import scenarios, then
 
 from clusterspec.health.scenarios import facts
 from clusterspec.health.workloads.stalled_rollouts import rollouts_of
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.recovery import admission
 from clusterspec.probes.workloads import rollouts
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings, nothing_found
-from clusterspec.steps.wiring import JudgedObjects, Unhealthy, Wait
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, nothing_found
+from clusterspec.steps.wiring import GetHealthSnapshot, RunHealthCheck, Wait
 
 scenarios("platform/workloads.feature")
 
 
 @then("every Deployment, StatefulSet and DaemonSet has its ready pods, and no pod is stuck")
-def workloads_are_available(unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder) -> None:
+def workloads_are_available(
+    unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, record: Recorder
+) -> None:
     if findings := unhealthy("workloads"):
-        record("what is not available", facts.availability(judged_objects()))
+        record("what is not available", facts.summarize_availability(judged_objects()))
     no_findings(findings)
 
 
 @then("every pod has the latest version of its workload")
 def rollouts_are_finished(
-    eventually: Wait, unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder
+    eventually: Wait, unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, record: Recorder
 ) -> None:
     record(
         "the unfinished rollouts",
@@ -49,7 +51,7 @@ def rollouts_are_finished(
 
 
 @then("no Deployment is paused")
-def nothing_is_paused(unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder) -> None:
+def nothing_is_paused(unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, record: Recorder) -> None:
     if findings := unhealthy("paused"):
         record(
             "the paused Deployments",
@@ -59,26 +61,26 @@ def nothing_is_paused(unhealthy: Unhealthy, judged_objects: JudgedObjects, recor
 
 
 @then("every Deployment and StatefulSet has replicas, except the planned ones")
-def workloads_have_replicas(unhealthy: Unhealthy) -> None:
+def workloads_have_replicas(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("replicas"))
 
 
 @then("no quota and no admission webhook rejects the next pod of a workload")
-def next_pods_are_admitted(api: Api, record: Recorder, some: Some, unaccepted: Unaccepted) -> None:
-    next_pods = some("workload", record("the next pods", rollouts.next_pods(api, NOT_OURS)))
-    no_findings(unaccepted(admission.refusals(api, next_pods)))
+def next_pods_are_admitted(api: Api, record: Recorder, some: RequireSome, unaccepted: DropAccepted) -> None:
+    next_pods = some("workload", record("the next pods", rollouts.dry_run_pods(api, NON_TEST_SELECTOR)))
+    no_findings(unaccepted(admission.report_rejected_pods(api, next_pods)))
 
 
 @then("every PodDisruptionBudget allows an eviction while all its pods are healthy")
-def budgets_allow_evictions(unhealthy: Unhealthy) -> None:
+def budgets_allow_evictions(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("budgets"))
 
 
 @then("every APIService with a Service is Available")
-def apis_are_available(unhealthy: Unhealthy) -> None:
+def apis_are_available(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("apis"))
 
 
 @then("no container's last restart had the reason OOMKilled")
-def none_is_out_of_memory(unhealthy: Unhealthy) -> None:
+def none_is_out_of_memory(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("memory"))

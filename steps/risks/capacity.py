@@ -25,7 +25,7 @@ from clusterspec.health.capacity import nearly_full
 from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.inventory import Planned
 from clusterspec.inventory.expectations import expectations_of
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import Expiry, Level
@@ -34,18 +34,18 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import etcd
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
-from clusterspec.steps.vocabulary.risks import Products, Remembered
-from clusterspec.steps.wiring import At, Attach, Away, JudgedObjects, Unhealthy
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
+from clusterspec.steps.vocabulary.risks import AdminApis, ScenarioStateStore
+from clusterspec.steps.wiring import Attach, GetHealthSnapshot, GetNodeVantage, OfflineNodes, RunHealthCheck
 
 scenarios("risks/capacity.feature")
-RunningOut = Callable[[Iterable[Level]], list[Finding]]
-Ending = Callable[[Iterable[Expiry]], list[Finding]]
+CheckCapacity = Callable[[Iterable[Level]], list[Finding]]
+CheckExpiries = Callable[[Iterable[Expiry]], list[Finding]]
 
 
 @pytest.fixture
-def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> RunningOut:
+def running_out(inventory: Planned, remembered: ScenarioStateStore, attach: Attach) -> CheckCapacity:
     """Return a function that adds usage levels to the history and reports resources that are running out.
 
     If several levels have the same name, the fullest one counts.
@@ -64,7 +64,7 @@ def running_out(inventory: Planned, remembered: Remembered, attach: Attach) -> R
 
 
 @pytest.fixture
-def ending(inventory: Planned, record: Recorder) -> Ending:
+def ending(inventory: Planned, record: Recorder) -> CheckExpiries:
     """Return a function that records the nearest expiry dates and reports everything that expires too soon."""
 
     def check_expiries(expiries: Iterable[Expiry]) -> list[Finding]:
@@ -76,13 +76,15 @@ def ending(inventory: Planned, record: Recorder) -> Ending:
 
 
 @then("no node, volume or container runs out of space, inodes, processes or memory")
-def space_is_left(api: Api, at_node: At, away: Away, some: Some, running_out: RunningOut) -> None:
+def space_is_left(
+    api: Api, at_node: GetNodeVantage, away: OfflineNodes, some: RequireSome, running_out: CheckCapacity
+) -> None:
     no_findings(running_out(some("node usage measurement", _measure_usage(api, at_node, away))))
 
 
-def _measure_usage(api: Api, at_node: At, away: Away) -> list[Level]:
-    objects = snapshots.take(api, *space.KINDS)
-    folders = space.folders(objects)
+def _measure_usage(api: Api, at_node: GetNodeVantage, away: OfflineNodes) -> list[Level]:
+    objects = snapshots.take_snapshot(api, *space.KINDS)
+    folders = space.find_host_path_volumes(objects)
     vantages = {node: at_node(node) for node in folders if node not in away}
     host_path_levels = map_concurrently(
         lambda node: space.measure_host_paths(vantages[node], folders[node]), vantages, most=4
@@ -96,7 +98,9 @@ def _measure_usage(api: Api, at_node: At, away: Away) -> list[Level]:
 
 
 @then("no ResourceQuota runs out")
-def quotas_are_left(unhealthy: Unhealthy, judged_objects: JudgedObjects, running_out: RunningOut) -> None:
+def quotas_are_left(
+    unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, running_out: CheckCapacity
+) -> None:
     health_findings, snapshot = unhealthy("quotas"), judged_objects()
     no_findings(
         (*health_findings, *_drop_reported(running_out(nearly_full.measure_quota_usage(snapshot)), snapshot))
@@ -114,12 +118,15 @@ def _drop_reported(findings: Iterable[Finding], snapshot: Snapshot) -> list[Find
 
 @then("no node is near its pod limit, no range or pool is out of addresses, and no ConfigMap is near 1 MiB")
 def addresses_are_left(
-    unhealthy: Unhealthy, judged_objects: JudgedObjects, inventory: Planned, running_out: RunningOut
+    unhealthy: RunHealthCheck,
+    judged_objects: GetHealthSnapshot,
+    inventory: Planned,
+    running_out: CheckCapacity,
 ) -> None:
     health_findings, snapshot, cluster = (
         unhealthy("addresses"),
         judged_objects(),
-        as_written(inventory).cluster,
+        to_plain_inventory(inventory).cluster,
     )
     measured = nearly_full.measure_address_usage(snapshot, cluster.pod_network, cluster.service_network)
     no_findings((*health_findings, *_drop_reported(running_out(measured), snapshot)))
@@ -129,17 +136,17 @@ def addresses_are_left(
 def etcd_has_space(
     workstation: Vantage,
     inventory: Planned,
-    etcd_certificates: etcd.Access,
-    running_out: RunningOut,
-    unaccepted: Unaccepted,
+    etcd_certificates: etcd.EtcdCredentials,
+    running_out: CheckCapacity,
+    unaccepted: DropAccepted,
 ) -> None:
     states = etcd.read_states(workstation, inventory, etcd_certificates)
     no_findings(unaccepted(running_out(counts.measure_etcd(states, workstation.name))))
 
 
 @then("every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the planned days")
-def stored_credentials_last(api: Api, inventory: Planned, some: Some, ending: Ending) -> None:
-    objects = snapshots.take(api, *credentials.KINDS)
+def stored_credentials_last(api: Api, inventory: Planned, some: RequireSome, ending: CheckExpiries) -> None:
+    objects = snapshots.take_snapshot(api, *credentials.KINDS)
     window, rotated = timedelta(days=inventory.cluster.days_left), _find_operator_rotated(objects, inventory)
     no_findings(ending(some("certificate", list(credentials.list_object_expiries(objects, window, rotated)))))
 
@@ -157,8 +164,8 @@ def _find_operator_rotated(objects: Objects, inventory: Planned) -> set[str]:
 
 
 @then("every Vault token in a Secret is valid, and stays so for the planned days")
-def vault_tokens_last(api: Api, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
-    expiries, invalid_tokens = credentials.vault_tokens(api, products.vault())
+def vault_tokens_last(api: Api, products: AdminApis, ending: CheckExpiries, unaccepted: DropAccepted) -> None:
+    expiries, invalid_tokens = credentials.look_up_vault_tokens(api, products.vault())
     no_findings(unaccepted([*invalid_tokens, *ending(expiries)]))
 
 
@@ -167,6 +174,6 @@ def vault_tokens_last(api: Api, products: Products, ending: Ending, unaccepted: 
         "nothing in (?P<source>Vault|the identity provider|the applications) expires within the planned days"
     )
 )
-def nothing_ends(source: str, products: Products, ending: Ending, unaccepted: Unaccepted) -> None:
+def nothing_ends(source: str, products: AdminApis, ending: CheckExpiries, unaccepted: DropAccepted) -> None:
     """Check the expiry dates of the credentials in `source`, which `products.ends` lists."""
     no_findings(unaccepted(ending(products.ends(source))))

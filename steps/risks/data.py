@@ -21,29 +21,40 @@ from clusterspec.probes.capacity.levels import Level
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.volumes import mounts, pools
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
-from clusterspec.steps.wiring import At, Away, JudgedObjects, SayUnsupported, Unhealthy
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
+from clusterspec.steps.wiring import (
+    GetHealthSnapshot,
+    GetNodeVantage,
+    OfflineNodes,
+    RunHealthCheck,
+    StopAsUnsupported,
+)
 
 scenarios("risks/data.feature")
 
 
 @then("every backup is recent, has its source and its destination, and none is gone")
-def backups_work(unhealthy: Unhealthy) -> None:
+def backups_work(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("backups"))
 
 
 @then("every container has the volume of its claim, and can write to it unless it asks not to")
 def claims_are_mounted(
-    api: Api, at_node: At, away: Away, record: Recorder, some: Some, unaccepted: Unaccepted
+    api: Api,
+    at_node: GetNodeVantage,
+    away: OfflineNodes,
+    record: Recorder,
+    some: RequireSome,
+    unaccepted: DropAccepted,
 ) -> None:
     pvc_mounts = some("mounted PVC", _read_mounts(api, at_node, away))
     record("the number of mounts", len(pvc_mounts))
-    no_findings(unaccepted(mounts.findings(pvc_mounts)))
+    no_findings(unaccepted(mounts.check_mounts(pvc_mounts)))
 
 
-def _read_mounts(api: Api, at_node: At, away: Away) -> list[mounts.Mounted]:
-    declared = mounts.declared(api)
+def _read_mounts(api: Api, at_node: GetNodeVantage, away: OfflineNodes) -> list[mounts.Mounted]:
+    declared = mounts.list_pvc_mounts(api)
     vantages = {node: at_node(node) for node in declared if node not in away}
     return [
         *chain(
@@ -56,7 +67,7 @@ def _read_mounts(api: Api, at_node: At, away: Away) -> list[mounts.Mounted]:
 
 @then("no thin pool of LVM and no disk of Longhorn is nearly full")
 def pools_have_room(
-    pool_levels: list[Level], inventory: Planned, record: Recorder, unaccepted: Unaccepted
+    pool_levels: list[Level], inventory: Planned, record: Recorder, unaccepted: DropAccepted
 ) -> None:
     record("the pools", [*map(str, pool_levels)])
     no_findings(
@@ -66,10 +77,14 @@ def pools_have_room(
 
 @pytest.fixture
 def pool_levels(
-    api: Api, at_node: At, away: Away, judged_objects: JudgedObjects, unsupported: SayUnsupported
+    api: Api,
+    at_node: GetNodeVantage,
+    away: OfflineNodes,
+    judged_objects: GetHealthSnapshot,
+    unsupported: StopAsUnsupported,
 ) -> list[Level]:
     """The usage of Longhorn disks, and of LVM thin pools on the nodes that mount a PVC."""
-    vantages = {node: at_node(node) for node in mounts.declared(api) if node not in away}
+    vantages = {node: at_node(node) for node in mounts.list_pvc_mounts(api) if node not in away}
     lvm_levels = map_concurrently(
         lambda node: pools.measure_thin_pools(vantages[node], node), vantages, most=4
     )

@@ -11,10 +11,10 @@ from collections.abc import Callable
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.probes.settings.recorded import Settings, differences
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, no_findings
-from clusterspec.steps.vocabulary.risks import Products
+from clusterspec.probes.settings.recorded import Settings, find_drift
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
+from clusterspec.steps.vocabulary.risks import AdminApis
 
 scenarios("risks/drift.feature")
 
@@ -22,12 +22,12 @@ scenarios("risks/drift.feature")
 @then(parsers.parse("the settings of {source} equal those that `clusterspec drift --accept` has recorded"))
 def settings_are_accepted(
     source: str,
-    products: Products,
+    products: AdminApis,
     accepted_settings: Callable[[str], Settings],
     record: Recorder,
-    some: Some,
-    unaccepted: Unaccepted,
+    some: RequireSome,
+    unaccepted: DropAccepted,
 ) -> None:
     accepted, present = accepted_settings(source), products.settings(source)
     some(f"setting of {source}", record(f"the number of objects of {source}", len({*accepted, *present})))
-    no_findings(unaccepted(differences(accepted, present)))
+    no_findings(unaccepted(find_drift(accepted, present)))

@@ -22,17 +22,17 @@ from clusterspec.probes.strangers import providers, vault, visitor
 from clusterspec.probes.strangers.visitor import Visitor
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
-from clusterspec.steps.vocabulary.risks import Products
-from clusterspec.steps.wiring import Unhealthy
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
+from clusterspec.steps.vocabulary.risks import AdminApis
+from clusterspec.steps.wiring import RunHealthCheck
 
 scenarios("risks/exposure.feature")
 
 
 @then("no application lets a visitor sign up, read its data, or sign in with a default password")
 def applications_are_closed(
-    inventory: Planned, internet: Vantage, products: Products, record: Recorder, unaccepted: Unaccepted
+    inventory: Planned, internet: Vantage, products: AdminApis, record: Recorder, unaccepted: DropAccepted
 ) -> None:
     hosts = {name: host_of(party.login_start) for name, party in inventory.relying_parties.items()}
     record("the applications", hosts, internet)
@@ -64,7 +64,7 @@ def _collect_findings(check: Callable[[str], Iterable[Finding]], names: Iterable
 
 @then("the identity provider lets no visitor sign up, or sign in with a default password")
 def provider_is_closed(
-    inventory: Planned, internet: Vantage, products: Products, unaccepted: Unaccepted
+    inventory: Planned, internet: Vantage, products: AdminApis, unaccepted: DropAccepted
 ) -> None:
     identity = inventory.identity
     guest = Visitor(
@@ -76,16 +76,16 @@ def provider_is_closed(
     )
     no_findings(
         unaccepted(
-            providers.keycloak(guest, identity.issuer.rstrip("/").rpartition("/")[2])
+            providers.check_keycloak(guest, identity.issuer.rstrip("/").rpartition("/")[2])
             if identity.kind == "keycloak"
-            else providers.authentik(guest, products.enrollments())
+            else providers.check_authentik(guest, products.enrollments())
         )
     )
 
 
 @then("no website shows a visitor its metrics, profiles, environment or Git folder")
 def internals_are_private(
-    inventory: Planned, internet: Vantage, record: Recorder, some: Some, unaccepted: Unaccepted
+    inventory: Planned, internet: Vantage, record: Recorder, some: RequireSome, unaccepted: DropAccepted
 ) -> None:
     hosts = some("website", sorted({service.host for service in inventory.services.values() if service.host}))
     no_findings(
@@ -101,17 +101,17 @@ def internals_are_private(
 
 
 @then("no binding lets an anonymous client see objects, or any pod change objects or read Secrets")
-def nothing_is_granted_to_all(unhealthy: Unhealthy) -> None:
+def nothing_is_granted_to_all(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("grants"))
 
 
 @then("only pods of Flux and of kube-system have the rights of cluster-admin")
-def no_pod_administers(unhealthy: Unhealthy) -> None:
+def no_pod_administers(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("administrators"))
 
 
 @then("no role of Vault admits every account, and its default policy opens no secret")
-def vault_roles_are_bound(products: Products, record: Recorder, unaccepted: Unaccepted) -> None:
+def vault_roles_are_bound(products: AdminApis, record: Recorder, unaccepted: DropAccepted) -> None:
     reader = products.vault()
-    existing("auth method", record("the auth methods", list(reader.mounts("sys/auth"))))
+    require_any("auth method", record("the auth methods", list(reader.mounts("sys/auth"))))
     no_findings(unaccepted(vault.find_open_access(reader)))

@@ -9,41 +9,41 @@ from __future__ import annotations
 from pytest_bdd import scenarios, then
 
 from clusterspec.steps.vocabulary.record import no_findings
-from clusterspec.steps.wiring import Unhealthy
+from clusterspec.steps.wiring import RunHealthCheck
 
 scenarios("risks/next_node.feature")
 
 
 @then("every node is Ready and not cordoned, and has its system pods")
-def nodes_are_in_service(unhealthy: Unhealthy) -> None:
+def nodes_are_in_service(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("in-service"))
 
 
 @then("no PodDisruptionBudget would block a drain, and no drain would evict the last replicas of a workload")
-def evictions_are_safe(unhealthy: Unhealthy) -> None:
+def evictions_are_safe(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("evictions"))
 
 
 @then("every such pod could be scheduled on another node, and the objects that it refers to exist")
-def moved_pods_start(unhealthy: Unhealthy) -> None:
+def moved_pods_start(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("comeback"))
 
 
 @then("every webhook that fails closed for pods has a ready pod, which could be recreated")
-def moved_pods_are_admitted(unhealthy: Unhealthy) -> None:
+def moved_pods_are_admitted(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("admission"))
 
 
 @then("no volume of Longhorn and no cluster of Ceph is degraded")
-def storage_is_whole(unhealthy: Unhealthy) -> None:
+def storage_is_whole(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("redundancy"))
 
 
 @then("no backup is in progress")
-def no_backup_runs(unhealthy: Unhealthy) -> None:
+def no_backup_runs(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("running-backups"))
 
 
 @then("no kubelet and no API server is outside the version skew that Kubernetes supports")
-def versions_are_compatible(unhealthy: Unhealthy) -> None:
+def versions_are_compatible(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("skew"))

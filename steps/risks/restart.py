@@ -21,68 +21,70 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import explain_first_unmet
-from clusterspec.jsonobjects import part
-from clusterspec.kube.fields import values_of
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube.fields import decode_data
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.recovery import changes, databases, images, renewal, unseal
-from clusterspec.probes.recovery.templates import WORKLOADS, Template, templates
+from clusterspec.probes.recovery.templates import WORKLOAD_KINDS, Template, list_pod_templates
 from clusterspec.probes.secret_stores.vault_reader import open_reader
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary import vault
-from clusterspec.steps.vocabulary.accepted import Unaccepted
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
-from clusterspec.steps.vocabulary.risks import Remembered
+from clusterspec.steps.vocabulary.accepted import DropAccepted
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
+from clusterspec.steps.vocabulary.risks import ScenarioStateStore
 from clusterspec.steps.vocabulary.vault import VaultServers
-from clusterspec.steps.wiring import At, InPod, SayUnsupported, Target, Unhealthy
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, RunHealthCheck, StopAsUnsupported, Target
 
 scenarios("risks/restart.feature")
 Templates = tuple[Template, ...]
-JudgedPulls = Callable[[images.Answers], images.Answers]
+SelectPulls = Callable[[images.RegistryResponses], images.RegistryResponses]
 
 
 @pytest.fixture
-def next_pods(api: Api, record: Recorder, some: Some) -> Templates:
+def next_pods(api: Api, record: Recorder, some: RequireSome) -> Templates:
     """The pod templates of all workloads that will start a pod again."""
-    pod_templates = templates(snapshots.take(api, *WORKLOADS))
+    pod_templates = list_pod_templates(snapshots.take_snapshot(api, *WORKLOAD_KINDS))
     record("the number of workloads", len(pod_templates))
     return some("workload", pod_templates)
 
 
 @then("every ConfigMap, key, account, claim, class and Service that a pod template names exists")
-def objects_exist(unhealthy: Unhealthy) -> None:
+def objects_exist(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("next-pods"))
 
 
 @then("every Secret and key that a pod template names exists")
-def secrets_exist(unhealthy: Unhealthy) -> None:
+def secrets_exist(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("next-secrets"))
 
 
 @then("the pods of every workload would be scheduled again, also in a rolling update")
-def pods_find_nodes(unhealthy: Unhealthy) -> None:
+def pods_find_nodes(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("scheduling"))
 
 
 @then("no webhook that fails closed must admit its own pods")
-def webhooks_can_restart(unhealthy: Unhealthy) -> None:
+def webhooks_can_restart(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("webhooks"))
 
 
 @then("no node has all replicas or the majority of a workload, and the other nodes have room for its pods")
-def one_node_is_dispensable(unhealthy: Unhealthy) -> None:
+def one_node_is_dispensable(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("spreading"))
 
 
 @then("every pod that is meant to keep running has a controller")
-def pods_have_controllers(unhealthy: Unhealthy) -> None:
+def pods_have_controllers(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("controllers"))
 
 
 @pytest.fixture
-def registries(target: Target, inventory: Planned, workstation: Vantage, at_node: At) -> images.Registries:
+def registries(
+    target: Target, inventory: Planned, workstation: Vantage, at_node: GetNodeVantage
+) -> images.Registries:
     """Registry clients that query from the workstation and fall back to a node."""
     can_use_node = not explain_first_unmet(inventory, ["probe", "pod-nodes=1"])
     vantages = (
@@ -96,7 +98,9 @@ def registries(target: Target, inventory: Planned, workstation: Vantage, at_node
 
 
 @pytest.fixture
-def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, some: Some) -> JudgedPulls:
+def judged_pulls(
+    inventory: Planned, remembered: ScenarioStateStore, record: Recorder, some: RequireSome
+) -> SelectPulls:
     """Return a function that selects which registry responses are evaluated.
 
     Nodes may have network access or credentials that the workstation lacks, so a failed request does not always
@@ -104,14 +108,14 @@ def judged_pulls(inventory: Planned, remembered: Remembered, record: Recorder, s
     image's repository. On the reference platform (`inventory.conventions`), every response is evaluated.
     """
 
-    def select_pulls(answers: images.Answers) -> images.Answers:
+    def select_pulls(answers: images.RegistryResponses) -> images.RegistryResponses:
         if inventory.conventions or not answers:
             return answers
         served_before = remembered(
             bool, lambda before: before | dict.fromkeys(images.list_served_repositories(answers), True)
         )
         unverifiable_pulls = {
-            pull for pull in images.for_nodes_only(answers) if pull.image.name not in served_before
+            pull for pull in images.find_node_only_pulls(answers) if pull.image.name not in served_before
         }
         record(
             "images not checked because the workstation has never been able to pull them",
@@ -129,10 +133,10 @@ def images_are_pullable(
     next_pods: Templates,
     registries: images.Registries,
     inventory: Planned,
-    judged_pulls: JudgedPulls,
+    judged_pulls: SelectPulls,
 ) -> None:
     preloaded = inventory.cluster.preloaded_images
-    no_findings(images.unpullable(api, next_pods, registries, preloaded, judged_pulls))
+    no_findings(images.find_unpullable(api, next_pods, registries, preloaded, judged_pulls))
 
 
 @then("the registry of every image of a ready pod that a drain moves serves it")
@@ -141,27 +145,27 @@ def moved_images_are_pullable(
     next_pods: Templates,
     registries: images.Registries,
     inventory: Planned,
-    judged_pulls: JudgedPulls,
+    judged_pulls: SelectPulls,
 ) -> None:
     moved, preloaded = filter(_has_ready_pods, next_pods), inventory.cluster.preloaded_images
-    no_findings(images.unpullable(api, moved, registries, preloaded, judged_pulls))
+    no_findings(images.find_unpullable(api, moved, registries, preloaded, judged_pulls))
 
 
 def _has_ready_pods(template: Template) -> bool:
     """Return whether a workload has ready replicas. DaemonSets and CronJobs have none that a drain would move."""
-    return bool(part(template.item, "status").get("readyReplicas"))
+    return bool(get_mapping(template.item, "status").get("readyReplicas"))
 
 
 @then("every container has the present values of its Secrets and ConfigMaps")
 def values_are_tried(
     api: Api,
     next_pods: Templates,
-    at_node: At,
-    remembered: Remembered,
-    some: Some,
-    unaccepted: Unaccepted,
+    at_node: GetNodeVantage,
+    remembered: ScenarioStateStore,
+    some: RequireSome,
+    unaccepted: DropAccepted,
 ) -> None:
-    values = some("value that a container reads", list(changes.values(api, next_pods)))
+    values = some("value that a container reads", list(changes.read_startup_values(api, next_pods)))
     no_findings(
         unaccepted(
             changes.find_untested_changes(
@@ -173,9 +177,13 @@ def values_are_tried(
 
 @then("every database accepts the password in its Secret")
 def passwords_open(
-    api: Api, in_pod: InPod, record: Recorder, unsupported: SayUnsupported, unaccepted: Unaccepted
+    api: Api,
+    in_pod: GetPodVantage,
+    record: Recorder,
+    unsupported: StopAsUnsupported,
+    unaccepted: DropAccepted,
 ) -> None:
-    logins = databases.logins(api) or unsupported("no database reads its password from a Secret")
+    logins = databases.list_logins(api) or unsupported("no database reads its password from a Secret")
     record("the logins", list(map(str, logins)))
     no_findings(
         unaccepted(
@@ -192,8 +200,8 @@ def keys_unseal(
     api: Api,
     inventory: Planned,
     record: Recorder,
-    unsupported: SayUnsupported,
-    unaccepted: Unaccepted,
+    unsupported: StopAsUnsupported,
+    unaccepted: DropAccepted,
 ) -> None:
     sealed = _read_sealed_sample(administered_vault)
     if not record(f"the keys that the {sealed.kind} seal needs", sealed.threshold):
@@ -207,19 +215,19 @@ def keys_unseal(
 
 def _read_sealed_sample(servers: VaultServers) -> unseal.Sealed:
     """Read a sample of data encrypted by Vault's seal, against which the stored unseal keys can be tested."""
-    active = existing("active server of Vault", vault.active_servers(servers))
+    active = require_any("active server of Vault", vault.active_servers(servers))
     with open_reader(servers.client(active[0].name)) as reader:
-        return unseal.sample(reader)
+        return unseal.fetch_sealed_checksums(reader)
 
 
 def _check_unseal_keys(api: Api, sealed: unseal.Sealed, namespace: str, name: str) -> list[Finding]:
-    secret = snapshots.take(api, "Secret").get(Ref("Secret", namespace, name))
-    return unseal.wrong_keys(sealed, Ref("Secret", namespace, name), values_of(secret) if secret else None)
+    secret = snapshots.take_snapshot(api, "Secret").get(Ref("Secret", namespace, name))
+    return unseal.check_keys(sealed, Ref("Secret", namespace, name), decode_data(secret) if secret else None)
 
 
 @pytest.fixture
 def surroundings(
-    target: Target, inventory: Planned, workstation: Vantage, at_node: At, tmp_path: Path
+    target: Target, inventory: Planned, workstation: Vantage, at_node: GetNodeVantage, tmp_path: Path
 ) -> renewal.Surroundings:
     """The clients and DNS lookup function that the certificate renewal checks use.
 
@@ -241,13 +249,17 @@ def surroundings(
     "every issuer has its Secrets, a valid account, a solver that may write its records, and CAA records that allow it"
 )
 def renewals_are_possible(
-    api: Api, surroundings: renewal.Surroundings, record: Recorder, some: Some, unaccepted: Unaccepted
+    api: Api,
+    surroundings: renewal.Surroundings,
+    record: Recorder,
+    some: RequireSome,
+    unaccepted: DropAccepted,
 ) -> None:
-    objects = snapshots.take(api, *renewal.KINDS)
+    objects = snapshots.take_snapshot(api, *renewal.KINDS)
     some("Certificate", record("the number of Certificates", len(objects.all("Certificate"))))
-    no_findings(unaccepted(renewal.obstacles(objects, surroundings)))
+    no_findings(unaccepted(renewal.find_blockers(objects, surroundings)))
 
 
 @then("every certificate of cert-manager that is in use has one Certificate")
-def certificates_are_renewed(unhealthy: Unhealthy) -> None:
+def certificates_are_renewed(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("renewal"))

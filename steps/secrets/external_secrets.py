@@ -18,7 +18,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, secrets, vault
@@ -35,11 +35,11 @@ from clusterspec.steps.secrets.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
-from clusterspec.steps.vocabulary.stores import FromVault
-from clusterspec.steps.vocabulary.subjects import blaming_last
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
+from clusterspec.steps.vocabulary.stores import VaultExternalSecrets
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
 from clusterspec.steps.vocabulary.vault import VaultServers
-from clusterspec.steps.wiring import SayUnsupported, Scratch, Unhealthy, Wait
+from clusterspec.steps.wiring import RunHealthCheck, Scratch, StopAsUnsupported, Wait
 
 scenarios("secrets/external_secrets.feature")
 
@@ -52,20 +52,20 @@ REFRESH_GRACE_PERIOD = timedelta(minutes=2)
 
 
 def _list_platform_secrets(api: Api) -> tuple[ExternalSecret, ...]:
-    return external_secrets.external_secrets(api, selector=NOT_OURS)
+    return external_secrets.list_external_secrets(api, selector=NON_TEST_SELECTOR)
 
 
 @then("every SecretStore and ClusterSecretStore is Ready")
-def stores_are_ready(unhealthy: Unhealthy) -> None:
+def stores_are_ready(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("stores"))
 
 
 @then("every ExternalSecret is Ready and refreshed on schedule")
-def external_secrets_are_synced(api: Api, eventually: Wait, some: Some) -> None:
+def external_secrets_are_synced(api: Api, eventually: Wait, some: RequireSome) -> None:
     some("ExternalSecret", _list_platform_secrets(api))
-    with blaming_last(
+    with blaming_last_poll(
         EXTERNAL_SECRET_NOT_SYNCED,
-        lambda resources: subjects.first("ExternalSecret", filter(_is_behind, resources)),
+        lambda resources: subjects.first_object_ref("ExternalSecret", filter(_is_behind, resources)),
     ):
         eventually(
             lambda: _list_platform_secrets(api),
@@ -84,11 +84,11 @@ def _is_behind(secret: ExternalSecret) -> bool:
 def targets_exist(api: Api, record: Recorder) -> Targets:
     targets = {
         _get_target_name(secret): _read_target(api, secret)
-        for secret in existing("ExternalSecret", _list_platform_secrets(api))
+        for secret in require_any("ExternalSecret", _list_platform_secrets(api))
     }
     with blaming(
         EXTERNAL_SECRET_NOT_SYNCED,
-        subjects.first_named("Secret", (name for name in targets if targets[name] is None)),
+        subjects.first_name_ref("Secret", (name for name in targets if targets[name] is None)),
     ):
         assert (
             missing := [name for name, target in record("the Secrets", targets).items() if target is None]
@@ -100,7 +100,7 @@ def targets_exist(api: Api, record: Recorder) -> Targets:
 def targets_are_complete(targets: Targets, inventory: Planned) -> None:
     if inventory.conventions:
         incomplete = {name: str(target) for name, target in targets.items() if not _is_complete(target)}
-        with blaming(SECRET_VALUE_EMPTY, subjects.first_named("Secret", incomplete)):
+        with blaming(SECRET_VALUE_EMPTY, subjects.first_name_ref("Secret", incomplete)):
             assert incomplete == {}, f"Secrets have no keys or an empty value: {format_value(incomplete)}"
 
 
@@ -161,14 +161,14 @@ def secrets_match_vault(api: Api, administered_vault: VaultServers, eventually: 
 def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> None:
     parties = inventory.relying_parties.keys() & inventory.services.keys()
     skipped = comparison.skipped({inventory.services[name].namespace for name in parties})
-    with blaming(SECRET_NOT_COMPARED, subjects.first_named("Secret", skipped)):
+    with blaming(SECRET_NOT_COMPARED, subjects.first_name_ref("Secret", skipped)):
         assert skipped == [], (
             f"Secrets could not be compared because Vault changed after their last refresh: {format_value(skipped)}"
         )
 
 
 def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
-    stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
+    stores = [store for store in external_secrets.list_stores(api) if store.provider == "vault"]
     # Another scenario reports an ExternalSecret that was never synced.
     store_by_secret = {
         secret: store
@@ -226,7 +226,7 @@ def _find_differences(
 
 
 @given("an ExternalSecret for a path that Vault does not have")
-def missing_path(from_vault: FromVault) -> None:
+def missing_path(from_vault: VaultExternalSecrets) -> None:
     from_vault.create(NAME)
 
 
@@ -243,7 +243,9 @@ def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> N
 
 def _list_unready_reasons(api: Api, namespace: str) -> list[str]:
     """Return why ExternalSecrets are not Ready. Events are included because only they contain Vault's error."""
-    waiting = [secret for secret in external_secrets.external_secrets(api, namespace) if not secret.ready]
+    waiting = [
+        secret for secret in external_secrets.list_external_secrets(api, namespace) if not secret.ready
+    ]
     names = {f"ExternalSecret/{secret.name}" for secret in waiting}
     events = [event for event in kubernetes.events(api, namespace) if event.subject in names]
     return [
@@ -263,50 +265,50 @@ def no_secret_is_created(api: Api, scratch: Scratch) -> None:
 @then(
     parsers.parse("every ExternalSecret with a generator has a refresh interval of at least {hours:d} hours")
 )
-def generated_once(api: Api, record: Recorder, hours: int, unsupported: SayUnsupported) -> None:
+def generated_once(api: Api, record: Recorder, hours: int, unsupported: StopAsUnsupported) -> None:
     resources = record("the ExternalSecrets with a generator", _list_generated(api, unsupported))
     regenerated = [
         secret for secret in resources if secret.refresh and secret.refresh < timedelta(hours=hours)
     ]
-    with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", regenerated)):
+    with blaming(REFRESH_INTERVAL_WRONG, subjects.first_object_ref("ExternalSecret", regenerated)):
         assert [str(secret) for secret in regenerated] == [], (
             f"generated values are refreshed more often than every {hours} hours: {format_value(regenerated)}"
         )
 
 
 @then("no pod is older than a generated Secret that it uses")
-def pods_are_younger(api: Api, record: Recorder, unsupported: SayUnsupported) -> None:
+def pods_are_younger(api: Api, record: Recorder, unsupported: StopAsUnsupported) -> None:
     uses = record(
         "the pods with a generated Secret, and when it was generated", _list_generated_uses(api, unsupported)
     )
     older = [
         use
-        for use, generated in existing("pod with a generated Secret", uses)
+        for use, generated in require_any("pod with a generated Secret", uses)
         if use.started and use.started < generated
     ]
     with blaming(
-        POD_OLDER_THAN_SECRET, subjects.first_named("Pod", (f"{use.namespace}/{use.pod}" for use in older))
+        POD_OLDER_THAN_SECRET, subjects.first_name_ref("Pod", (f"{use.namespace}/{use.pod}" for use in older))
     ):
         assert [str(use) for use in older] == [], (
             f"pods started before their Secret was last generated: {format_value(older)}"
         )
 
 
-def _list_generated(api: Api, unsupported: SayUnsupported) -> list[ExternalSecret]:
+def _list_generated(api: Api, unsupported: StopAsUnsupported) -> list[ExternalSecret]:
     """Return the ExternalSecrets with a generator. Having none is no failure: the roadmap plans to remove them."""
     resources = [
-        secret for secret in existing("ExternalSecret", _list_platform_secrets(api)) if secret.generators
+        secret for secret in require_any("ExternalSecret", _list_platform_secrets(api)) if secret.generators
     ]
     return resources or unsupported("there is no ExternalSecret with a generator")
 
 
-def _list_generated_uses(api: Api, unsupported: SayUnsupported) -> list[tuple[SecretUse, datetime]]:
+def _list_generated_uses(api: Api, unsupported: StopAsUnsupported) -> list[tuple[SecretUse, datetime]]:
     generated = {
         (secret.namespace, secret.target): secret.synced
         for secret in _list_generated(api, unsupported)
         if secret.synced
     }
-    uses = [(use, generated.get((use.namespace, use.secret))) for use in secrets.uses(api)]
+    uses = [(use, generated.get((use.namespace, use.secret))) for use in secrets.list_pod_uses(api)]
     return [(use, moment) for use, moment in uses if moment]
 
 
@@ -316,9 +318,9 @@ def values_are_refreshed(api: Api, record: Recorder) -> None:
         secret for secret in record("the ExternalSecrets", _list_platform_secrets(api)) if secret.reads_store
     ]
     never_refreshed = [
-        secret for secret in existing("ExternalSecret from a store", resources) if secret.refresh is None
+        secret for secret in require_any("ExternalSecret from a store", resources) if secret.refresh is None
     ]
-    with blaming(REFRESH_INTERVAL_WRONG, subjects.first("ExternalSecret", never_refreshed)):
+    with blaming(REFRESH_INTERVAL_WRONG, subjects.first_object_ref("ExternalSecret", never_refreshed)):
         assert [str(secret) for secret in never_refreshed] == [], (
             f"ExternalSecrets are never refreshed: {format_value(never_refreshed)}"
         )

@@ -15,14 +15,14 @@ from clusterspec.probes.secret_stores import literals
 from clusterspec.steps.secrets.rules import SECRET_IN_PLAIN_TEXT
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome
 
 scenarios("secrets/no_literals.feature")
 
 
 @then("no object contains the value of a Secret in plain text or base64")
 def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
-    search = record("values of Secrets in other objects", literals.of_secrets(api))
+    search = record("values of Secrets in other objects", literals.find_secret_values(api))
     with blaming(SECRET_IN_PLAIN_TEXT, _get_first_holder(search)):
         assert [str(literal) for literal in search.found] == [], (
             f"Secret values appear in other objects: {format_value(search.found)}"
@@ -30,7 +30,7 @@ def no_secret_value_elsewhere(api: Api, record: Recorder) -> None:
 
 
 @then("no environment variable contains a password, token or key as a literal")
-def no_literal_variable(api: Api, record: Recorder, some: Some) -> None:
+def no_literal_variable(api: Api, record: Recorder, some: RequireSome) -> None:
     search = record("environment variables with the name of a secret", _search_environments(api, some))
     with blaming(SECRET_IN_PLAIN_TEXT, _get_first_holder(search)):
         assert [str(literal) for literal in search.found] == [], (
@@ -39,8 +39,8 @@ def no_literal_variable(api: Api, record: Recorder, some: Some) -> None:
     some("environment variable with the name of a secret", search.values)
 
 
-def _search_environments(api: Api, some: Some) -> literals.Search:
-    some("pod", snapshots.take(api, "Pod").all("Pod"))
+def _search_environments(api: Api, some: RequireSome) -> literals.Search:
+    some("pod", snapshots.take_snapshot(api, "Pod").all("Pod"))
     return literals.find_env_literals(api)
 
 

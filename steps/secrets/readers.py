@@ -1,7 +1,7 @@
 """Steps that check that a member of the admin group can read a Vault secret and other SSO users cannot.
 
-A `Party` is an OIDC relying party: an application that users sign in to through SSO. `people` creates temporary
-users. `scratch_kv` writes temporary Vault secrets that are removed after the scenario.
+A `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. `people` creates
+temporary users. `scratch_kv` writes temporary Vault secrets that are removed after the scenario.
 """
 
 from __future__ import annotations
@@ -11,13 +11,13 @@ from pytest_bdd import given, scenarios, then
 from clusterspec.applications.session import Login, Session
 from clusterspec.applications.vault import api
 from clusterspec.findings.blame import blaming
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.steps.secrets.rules import ADMINISTRATOR_CANNOT_READ, VAULT_LOGIN_FAILS, VAULT_WRITE_FAILS
 from clusterspec.steps.vocabulary import subjects, vault
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.people import SsoUser, SsoUsers
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.relying_parties import GetParty, Party, SignIn
+from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
 from clusterspec.steps.vocabulary.vault import ScratchKv
 
 scenarios("secrets/readers.feature")
@@ -25,17 +25,17 @@ scenarios("secrets/readers.feature")
 VAULT, NAME, VALUES = "Vault", "note", {"text": "for administrators"}
 
 
-def _open_session(party: Party, person: Person, sign_in: SignIn) -> Session:
+def _open_session(party: SsoApplication, person: SsoUser, sign_in: SignIn) -> Session:
     attempt = sign_in(party, person)
     login = api.login(attempt.visitor, attempt.callback.url)
-    with blaming(VAULT_LOGIN_FAILS, subjects.host(party.host)):
+    with blaming(VAULT_LOGIN_FAILS, subjects.host_ref(party.host)):
         assert isinstance(login, Login), f"the login to {party.name} failed: {login}"
     return Session("vault", party.host, party.internet, party.roots, login.headers)
 
 
 def _read_values(session: Session, path: str, record: Recorder) -> object:
     answer = session.request_json("read a secret as an administrator", "GET", path)
-    return record("what the administrator reads", part(answer, "data", "data"), session.vantage)
+    return record("what the administrator reads", get_mapping(answer, "data", "data"), session.vantage)
 
 
 @given("a new secret in the store", target_fixture="secret_path")
@@ -48,18 +48,20 @@ def new_secret(scratch_kv: ScratchKv) -> str:
 
 @then("a user of the admin group signs in, and reads its value")
 def administrator_reads(
-    relying_party: GetParty, people: People, sign_in: SignIn, secret_path: str, record: Recorder
+    relying_party: GetSsoApplication, people: SsoUsers, sign_in: SignIn, secret_path: str, record: Recorder
 ) -> None:
     party = relying_party(VAULT)
     session = _open_session(party, people.make(str(party.planned.admin_group)), sign_in)
-    with blaming(ADMINISTRATOR_CANNOT_READ, subjects.host(party.host)):
+    with blaming(ADMINISTRATOR_CANNOT_READ, subjects.host_ref(party.host)):
         assert (values := _read_values(session, secret_path, record)) == VALUES, (
             f"the administrator read {format_value(values)} from the test secret; expected {format_value(VALUES)}"
         )
 
 
 @then("a user outside that group signs in, and is denied access to it")
-def user_is_refused(relying_party: GetParty, people: People, sign_in: SignIn, secret_path: str) -> None:
+def user_is_refused(
+    relying_party: GetSsoApplication, people: SsoUsers, sign_in: SignIn, secret_path: str
+) -> None:
     advice = "Remove the secrets' paths from Vault's `default` policy and from the token_policies of the login role."
     session = _open_session(relying_party(VAULT), people.make(), sign_in)
     no_findings(

@@ -16,8 +16,8 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
-from clusterspec.probes.digests import digest
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, secrets
@@ -30,11 +30,11 @@ from clusterspec.steps.secrets.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, existing
+from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.vocabulary.stores import FromVault
+from clusterspec.steps.vocabulary.stores import VaultExternalSecrets
 from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv
-from clusterspec.steps.wiring import InPod, Scratch, Wait
+from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
 
 scenarios("secrets/rotation.feature")
 
@@ -93,7 +93,7 @@ def other_deployment(deployments: Deployments) -> tuple[Pod, ...]:
 
 @given("a Deployment annotated for Reloader, with a Secret from Vault", target_fixture="old_pods")
 def deployment_with_secret_from_vault(
-    scratch_kv: ScratchKv, from_vault: FromVault, deployments: Deployments
+    scratch_kv: ScratchKv, from_vault: VaultExternalSecrets, deployments: Deployments
 ) -> tuple[Pod, ...]:
     _write_to_vault(scratch_kv, OLD)
     from_vault.create(NAME)
@@ -122,7 +122,7 @@ def secret_follows(api: Api, scratch: Scratch, eventually: Wait) -> None:
     with blaming(EXTERNAL_SECRET_NOT_SYNCED, Ref("ExternalSecret", scratch.namespace, NAME)):
         eventually(
             lambda: secrets.read(api, scratch.namespace, NAME),
-            lambda secret: secret is not None and secret.digests == {KEY: digest(NEW)},
+            lambda secret: secret is not None and secret.digests == {KEY: short_sha256(NEW)},
             expected="the Secret has the new value",
             timeouts="secret_synced",
         )
@@ -130,7 +130,7 @@ def secret_follows(api: Api, scratch: Scratch, eventually: Wait) -> None:
 
 @then("its pods are replaced and have the new value")
 def pods_are_replaced(
-    eventually: Wait, deployments: Deployments, old_pods: tuple[Pod, ...], in_pod: InPod
+    eventually: Wait, deployments: Deployments, old_pods: tuple[Pod, ...], in_pod: GetPodVantage
 ) -> None:
     # Read the ready pods and their values in one poll, because a pod may be replaced between polls.
     with blaming(POD_NOT_RELOADED, _RELOADER):
@@ -142,7 +142,7 @@ def pods_are_replaced(
         )
 
 
-def _read_values(pods: tuple[Pod, ...], in_pod: InPod) -> Mapping[str, str]:
+def _read_values(pods: tuple[Pod, ...], in_pod: GetPodVantage) -> Mapping[str, str]:
     """Return the value in the environment of each pod."""
     return {
         pod.name: in_pod(pod.namespace, pod.name).run(["sh", "-c", 'echo "$VALUE"']).stdout.strip()
@@ -159,10 +159,10 @@ def workloads_are_annotated(api: Api, record: Recorder) -> None:
     consumers = record("the workloads with a Secret from Vault", _list_vault_consumers(api))
     unannotated = [
         workload
-        for workload in existing("workload with a Secret from Vault", consumers)
+        for workload in require_any("workload with a Secret from Vault", consumers)
         if workload.not_reloaded
     ]
-    with blaming(NOT_ANNOTATED_FOR_RELOADER, subjects.first("Deployment", unannotated)):
+    with blaming(NOT_ANNOTATED_FOR_RELOADER, subjects.first_object_ref("Deployment", unannotated)):
         assert [str(workload) for workload in unannotated] == [], (
             f"workloads with a Secret from Vault have no Reloader annotation: {format_value(unannotated)}"
         )
@@ -170,14 +170,16 @@ def workloads_are_annotated(api: Api, record: Recorder) -> None:
 
 def _list_vault_consumers(api: Api) -> tuple[Consumer, ...]:
     """Return the workloads that use a Secret from Vault, with their other Secrets filtered out."""
-    stores = [store for store in external_secrets.stores(api) if store.provider == "vault"]
+    stores = [store for store in external_secrets.list_stores(api) if store.provider == "vault"]
     from_vault = {
         (secret.namespace, secret.target)
-        for secret in external_secrets.external_secrets(api, selector=NOT_OURS)
+        for secret in external_secrets.list_external_secrets(api, selector=NON_TEST_SELECTOR)
         if secret.reads_store and any(map(secret.is_from, stores))
     }
     return tuple(
-        workload for consumer in secrets.consumers(api) if (workload := consumer.only(from_vault)).secrets
+        workload
+        for consumer in secrets.list_consumers(api)
+        if (workload := consumer.only(from_vault)).secrets
     )
 
 

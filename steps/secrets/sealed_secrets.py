@@ -19,8 +19,8 @@ from pytest_bdd import parsers, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
-from clusterspec.probes.digests import digest
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores import sealed_secrets, secrets
@@ -33,20 +33,20 @@ from clusterspec.steps.secrets.rules import (
 )
 from clusterspec.steps.vocabulary import sealed, subjects
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, require_any
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import blaming_last
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
 from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
 
 scenarios("secrets/sealed_secrets.feature")
 
 NAME, OTHER, KEY = "sealed", "another-name", "value"
 VALUE = b"what was sealed"
-Apply = Callable[[bytes, str], None]
+ApplySealedSecret = Callable[[bytes, str], None]
 
 
 @pytest.fixture
-def apply(scratch: Scratch) -> Apply:
+def apply(scratch: Scratch) -> ApplySealedSecret:
     """Return a function `apply(certificate, name)` that seals the test value and creates a SealedSecret from it.
 
     The value is sealed for a Secret called `name`, but the object is always called `NAME`. Passing any other name
@@ -76,7 +76,9 @@ def controller_namespace(inventory: Planned) -> str:
 def cluster_has_the_pair(
     api: Api, controller_namespace: str, sealing_pair_before: Pair, record: Recorder
 ) -> None:
-    controller_keys = record("the keys of the controller", sealed_secrets.keys(api, controller_namespace))
+    controller_keys = record(
+        "the keys of the controller", sealed_secrets.list_key_pairs(api, controller_namespace)
+    )
     private_keys_by_serial = {key.certificate.serial: key.private for key in controller_keys}
     with blaming(SEALING_KEY_DIFFERS, Ref("Namespace", "", controller_namespace)):
         assert (
@@ -103,11 +105,11 @@ def serves_the_certificate(
 
 
 @then("every SealedSecret is Synced")
-def all_are_decrypted(api: Api, eventually: Wait, some: Some) -> None:
+def all_are_decrypted(api: Api, eventually: Wait, some: RequireSome) -> None:
     some("SealedSecret", sealed.list_platform_secrets(api))
-    with blaming_last(
+    with blaming_last_poll(
         SEALED_SECRET_NOT_SYNCED,
-        lambda resources: subjects.first(
+        lambda resources: subjects.first_object_ref(
             "SealedSecret", (secret for secret in resources if not secret.decrypted)
         ),
     ):
@@ -125,7 +127,7 @@ def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[
     sealed_keys, actual_keys = _read_keys(api, record)
     with blaming(
         SEALED_SECRET_NOT_SYNCED,
-        subjects.first_named(
+        subjects.first_name_ref(
             "SealedSecret",
             (
                 name
@@ -136,7 +138,7 @@ def secrets_have_the_keys(api: Api, record: Recorder) -> Mapping[str, frozenset[
     ):
         assert (
             present := {name: keys & sealed_keys[name] for name, keys in actual_keys.items()}
-        ) == existing("SealedSecret", sealed_keys), describe_mismatch(
+        ) == require_any("SealedSecret", sealed_keys), describe_mismatch(
             "sealed keys present in each Secret", present, sealed_keys
         )
     return {name: keys - sealed_keys[name] for name, keys in actual_keys.items() if keys - sealed_keys[name]}
@@ -158,22 +160,22 @@ def _read_keys(
 @then("on the roadmap's platform, none has any other key")
 def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Planned) -> None:
     if inventory.conventions:
-        with blaming(SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", further_keys)):
+        with blaming(SEALED_SECRET_NOT_SYNCED, subjects.first_name_ref("SealedSecret", further_keys)):
             assert further_keys == {}, f"Secrets have keys that were not sealed: {format_value(further_keys)}"
 
 
 @when("a value is sealed with the layer 00 certificate")
-def seal_with_layer_00(apply: Apply, layer_00: bytes) -> None:
+def seal_with_layer_00(apply: ApplySealedSecret, layer_00: bytes) -> None:
     apply(layer_00, NAME)
 
 
 @when("a value is sealed with another certificate")
-def seal_with_another(apply: Apply, strange_certificate: bytes) -> None:
+def seal_with_another(apply: ApplySealedSecret, strange_certificate: bytes) -> None:
     apply(strange_certificate, NAME)
 
 
 @when("a value that was sealed for another name is applied")
-def seal_for_another_name(apply: Apply, layer_00: bytes) -> None:
+def seal_for_another_name(apply: ApplySealedSecret, layer_00: bytes) -> None:
     apply(layer_00, OTHER)
 
 
@@ -183,7 +185,7 @@ def is_decrypted(api: Api, scratch: Scratch, eventually: Wait) -> None:
         eventually(
             lambda: (_get_test_secret(api, scratch), secrets.read(api, scratch.namespace, NAME)),
             lambda state: (
-                state[0].decrypted and state[1] is not None and state[1].digests == {KEY: digest(VALUE)}
+                state[0].decrypted and state[1] is not None and state[1].digests == {KEY: short_sha256(VALUE)}
             ),
             expected="the SealedSecret is Synced, and its Secret contains the sealed value",
             timeouts="sealed_secret",
@@ -212,7 +214,7 @@ def no_secret(api: Api, scratch: Scratch) -> None:
 
 
 def _get_test_secret(api: Api, scratch: Scratch) -> SealedSecret:
-    resources = sealed_secrets.sealed_secrets(api, scratch.namespace)
+    resources = sealed_secrets.list_sealed_secrets(api, scratch.namespace)
     with blaming(
         NONE_EXISTS,
         Ref("SealedSecret", scratch.namespace, NAME),
@@ -227,12 +229,14 @@ def _get_test_secret(api: Api, scratch: Scratch) -> SealedSecret:
 
 @then("every Secret of a SealedSecret has the values that the layer 00 key decrypts")
 def sealed_values_are_kept(api: Api, credential: CredentialFile, record: Recorder) -> None:
-    sealed_keys = sealed_secrets.decrypt_to_digests(api, credential("sealing_key").read_bytes(), NOT_OURS)
+    sealed_keys = sealed_secrets.decrypt_to_digests(
+        api, credential("sealing_key").read_bytes(), NON_TEST_SELECTOR
+    )
     changed = _find_changes_by_secret(
         record("the Secrets of all SealedSecrets", sealed.read_unsealed(api)), sealed_keys
     )
     with blaming(
-        SEALED_SECRET_NOT_SYNCED, subjects.first_named("SealedSecret", filter(changed.get, changed))
+        SEALED_SECRET_NOT_SYNCED, subjects.first_name_ref("SealedSecret", filter(changed.get, changed))
     ):
         assert changed == dict.fromkeys(sealed_keys, ()), describe_mismatch(
             "keys whose values differ from the sealed values", changed, dict.fromkeys(sealed_keys, ())
@@ -244,7 +248,7 @@ def _find_changes_by_secret(
 ) -> dict[str, tuple[str, ...]]:
     return {
         name: _find_changed_keys(unsealed.get(name), digests)
-        for name, digests in existing("SealedSecret", sealed_keys).items()
+        for name, digests in require_any("SealedSecret", sealed_keys).items()
     }
 
 

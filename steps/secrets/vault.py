@@ -16,7 +16,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import Claim
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, vault
@@ -35,8 +35,14 @@ from clusterspec.steps.secrets.rules import (
 from clusterspec.steps.vocabulary.certificates import get_roots
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv, VaultServers, cluster, retry_on_timeout
-from clusterspec.steps.wiring import SayUnsupported, Wait
+from clusterspec.steps.vocabulary.vault import (
+    VAULT,
+    ScratchKv,
+    VaultServers,
+    read_raft_cluster,
+    retry_on_timeout,
+)
+from clusterspec.steps.wiring import StopAsUnsupported, Wait
 
 scenarios("secrets/vault.feature")
 
@@ -54,7 +60,7 @@ def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventua
     count = inventory.vault.servers
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
-            lambda: cluster(administered_vault),
+            lambda: read_raft_cluster(administered_vault),
             lambda raft: len(raft.voters) == count == len({voter.address for voter in raft.voters}),
             expected=f"Vault has {count} Raft voters with different addresses",
             timeouts="vault",
@@ -66,7 +72,7 @@ def one_leader(administered_vault: VaultServers, eventually: Wait) -> None:
     # Poll, because the servers respond at different moments and may disagree during an election.
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
-            lambda: cluster(administered_vault),
+            lambda: read_raft_cluster(administered_vault),
             lambda raft: raft.leader is not None,
             expected="one Vault server is active, and the other Raft voters follow it",
             timeouts="vault",
@@ -89,7 +95,7 @@ def own_volumes(administered_vault: VaultServers, api: Api, record: Recorder) ->
 
 def _list_server_pvcs(servers: VaultServers, api: Api) -> Mapping[str, list[Claim]]:
     """Return the PersistentVolumeClaims that each server's pod mounts, by the pod's name."""
-    pvcs = storage.claims(api, servers.namespace)
+    pvcs = storage.list_pvcs(api, servers.namespace)
     mounted = storage.list_mounted_pvcs(api, servers.namespace)
     return {name: [pvc for pvc in pvcs if pvc.name in mounted.get(name, ())] for name in servers.names}
 
@@ -121,7 +127,9 @@ def both_versions_exist(administered_vault: VaultServers, scratch_kv: ScratchKv,
     with blaming(VAULT_WRITE_FAILS, VAULT):
         eventually(
             lambda: [vault.read_secret(client, scratch_kv.mount, path, version) for version in (None, 1)],
-            lambda versions: versions == [KvSecret(2, {KEY: digest(NEW)}), KvSecret(1, {KEY: digest(OLD)})],
+            lambda versions: (
+                versions == [KvSecret(2, {KEY: short_sha256(NEW)}), KvSecret(1, {KEY: short_sha256(OLD)})]
+            ),
             expected="the latest version, 2, has the new value, and version 1 the old value",
             timeouts="vault",
         )
@@ -152,19 +160,21 @@ def _read_anonymously(servers: VaultServers, scratch_kv: ScratchKv) -> Mapping[s
 
 @then(parsers.parse("the auth method {method} is enabled"))
 def auth_method_is_enabled(
-    administered_vault: VaultServers, api: Api, unsupported: SayUnsupported, record: Recorder, method: str
+    administered_vault: VaultServers, api: Api, unsupported: StopAsUnsupported, record: Recorder, method: str
 ) -> None:
     require_use(api, method, unsupported)
-    enabled = record("the auth methods", retry_on_timeout(partial(vault.logins, administered_vault.client())))
+    enabled = record(
+        "the auth methods", retry_on_timeout(partial(vault.list_auth_methods, administered_vault.client()))
+    )
     with blaming(VAULT_LOGIN_FAILS, VAULT):
         assert not isinstance(enabled, NetworkFailure) and enabled.kinds.get(f"{method}/") == method, (  # noqa: PT018 - one check
             f"the auth method {method} was not found: {enabled}"
         )
 
 
-def require_use(api: Api, method: str, unsupported: SayUnsupported) -> None:
+def require_use(api: Api, method: str, unsupported: StopAsUnsupported) -> None:
     """Mark the scenario unsupported if the stores use another auth method, such as a token or an AppRole."""
-    stores = external_secrets.stores(api) if method == "kubernetes" else ()
+    stores = external_secrets.list_stores(api) if method == "kubernetes" else ()
     logins = {store.login for store in stores if store.provider == "vault"}
     if logins and method not in logins:
         unsupported(f"the secret stores do not use auth/{method} to sign in to Vault")
@@ -175,7 +185,7 @@ def role_is_accepted(
     administered_vault: VaultServers,
     api: Api,
     inventory: Planned,
-    unsupported: SayUnsupported,
+    unsupported: StopAsUnsupported,
     eventually: Wait,
     method: str,
 ) -> None:
@@ -197,13 +207,13 @@ def _try_roles(
     return {role: vault.accepts_role(client, method, method, role) for role in roles}
 
 
-def _list_roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsupported) -> list[str]:
+def _list_roles(api: Api, inventory: Planned, method: str, unsupported: StopAsUnsupported) -> list[str]:
     """Return the Vault roles to test: the inventory's role for OIDC, otherwise the roles that secret stores use."""
     if method == "oidc":
         party = inventory.relying_parties["vault"]
         return [party.role or unsupported("[relying_parties.vault] has no role")]
     roles = sorted(
-        {store.role for store in external_secrets.stores(api) if store.login == method and store.role}
+        {store.role for store in external_secrets.list_stores(api) if store.login == method and store.role}
     )
     with blaming(VAULT_LOGIN_FAILS, VAULT):
         assert roles, f"no secret store authenticates to Vault with the {method} auth method"
@@ -212,7 +222,7 @@ def _list_roles(api: Api, inventory: Planned, method: str, unsupported: SayUnsup
 
 @when("a client on the public internet opens the Vault UI", target_fixture="page")
 def open_page(
-    internet: Vantage, inventory: Planned, acme: Acme, unsupported: SayUnsupported, record: Recorder
+    internet: Vantage, inventory: Planned, acme: Acme, unsupported: StopAsUnsupported, record: Recorder
 ) -> Response | NetworkFailure:
     host = inventory.host_of("vault")
     roots = get_roots(acme, acme.chosen, unsupported)

@@ -15,25 +15,25 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.secrets.rules import RAFT_DEGRADED, VAULT_SEAL_STATE_WRONG, VAULT_WRITE_FAILS
-from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED
 from clusterspec.steps.vocabulary.vault import (
     VAULT,
-    Members,
     ScratchKv,
     SealVault,
     VaultServers,
-    cluster,
+    VaultStates,
     find_not_unsealed,
-    members,
+    read_raft_cluster,
+    read_server_states,
 )
 from clusterspec.steps.wiring import KillPod, Wait
 
@@ -64,17 +64,17 @@ class Writer:
 
     def missing(self) -> list[str]:
         """Return the acknowledged secrets that are missing or changed on the leader, or all if there is no leader."""
-        leader = cluster(self.servers).leader
+        leader = read_raft_cluster(self.servers).leader
         client = self.servers.client(leader.name) if leader else None
         return [name for name in self.acknowledged if client is None or not self._exists(client, name)]
 
     def _exists(self, client: VaultClient, name: str) -> bool:
         secret = vault.read_secret(client, self.scratch_kv.mount, self.scratch_kv.path(name))
-        return secret == KvSecret(1, {KEY: digest(name)})
+        return secret == KvSecret(1, {KEY: short_sha256(name)})
 
 
 @dataclass(frozen=True, slots=True)
-class Disturbed:
+class StateBeforeFault:
     """The state just before the scenario killed or sealed a Vault server.
 
     Attributes:
@@ -101,18 +101,18 @@ class Pods:
     servers: VaultServers
     eventually: Wait
 
-    def choose(self, *, leads: bool) -> Disturbed:
+    def choose(self, *, leads: bool) -> StateBeforeFault:
         """Select the leader if `leads` is true, otherwise the first standby. Wait for any election to finish."""
         with blaming(RAFT_DEGRADED, VAULT):
             leader = self.eventually(
-                lambda: cluster(self.servers).leader,
+                lambda: read_raft_cluster(self.servers).leader,
                 lambda member: member is not None,
                 expected="Vault has a leader",
                 timeouts="vault",
             )
             assert leader is not None
         name = next(server for server in self.servers.names if (server == leader.name) is leads)
-        return Disturbed(self.pod(name), leader)
+        return StateBeforeFault(self.pod(name), leader)
 
     def pod(self, name: str) -> Pod:
         """Return a server's pod as it is now."""
@@ -132,7 +132,7 @@ def vault_pods(api: Api, administered_vault: VaultServers, eventually: Wait) -> 
 def leader_accepts_writes(administered_vault: VaultServers, eventually: Wait, writer: Writer) -> None:
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
-            lambda: (writer.write(), cluster(administered_vault)),
+            lambda: (writer.write(), read_raft_cluster(administered_vault)),
             lambda state: state[0] and state[1].leader is not None,
             expected="Vault has a leader that accepts a write",
             timeouts="vault",
@@ -152,36 +152,40 @@ def write_some(eventually: Wait, writer: Writer) -> None:
 
 
 @when("the leader's pod is killed between writes", target_fixture="disturbed")
-def kill_leader(vault_pods: Pods, kill_pod: KillPod, writer: Writer) -> Disturbed:
+def kill_leader(vault_pods: Pods, kill_pod: KillPod, writer: Writer) -> StateBeforeFault:
     kill_pod((disturbed := vault_pods.choose(leads=True)).pod.namespace, disturbed.pod.name)
     writer.write()
     return disturbed
 
 
 @when("the pod of a standby server is killed", target_fixture="disturbed")
-def kill_standby(vault_pods: Pods, kill_pod: KillPod) -> Disturbed:
+def kill_standby(vault_pods: Pods, kill_pod: KillPod) -> StateBeforeFault:
     kill_pod((disturbed := vault_pods.choose(leads=False)).pod.namespace, disturbed.pod.name)
     return disturbed
 
 
 @when("an administrator seals the leader", target_fixture="disturbed")
-def seal_leader(vault_pods: Pods, seal_vault: SealVault) -> Disturbed:
+def seal_leader(vault_pods: Pods, seal_vault: SealVault) -> StateBeforeFault:
     seal_vault((disturbed := vault_pods.choose(leads=True)).pod.name)
     return disturbed
 
 
 @when("its pod is killed")
-def kill_it(kill_pod: KillPod, disturbed: Disturbed) -> None:
+def kill_it(kill_pod: KillPod, disturbed: StateBeforeFault) -> None:
     kill_pod(disturbed.pod.namespace, disturbed.pod.name)
 
 
 @then("another leader accepts writes in time")
 def elected_anew(
-    administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed, writer: Writer, timeouts: Table
+    administered_vault: VaultServers,
+    eventually: Wait,
+    disturbed: StateBeforeFault,
+    writer: Writer,
+    timeouts: TimeoutsByName,
 ) -> None:
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
-            lambda: (writer.write(), cluster(administered_vault)),
+            lambda: (writer.write(), read_raft_cluster(administered_vault)),
             lambda state: state[0] and state[1].leader not in (None, disturbed.leader),
             expected=f"a leader other than {disturbed.leader} accepts a write",
             timeouts=Timeouts(within=timeouts["vault_leader_lost"].within, every=0.25),
@@ -206,7 +210,7 @@ def all_vote_again(administered_vault: VaultServers, inventory: Planned, eventua
     count = inventory.vault.servers
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
-            lambda: cluster(administered_vault),
+            lambda: read_raft_cluster(administered_vault),
             lambda raft: len(raft.voters) == count and find_not_unsealed(raft.members) == {},
             expected=f"{count} voters, all unsealed",
             timeouts="vault",
@@ -215,11 +219,14 @@ def all_vote_again(administered_vault: VaultServers, inventory: Planned, eventua
 
 @then("its replacement is Ready and unsealed")
 def unseals_itself(
-    vault_pods: Pods, administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed
+    vault_pods: Pods, administered_vault: VaultServers, eventually: Wait, disturbed: StateBeforeFault
 ) -> None:
     with blaming(VAULT_NOT_UNSEALED, Ref("Pod", disturbed.pod.namespace, disturbed.pod.name)):
         eventually(
-            lambda: (vault_pods.pod(disturbed.pod.name), members(administered_vault)[disturbed.pod.name]),
+            lambda: (
+                vault_pods.pod(disturbed.pod.name),
+                read_server_states(administered_vault)[disturbed.pod.name],
+            ),
             lambda state: (
                 state[0].started not in (None, disturbed.pod.started)
                 and state[0].ready
@@ -232,17 +239,19 @@ def unseals_itself(
 
 
 @then("only that server is sealed, or has unsealed itself")
-def only_it_is_sealed(administered_vault: VaultServers, eventually: Wait, disturbed: Disturbed) -> None:
+def only_it_is_sealed(
+    administered_vault: VaultServers, eventually: Wait, disturbed: StateBeforeFault
+) -> None:
     with blaming(VAULT_SEAL_STATE_WRONG, VAULT):
         eventually(
-            lambda: members(administered_vault),
+            lambda: read_server_states(administered_vault),
             lambda server_states: is_only_leader_sealed(server_states, disturbed.leader),
             expected=f"{disturbed.pod.name} is sealed or no longer the leader, and no other server is sealed",
             timeouts="vault",
         )
 
 
-def is_only_leader_sealed(server_states: Members, leader: Member) -> bool:
+def is_only_leader_sealed(server_states: VaultStates, leader: Member) -> bool:
     """Return whether no server but the former leader is sealed. The bank-vaults sidecar may unseal it within 5 s."""
     member = server_states[leader.name]
     unsealed_again = isinstance(member, Member) and member.unsealed and member != leader

@@ -27,7 +27,7 @@ from clusterspec.steps.storage.rules import (
     VOLUME_NOT_PROVIDED,
 )
 from clusterspec.steps.vocabulary.record import no_findings, nothing_found
-from clusterspec.steps.wiring import InPod, SayUnsupported, Scratch, Wait
+from clusterspec.steps.wiring import GetPodVantage, Scratch, StopAsUnsupported, Wait
 
 scenarios("storage/moving.feature")
 
@@ -60,7 +60,7 @@ class VolumePods:
         """Return the PVC's PersistentVolume, if it has one."""
         return [
             volume
-            for volume in storage.volumes(self.api)
+            for volume in storage.list_pvs(self.api)
             if volume.claim == f"{self.scratch.namespace}/{PVC_NAME}"
         ]
 
@@ -100,14 +100,14 @@ def keepers(
 
 @given("a pod has written a file to a volume that is not the disk of its node", target_fixture="first")
 def first_pod_writes(
-    keepers: VolumePods, scratch: Scratch, in_pod: InPod, unsupported: SayUnsupported
+    keepers: VolumePods, scratch: Scratch, in_pod: GetPodVantage, unsupported: StopAsUnsupported
 ) -> Pod:
     pod = keepers.start(FIRST)
     _write_file(keepers, in_pod(scratch.namespace, FIRST), unsupported)
     return pod
 
 
-def _write_file(keepers: VolumePods, pod: Vantage, unsupported: SayUnsupported) -> None:
+def _write_file(keepers: VolumePods, pod: Vantage, unsupported: StopAsUnsupported) -> None:
     if any(volume.node for volume in keepers.volumes()):
         unsupported(f"volumes of StorageClass {keepers.class_name} are node-local")
     process = pod.run(["sh", "-c", f"echo {keepers.scratch.namespace} > {FILE}"])
@@ -122,7 +122,9 @@ def pod_is_replaced(keepers: VolumePods, scratch: Scratch, first: Pod) -> Pod:
 
 
 @then("that pod reads the same file")
-def second_pod_reads(keepers: VolumePods, scratch: Scratch, in_pod: InPod, first: Pod, second: Pod) -> None:
+def second_pod_reads(
+    keepers: VolumePods, scratch: Scratch, in_pod: GetPodVantage, first: Pod, second: Pod
+) -> None:
     process = in_pod(scratch.namespace, SECOND).run(["cat", FILE])
     message = f"a pod on {second.node} cannot read the data that a pod on {first.node} wrote: {process}"
     no_findings(

@@ -23,7 +23,7 @@ from clusterspec.health.storage.claims import CLAIM_PENDING
 from clusterspec.inventory import Planned
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
 from clusterspec.probes.kubernetes import Api
 from clusterspec.steps.storage.rules import (
@@ -36,10 +36,10 @@ from clusterspec.steps.storage.rules import (
 )
 from clusterspec.steps.vocabulary import subjects
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, Some, existing, no_findings
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
 from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
-from clusterspec.steps.vocabulary.subjects import blaming_last
-from clusterspec.steps.wiring import InPod, JudgedObjects, Scratch, Unhealthy, Wait
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
+from clusterspec.steps.wiring import GetHealthSnapshot, GetPodVantage, RunHealthCheck, Scratch, Wait
 
 scenarios("storage/volumes.feature")
 
@@ -48,7 +48,7 @@ FILE = "/kept/note"
 
 
 @dataclass(frozen=True, slots=True)
-class OwnClaim:
+class ScratchPvc:
     """The scenario's PersistentVolumeClaim, and the pods that mount its volume."""
 
     scratch: Scratch
@@ -58,14 +58,14 @@ class OwnClaim:
 
     def read(self) -> Claim | None:
         """Return the current state of the PVC."""
-        return next(iter(storage.claims(self.api, self.scratch.namespace)), None)
+        return next(iter(storage.list_pvcs(self.api, self.scratch.namespace)), None)
 
     def delete_volume_with_claim(self) -> bool:
         """Set the reclaim policy of the PVC's volume to Delete.
 
         Always returns True, so that the call can be passed to `eventually` for retries.
         """
-        for volume in storage.volumes(self.api):
+        for volume in storage.list_pvs(self.api):
             if volume.claim == f"{self.scratch.namespace}/{PVC_NAME}":
                 self.scratch.apply("volume_to_delete.yaml", name=volume.name)
         return True
@@ -85,10 +85,10 @@ class OwnClaim:
 @pytest.fixture
 def own_claim(
     scratch: Scratch, api: Api, pod_image: str, eventually: Wait, inventory: Planned
-) -> Iterator[OwnClaim]:
+) -> Iterator[ScratchPvc]:
     """Create a test PVC with the inventory's StorageClass, and make sure that its volume is deleted afterwards."""
     scratch.apply("kept_volume.yaml", name=PVC_NAME, class_name=inventory.storage.class_name)
-    pvc = OwnClaim(scratch, api, pod_image, eventually)
+    pvc = ScratchPvc(scratch, api, pod_image, eventually)
     yield pvc
     with blaming(TEST_OBJECTS_REMAIN, Ref("PersistentVolumeClaim", scratch.namespace, PVC_NAME)):
         eventually(
@@ -103,7 +103,7 @@ def own_claim(
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> storage.StorageClass:
     defaults = [
         storage_class
-        for storage_class in record("the StorageClasses", storage.classes(api))
+        for storage_class in record("the StorageClasses", storage.list_storage_classes(api))
         if storage_class.default
     ]
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("StorageClass", "", inventory.storage.class_name)):
@@ -142,23 +142,25 @@ def volumes_are_retained(
 def _find_unretained(api: Api, class_name: str, record: Recorder) -> list[Volume]:
     volumes = record(
         "the volumes",
-        [volume for volume in storage.volumes(api, NOT_OURS) if volume.class_name == class_name],
+        [volume for volume in storage.list_pvs(api, NON_TEST_SELECTOR) if volume.class_name == class_name],
     )
     return [
-        volume for volume in existing("volume of this class", volumes) if volume.reclaim_policy != "Retain"
+        volume for volume in require_any("volume of this class", volumes) if volume.reclaim_policy != "Retain"
     ]
 
 
 def _get_first_ref(volumes: list[Volume]) -> Ref:
-    return subjects.first_named("PersistentVolume", (volume.name for volume in volumes))
+    return subjects.first_name_ref("PersistentVolume", (volume.name for volume in volumes))
 
 
 @then("every PersistentVolumeClaim is Bound, or waits for its first pod")
-def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Some) -> None:
-    some("PersistentVolumeClaim", record("the PVCs", storage.claims(api, selector=NOT_OURS)))
-    with blaming_last(CLAIM_PENDING, lambda unbound: subjects.first("PersistentVolumeClaim", unbound)):
+def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: RequireSome) -> None:
+    some("PersistentVolumeClaim", record("the PVCs", storage.list_pvcs(api, selector=NON_TEST_SELECTOR)))
+    with blaming_last_poll(
+        CLAIM_PENDING, lambda unbound: subjects.first_object_ref("PersistentVolumeClaim", unbound)
+    ):
         eventually(
-            lambda: storage.find_unbound_pvcs(api, NOT_OURS),
+            lambda: storage.find_unbound_pvcs(api, NON_TEST_SELECTOR),
             lambda unbound: not unbound,
             expected="every PersistentVolumeClaim that a pod mounts is Bound",
             timeouts="volume_mounted",
@@ -171,7 +173,7 @@ def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
         volumes = record("the volumes", _list_class_volumes(api, inventory.storage.class_name))
         shared = [
             volume
-            for volume in existing("PersistentVolume of the planned StorageClass", volumes)
+            for volume in require_any("PersistentVolume of the planned StorageClass", volumes)
             if not storage.is_rwo(volume)
         ]
         with blaming(VOLUME_NOT_RWO, _get_first_ref(shared)):
@@ -181,21 +183,21 @@ def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
 
 
 def _list_class_volumes(api: Api, name: str) -> list[Volume]:
-    return [volume for volume in storage.volumes(api) if volume.class_name == name]
+    return [volume for volume in storage.list_pvs(api) if volume.class_name == name]
 
 
 @given("the single-replica Deployments with an RWO volume", target_fixture="deployments")
-def single_replica_deployments(api: Api, record: Recorder, some: Some) -> tuple[Deployment, ...]:
+def single_replica_deployments(api: Api, record: Recorder, some: RequireSome) -> tuple[Deployment, ...]:
     return some(
         "single-replica Deployment with an RWO volume", record("the Deployments", _list_single_replica(api))
     )
 
 
 def _list_single_replica(api: Api) -> tuple[Deployment, ...]:
-    pvcs = storage.claims(api)
+    pvcs = storage.list_pvcs(api)
     return tuple(
         deployment
-        for deployment in storage.deployments(api)
+        for deployment in storage.list_deployments(api)
         if deployment.replicas == 1 and deployment.has_rwo(pvcs)
     )
 
@@ -203,32 +205,32 @@ def _list_single_replica(api: Api) -> tuple[Deployment, ...]:
 @then("each of them has the strategy Recreate")
 def deployments_are_recreated(deployments: tuple[Deployment, ...]) -> None:
     rolling = [deployment for deployment in deployments if deployment.strategy != "Recreate"]
-    with blaming(STRATEGY_NOT_RECREATE, subjects.first("Deployment", rolling)):
+    with blaming(STRATEGY_NOT_RECREATE, subjects.first_object_ref("Deployment", rolling)):
         assert [str(deployment) for deployment in rolling] == [], (
             f"Deployments with a ReadWriteOnce volume do not use the Recreate strategy: {format_value(rolling)}"
         )
 
 
 @given("a pod with a PersistentVolumeClaim")
-def pod_with_claim(own_claim: OwnClaim) -> None:
+def pod_with_claim(own_claim: ScratchPvc) -> None:
     own_claim.start_pod(FIRST)
 
 
 @when("the pod writes a file and is replaced")
-def write_and_replace(in_pod: InPod, scratch: Scratch, own_claim: OwnClaim) -> None:
+def write_and_replace(in_pod: GetPodVantage, scratch: Scratch, own_claim: ScratchPvc) -> None:
     _write_file(in_pod, scratch)
     scratch.delete("Pod", FIRST)
     own_claim.start_pod(SECOND)
 
 
-def _write_file(in_pod: InPod, scratch: Scratch) -> None:
+def _write_file(in_pod: GetPodVantage, scratch: Scratch) -> None:
     process = in_pod(scratch.namespace, FIRST).run(["sh", "-c", f"echo {scratch.namespace} > {FILE}"])
     with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, PVC_NAME)):
         assert process.returncode == 0, f"the pod could not write to its volume: {process}"
 
 
 @then("the new pod reads the same file")
-def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
+def read_file(in_pod: GetPodVantage, scratch: Scratch, record: Recorder) -> None:
     process = record("the file", in_pod(scratch.namespace, SECOND).run(["cat", FILE]), "the new pod")
     with blaming(DATA_NOT_KEPT, Ref("PersistentVolumeClaim", scratch.namespace, PVC_NAME)):
         assert process.stdout.strip() == scratch.namespace, (
@@ -237,7 +239,7 @@ def read_file(in_pod: InPod, scratch: Scratch, record: Recorder) -> None:
 
 
 @when("the pod and the claim are deleted", target_fixture="volume")
-def delete_claim(scratch: Scratch, own_claim: OwnClaim) -> str:
+def delete_claim(scratch: Scratch, own_claim: ScratchPvc) -> str:
     """Delete the pod and the PVC, and return the name of the PersistentVolume that was bound to the PVC."""
     pvc = own_claim.read()
     for kind, name in (("Pod", FIRST), ("PersistentVolumeClaim", PVC_NAME)):
@@ -249,7 +251,7 @@ def delete_claim(scratch: Scratch, own_claim: OwnClaim) -> str:
 def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
     with blaming(VOLUME_NOT_RETAINED, Ref("PersistentVolume", "", volume)):
         eventually(
-            lambda: storage.volume(api, volume),
+            lambda: storage.get_pv(api, volume),
             lambda current: (
                 isinstance(current, Volume)
                 and (current.phase, current.reclaim_policy) == ("Released", "Retain")
@@ -260,7 +262,9 @@ def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
 
 
 @then("no PersistentVolumeClaim waits for its pod to end, to be deleted")
-def claims_are_not_deleted(unhealthy: Unhealthy, judged_objects: JudgedObjects, record: Recorder) -> None:
+def claims_are_not_deleted(
+    unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, record: Recorder
+) -> None:
     if findings := unhealthy("claims"):
-        record("the PVCs that are being deleted", facts.deleted_claims(judged_objects()))
+        record("the PVCs that are being deleted", facts.list_terminating_pvcs(judged_objects()))
     no_findings(findings)

@@ -1,7 +1,7 @@
 """Filter out the findings that the inventory accepts, so that they do not fail a scenario.
 
-Users list known problems in the inventory's `[[accepted]]` tables. `COUNTING` is a context variable that holds the
-running scenario's filter.
+Users list known problems in the inventory's `[[accepted]]` tables. `FINDINGS_FILTER` is a context variable that holds
+the running scenario's filter.
 """
 
 from __future__ import annotations
@@ -12,10 +12,10 @@ from typing import Protocol
 import pytest
 
 from clusterspec.findings.finding import Finding
-from clusterspec.steps.vocabulary.record import COUNTING
+from clusterspec.steps.vocabulary.record import FINDINGS_FILTER
 
 
-class Unaccepted(Protocol):
+class DropAccepted(Protocol):
     """Applies the tables ``[[accepted]]`` of the inventory."""
 
     def __call__(self, findings: Iterable[Finding]) -> list[Finding]:
@@ -24,9 +24,9 @@ class Unaccepted(Protocol):
 
 
 @pytest.fixture
-def unaccepted() -> Unaccepted:
+def unaccepted() -> DropAccepted:
     """Return the filter, for steps that need the remaining findings as a list.
 
     `no_findings` and polling helpers such as `eventually` apply the filter automatically.
     """
-    return lambda findings: list(COUNTING.get()(findings))
+    return lambda findings: list(FINDINGS_FILTER.get()(findings))

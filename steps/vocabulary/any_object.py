@@ -18,7 +18,7 @@ from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.resources import Resource, Served
 from clusterspec.probes.kubernetes import Api, Workload
 from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET, WORKLOAD_INCOMPLETE
-from clusterspec.steps.vocabulary.sentences import WITHIN, Sentence, capture
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX, Sentence, capture_argument
 from clusterspec.steps.wiring import Wait
 
 _READERS = {
@@ -27,11 +27,15 @@ _READERS = {
     "DaemonSet": kubernetes.daemonset,
 }
 _WORKLOAD = parsers.re(
-    rf"the (?P<kind>{'|'.join(_READERS)}) {capture('name')} is available(?: with at least (?P<pods>\d+) pods?)?{WITHIN}"
+    rf"the (?P<kind>{'|'.join(_READERS)}) {capture_argument('name')}"
+    rf" is available(?: with at least (?P<pods>\d+) pods?)?{WITHIN_SUFFIX}"
 )
-_EVERY_WORKLOAD = parsers.re(rf"every workload in the namespace {capture('namespace')} is available{WITHIN}")
+_EVERY_WORKLOAD = parsers.re(
+    rf"every workload in the namespace {capture_argument('namespace')} is available{WITHIN_SUFFIX}"
+)
 _CONDITION = parsers.re(
-    rf"the (?P<kind>[A-Z][\w.-]*) {capture('name')} (?:is Ready|has the condition {capture('condition')}){WITHIN}"
+    rf"the (?P<kind>[A-Z][\w.-]*) {capture_argument('name')}"
+    rf" (?:is Ready|has the condition {capture_argument('condition')}){WITHIN_SUFFIX}"
 )
 
 

@@ -32,35 +32,40 @@ from clusterspec.probes.web import http, pages
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.pages import Page
 from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.rules import (
     NONE_EXISTS,
     UNEXPECTED_ANSWER,
     UNEXPECTED_CERTIFICATE,
     UNEXPECTED_DNS_ANSWER,
 )
-from clusterspec.steps.vocabulary.sentences import FROM, WITHIN, Sentence, capture
-from clusterspec.steps.wiring import JudgedObjects, Wait
+from clusterspec.steps.vocabulary.sentences import (
+    FROM_WITHIN_SUFFIX,
+    WITHIN_SUFFIX,
+    Sentence,
+    capture_argument,
+)
+from clusterspec.steps.wiring import GetHealthSnapshot, Wait
 from clusterspec.websites import checks, promises
-from clusterspec.websites.visitor import Visitor
+from clusterspec.websites.visitor import WebsiteClient
 
 _DEFAULT_TIMEOUT = "website_answers"
 _POLL_INTERVAL_SECONDS = 10.0
 """The pause between two rounds of requests to a host."""
 _PUBLISH_ADVICE = "Publish the host with an Ingress or a route, or correct its name in the scenario."
-_URL = capture("url")
-_ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM}')
-_STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM}")
-_REDIRECTS = parsers.re(rf"{_URL} redirects to {capture('location')}{FROM}")
-_LOGIN = parsers.re(rf"{_URL} requires a login(?: at {capture('provider')})?{FROM}")
+_URL = capture_argument("url")
+_ANSWERS = parsers.re(rf'{_URL} answers(?: with "(?P<text>.+)")?{FROM_WITHIN_SUFFIX}')
+_STATUS = parsers.re(rf"{_URL} answers with the status (?P<status>\d\d\d){FROM_WITHIN_SUFFIX}")
+_REDIRECTS = parsers.re(rf"{_URL} redirects to {capture_argument('location')}{FROM_WITHIN_SUFFIX}")
+_LOGIN = parsers.re(rf"{_URL} requires a login(?: at {capture_argument('provider')})?{FROM_WITHIN_SUFFIX}")
 _RESOLVES = parsers.re(
-    rf"the name {capture('name')} resolves(?: to {capture('addresses')})?"
-    rf"(?: at the name server {capture('server')})?{FROM}"
+    rf"the name {capture_argument('name')} resolves(?: to {capture_argument('addresses')})?"
+    rf"(?: at the name server {capture_argument('server')})?{FROM_WITHIN_SUFFIX}"
 )
 _CERTIFICATE = parsers.re(
-    rf"the certificate of {capture('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM}"
+    rf"the certificate of {capture_argument('host')} is valid(?: for (?P<days>\d+) more days?)?{FROM_WITHIN_SUFFIX}"
 )
-_WORKS = parsers.re(rf"the host {capture('host')} works for a visitor{WITHIN}")
+_WORKS = parsers.re(rf"the host {capture_argument('host')} works for a visitor{WITHIN_SUFFIX}")
 
 
 def _has_redirect(page: Page | NetworkFailure, location: str) -> bool:
@@ -303,11 +308,11 @@ def certificate_is_valid(
         )
 
 
-def _check_host(survey: checks.Survey, name: str) -> tuple[Finding, ...] | str:
+def _check_host(survey: checks.WebsiteSurvey, name: str) -> tuple[Finding, ...] | str:
     if not survey.hosts:
         return f"no Ingress and no route publishes {name}"
     findings = checks.check_all_requirements(survey)
-    if not findings and not (answered := checks.outcome(survey, promises.ANSWER)).is_decided:
+    if not findings and not (answered := checks.check_requirement(survey, promises.HOSTS_RESPOND)).is_decided:
         raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
     return findings
 
@@ -316,9 +321,9 @@ def _check_host(survey: checks.Survey, name: str) -> tuple[Finding, ...] | str:
 def host_works(
     eventually: Wait,
     sentence: Sentence,
-    timeouts: Table,
-    judged_objects: JudgedObjects,
-    website_visitor: Visitor,
+    timeouts: TimeoutsByName,
+    judged_objects: GetHealthSnapshot,
+    website_visitor: WebsiteClient,
     trusted_roots: Path | None,
     host: str,
     within: str | None,
@@ -328,7 +333,7 @@ def host_works(
     limit = sentence.timeouts(within, _DEFAULT_TIMEOUT)
     with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH_ADVICE):
         eventually(
-            lambda: _check_host(checks.Survey(judged_objects(), visitor, [name]), name),
+            lambda: _check_host(checks.WebsiteSurvey(judged_objects(), visitor, [name]), name),
             lambda findings: findings == (),
             expected=f"{name} passes every website check",
             timeouts=Timeouts(

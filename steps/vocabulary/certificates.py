@@ -16,7 +16,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.steps.wiring import StopAsUnsupported
 
 PORT = 443
 HandshakesByHost = Mapping[str, "Handshake | NetworkFailure"]
@@ -29,12 +29,12 @@ def acme(inventory: Planned) -> Acme:
     return inventory.acme
 
 
-def get_staging_roots(acme: Acme, unsupported: SayUnsupported) -> Path:
+def get_staging_roots(acme: Acme, unsupported: StopAsUnsupported) -> Path:
     """Return the file with the staging roots, which no trust store has."""
     return acme.staging.roots or unsupported("the inventory has no root certificates for the ACME staging CA")
 
 
-def get_roots(acme: Acme, environment: AcmeEnvironment, unsupported: SayUnsupported) -> Path | None:
+def get_roots(acme: Acme, environment: AcmeEnvironment, unsupported: StopAsUnsupported) -> Path | None:
     """Return an environment's root certificate file, or None to use the system trust store (production only)."""
     return get_staging_roots(acme, unsupported) if environment is acme.staging else environment.roots
 

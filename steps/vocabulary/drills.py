@@ -12,7 +12,7 @@ from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.vantage import Vantage
 
 
-class Drill(Protocol):
+class SnapshotRestoreTest(Protocol):
     """Takes snapshots of etcd or Vault, and runs a temporary pod that can read them."""
 
     namespace: str
@@ -30,7 +30,7 @@ class Drill(Protocol):
         ...
 
 
-class EtcdDrill(Drill, Protocol):
+class EtcdRestoreTest(SnapshotRestoreTest, Protocol):
     """Restores into a new etcd."""
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
@@ -38,7 +38,7 @@ class EtcdDrill(Drill, Protocol):
         ...
 
 
-class VaultDrill(Drill, Protocol):
+class VaultRestoreTest(SnapshotRestoreTest, Protocol):
     """Restores into a new Vault server."""
 
     def client(self, job: str, *, anonymous: bool = False) -> VaultClient:

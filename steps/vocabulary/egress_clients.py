@@ -19,12 +19,12 @@ from clusterspec.probes.network import traffic
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.pods import Greeters
-from clusterspec.steps.wiring import At, InPod
+from clusterspec.steps.vocabulary.pods import EchoPods
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage
 
 
 @dataclass(frozen=True, slots=True)
-class Clients:
+class EgressClients:
     """Test pods that connect to external hosts.
 
     Attributes:
@@ -34,7 +34,7 @@ class Clients:
     """
 
     pods: Mapping[str, Vantage]
-    at_node: At
+    at_node: GetNodeVantage
 
     def check_resolution(self, host: str) -> tuple[Finding, ...]:
         """Return findings for the pods that cannot resolve a host correctly."""
@@ -74,6 +74,8 @@ def _resolve_on_node(node: Vantage, host: str) -> tuple[str, ...]:
 
 
 @pytest.fixture
-def outside_clients(greeters: Greeters, in_pod: InPod, at_node: At) -> Clients:
+def outside_clients(greeters: EchoPods, in_pod: GetPodVantage, at_node: GetNodeVantage) -> EgressClients:
     """The scenario's test pods (`greeters`), wrapped as clients of external servers."""
-    return Clients({node: in_pod(pod.namespace, pod.name) for node, pod in greeters.pods.items()}, at_node)
+    return EgressClients(
+        {node: in_pod(pod.namespace, pod.name) for node, pod in greeters.pods.items()}, at_node
+    )

@@ -17,7 +17,7 @@ import pytest
 from clusterspec.findings.ref import Ref
 from clusterspec.health.ingress import hosts as published
 from clusterspec.inventory import Inventory, Planned, signin
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.entrances import Entrance, Stranger
 from clusterspec.probes.oidc.walk import host_of
@@ -25,9 +25,9 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import routes
 from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.wiring import SayUnsupported
-from clusterspec.websites.entrances import addresses
-from clusterspec.websites.visitor import Visitor
+from clusterspec.steps.wiring import StopAsUnsupported
+from clusterspec.websites.entrances import list_start_urls
+from clusterspec.websites.visitor import WebsiteClient
 
 MAX_CONCURRENT_VISITS = 8
 """The maximum number of websites requested concurrently. Most of them redirect to the same provider."""
@@ -71,7 +71,7 @@ class Logins:
     websites: Sequence[Website]
     stranger: Stranger
     inventory: Inventory
-    unsupported: SayUnsupported
+    unsupported: StopAsUnsupported
 
     @property
     def issuer(self) -> str:
@@ -115,16 +115,20 @@ FollowLogins = Callable[[], Logins]
 
 @pytest.fixture
 def follow_logins(
-    inventory: Planned, api: Api, website_visitor: Visitor, record: Recorder, unsupported: SayUnsupported
+    inventory: Planned,
+    api: Api,
+    website_visitor: WebsiteClient,
+    record: Recorder,
+    unsupported: StopAsUnsupported,
 ) -> FollowLogins:
     """Return a function that follows the logins of all published hosts and of the URLs in the inventory."""
 
     def follow() -> Logins:
-        declared = as_written(inventory)
+        declared = to_plain_inventory(inventory)
         hosts = published.find_hosts_in_objects(routes.list_routing_objects(api))
         required_urls = declared.sign_in.websites if declared.sign_in else ()
         login_urls = [party.login_start for party in declared.relying_parties.values()]
-        urls = list(dict.fromkeys((*required_urls, *addresses(hosts), *login_urls)))
+        urls = list(dict.fromkeys((*required_urls, *list_start_urls(hosts), *login_urls)))
         inventory_hosts = (signin.provider_of(declared.sign_in, declared.identity), *map(host_of, urls))
         public_client, workstation_client = _create_anonymous_clients(
             website_visitor, (*hosts, *inventory_hosts)
@@ -161,7 +165,7 @@ def follow_logins(
     return follow
 
 
-def _create_anonymous_clients(visitor: Visitor, hosts: Iterable[str]) -> tuple[Stranger, Stranger]:
+def _create_anonymous_clients(visitor: WebsiteClient, hosts: Iterable[str]) -> tuple[Stranger, Stranger]:
     """Return anonymous clients for the internet and the workstation. The first falls back to the workstation."""
     allowed_hosts = frozenset(filter(None, hosts))
     return (

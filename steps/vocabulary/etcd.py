@@ -18,9 +18,9 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.wiring import CredentialFile
 
 ETCD = Ref("etcd", "", "")
-States = dict[str, "Status | NetworkFailure"]
+EtcdStates = dict[str, "Status | NetworkFailure"]
 """The status of each member, by the name of its control-plane node."""
-Access = Certificates | Path | None
+EtcdCredentials = Certificates | Path | None
 """The credentials for querying etcd.
 
 This is normally a client certificate. Talos does not export one, so there it is the path of the talosconfig file, or
@@ -29,31 +29,33 @@ None for the default file.
 
 
 @pytest.fixture
-def etcd_certificates(inventory: Planned, credential: CredentialFile, talosconfig: Path | None) -> Access:
+def etcd_certificates(
+    inventory: Planned, credential: CredentialFile, talosconfig: Path | None
+) -> EtcdCredentials:
     """The client certificate of the inventory, or talosctl's configuration."""
     files = [credential(name) for name in inventory.etcd_credentials]
     return Certificates(*files) if files else talosconfig
 
 
-def read_states(workstation: Vantage, inventory: Planned, access: Access) -> States:
+def read_states(workstation: Vantage, inventory: Planned, access: EtcdCredentials) -> EtcdStates:
     """Query the status of all etcd members concurrently."""
     address = {node.name: str(node.address) for node in inventory.controlplanes}
     return map_concurrently(lambda name: _read_status(workstation, address[name], access), address)
 
 
-def _read_status(workstation: Vantage, address: str, access: Access) -> Status | NetworkFailure:
+def _read_status(workstation: Vantage, address: str, access: EtcdCredentials) -> Status | NetworkFailure:
     if isinstance(access, Certificates):
-        return etcd.status(workstation, etcd.endpoint(address), access)
+        return etcd.get_member_status(workstation, etcd.etcd_client_url(address), access)
     return talos.etcd_status(workstation, address, access)
 
 
 def list_members(
-    workstation: Vantage, inventory: Planned, access: Access
+    workstation: Vantage, inventory: Planned, access: EtcdCredentials
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return the member list as reported by etcd on the first control-plane node."""
     first = str(inventory.controlplanes[0].address)
     if isinstance(access, Certificates):
-        return etcd.members(workstation, etcd.endpoint(first), access)
+        return etcd.list_members(workstation, etcd.etcd_client_url(first), access)
     return talos.etcd_members(workstation, first, access)
 
 
@@ -62,7 +64,7 @@ def get_peer_address(member: Member) -> str:
     return next((urlsplit(url).hostname or "" for url in member.peer_urls), "")
 
 
-def is_healthy(statuses: States) -> bool:
+def is_healthy(statuses: EtcdStates) -> bool:
     """Return whether all members respond, vote, report no errors and agree on a leader among them."""
     members = [
         status

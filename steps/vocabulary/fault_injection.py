@@ -7,13 +7,13 @@ from contextlib import ExitStack
 
 import pytest
 
-from clusterspec.steps.wiring import Inject
+from clusterspec.steps.wiring import InjectFault
 
 
-class Breaking:
+class ActiveFaults:
     """Keeps injected faults active across steps, so that one step can inject a fault and another can revert it."""
 
-    def __init__(self, inject: Inject, stack: ExitStack) -> None:
+    def __init__(self, inject: InjectFault, stack: ExitStack) -> None:
         self._inject, self._stack = inject, stack
 
     def inject(self, fault: str) -> None:
@@ -26,7 +26,7 @@ class Breaking:
 
 
 @pytest.fixture
-def breaking(inject: Inject) -> Iterator[Breaking]:
+def breaking(inject: InjectFault) -> Iterator[ActiveFaults]:
     """Inject faults, and revert those that are left at the end of the scenario."""
     with ExitStack() as stack:
-        yield Breaking(inject, stack)
+        yield ActiveFaults(inject, stack)

@@ -17,8 +17,8 @@ import yaml
 
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Gitops, LeftOut, Planned
-from clusterspec.inventory.planned import as_written
-from clusterspec.probes.cluster.kubeapi import OURS
+from clusterspec.inventory.planned import to_plain_inventory
+from clusterspec.probes.cluster.kubeapi import TEST_OBJECTS_SELECTOR
 from clusterspec.probes.gitops import applied, flux, flux_settings, git, ownership
 from clusterspec.probes.gitops.applied import Applied
 from clusterspec.probes.gitops.flux import Download, Kustomization, Reconciled, Source
@@ -28,14 +28,14 @@ from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.vocabulary.record import existing
+from clusterspec.steps.vocabulary.record import require_any
 from clusterspec.steps.wiring import Scratch
 
 R = TypeVar("R", bound=Reconciled)
-KINDS: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
-    "source": flux.sources,
-    "Kustomization": flux.kustomizations,
-    "HelmRelease": flux.helm_releases,
+READERS_BY_KIND: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
+    "source": flux.list_sources,
+    "Kustomization": flux.list_kustomizations,
+    "HelmRelease": flux.list_helm_releases,
 }
 INTERVAL = timedelta(seconds=10)
 """The reconcile interval of a scenario's own sources and Kustomizations."""
@@ -84,18 +84,18 @@ class Flux:
 
     def every(self, kind: str) -> tuple[Reconciled, ...]:
         """Return all objects of a kind ("source", "Kustomization", "HelmRelease")."""
-        return KINDS[kind](self.api)
+        return READERS_BY_KIND[kind](self.api)
 
     def source(self) -> Source:
         """Return the GitRepository with the platform's manifests."""
         namespace, name = self.planned.namespace, self.planned.source
-        repositories = [source for source in flux.sources(self.api) if source.kind == "GitRepository"]
+        repositories = [source for source in flux.list_sources(self.api) if source.kind == "GitRepository"]
         source = Ref("GitRepository", namespace, name)
-        return existing(str(source), filter_by_name(repositories, namespace, name), source)[0]
+        return require_any(str(source), filter_by_name(repositories, namespace, name), source)[0]
 
     def kustomizations(self) -> tuple[Kustomization, ...]:
         """Return all Kustomizations."""
-        return existing("Kustomization", flux.kustomizations(self.api))
+        return require_any("Kustomization", flux.list_kustomizations(self.api))
 
     def downloads(self, sources: Iterable[Source]) -> list[Download]:
         """Try to download each source's artifact, and return the results.
@@ -105,9 +105,9 @@ class Flux:
         """
         downloads: list[Download] = []
         for source in sources:
-            downloads.append(flux.download(self.api, source))
+            downloads.append(flux.try_artifact_download(self.api, source))
             if downloads[-1].blocked:
-                releases = flux.helm_releases(self.api) if self.planned.helm else ()
+                releases = flux.list_helm_releases(self.api) if self.planned.helm else ()
                 return [
                     Download(
                         f"{resource.kind} {resource.key}",
@@ -125,7 +125,7 @@ class Flux:
 
 
 @dataclass(frozen=True, slots=True)
-class OwnFlux:
+class ScratchFlux:
     """Creates temporary sources and Kustomizations for one scenario.
 
     Git credentials are never copied, because they may be the user's own key. A source that needs them is created in
@@ -166,7 +166,7 @@ class OwnFlux:
             raise LeftOut("Flux that lets a Kustomization use the source of another namespace")
         else:
             self.beside[name] = f"{self.scratch.namespace}-{name}"
-            access = flux_settings.access(self.platform.api, platform_source)
+            access = flux_settings.get_auth_settings(self.platform.api, platform_source)
             self.scratch.apply_in(
                 planned.namespace,
                 "flux_source.yaml",
@@ -224,7 +224,7 @@ class OwnFlux:
 
     def objects(self) -> Mapping[str, Applied]:
         """Return the ConfigMaps and pods of the scenario's namespace."""
-        return applied.applied(self.platform.api, self.scratch.namespace)
+        return applied.read_applied_objects(self.platform.api, self.scratch.namespace)
 
     def troubles(self, kind: str, name: str) -> tuple[str, ...]:
         """Return why a test object is not Ready, or an empty tuple if it is Ready.
@@ -233,36 +233,40 @@ class OwnFlux:
         """
         if kind == "Kustomization":
             resources = filter_by_name(
-                flux.kustomizations(self.platform.api, OURS), self.scratch.namespace, name
+                flux.list_kustomizations(self.platform.api, TEST_OBJECTS_SELECTOR),
+                self.scratch.namespace,
+                name,
             )
         else:
-            resources = filter_by_name(flux.sources(self.platform.api, OURS), *self.place(name))
+            resources = filter_by_name(
+                flux.list_sources(self.platform.api, TEST_OBJECTS_SELECTOR), *self.place(name)
+            )
         return tuple(resource.trouble for resource in resources if not resource.ready)
 
     def _unknown_login(self, source: Source) -> Mapping[str, str]:
         """Return Secret data with Git credentials that the server will reject."""
         if source.url.startswith("http"):
-            if not flux_settings.access(self.platform.api, source):
+            if not flux_settings.get_auth_settings(self.platform.api, source):
                 raise LeftOut("Git repository that needs a login")
             return {"username": "git", "password": "unknown"}
         if self.git_remote.known_hosts is None:
             raise LeftOut("[credentials.git-known-hosts]")
-        return {"identity": git.unknown_key(), "known_hosts": self.git_remote.known_hosts.read_text()}
+        return {"identity": git.generate_ssh_key(), "known_hosts": self.git_remote.known_hosts.read_text()}
 
 
 @pytest.fixture(name="flux")
 def _flux(api: Api, inventory: Planned) -> Flux:
     """The Flux installation that applies the platform's repository."""
-    probe = as_written(inventory).probe
+    probe = to_plain_inventory(inventory).probe
     return Flux(
         api, inventory.gitops, (f"DaemonSet.apps {probe.namespace}/{probe.daemonset}",) if probe else ()
     )
 
 
 @pytest.fixture
-def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[OwnFlux]:
+def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[ScratchFlux]:
     """Sources and Kustomizations of the scenario."""
-    scenario_flux = OwnFlux(flux, scratch, git_remote)
+    scenario_flux = ScratchFlux(flux, scratch, git_remote)
     yield scenario_flux
     # Deleting the namespace takes a while, and meanwhile a source without its branch would trigger the user's Alerts.
     for name in scenario_flux.beside.values():

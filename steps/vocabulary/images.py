@@ -25,9 +25,9 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.workloads import registry, workload_images
 from clusterspec.steps.vocabulary import node_addresses
 from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED
-from clusterspec.steps.wiring import At, Scratch, Wait
+from clusterspec.steps.wiring import GetNodeVantage, Scratch, Wait
 
-PULLER = "puller"
+PULL_POD_NAME = "puller"
 PULLED, ALREADY_PRESENT = "Pulled", "already present on machine"
 """The reason of the kubelet's image Event, and the text in its message if the node already had the image."""
 
@@ -52,7 +52,7 @@ class Image:
 
 
 @dataclass(frozen=True, slots=True)
-class Cache:
+class RegistryCache:
     """A client for the registry cache.
 
     Attributes:
@@ -71,7 +71,7 @@ class Cache:
         endpoints = [mirror.endpoints[0] for mirror in self.mirrors if mirror.registry == upstream]
         if not endpoints:
             raise CannotObserve("the cache", self.workstation.name, f"no node has a mirror for {upstream}")
-        return registry.images(self.workstation, endpoints[0], self.roots)
+        return registry.list_repositories(self.workstation, endpoints[0], self.roots)
 
     def ref(self, upstream: str) -> Ref:
         """Return a reference to the cache's host for an upstream registry."""
@@ -94,14 +94,14 @@ class Cache:
 
 
 @pytest.fixture
-def cache(workstation: Vantage, inventory: Planned, at_node: At, acme: Acme) -> Cache:
+def cache(workstation: Vantage, inventory: Planned, at_node: GetNodeVantage, acme: Acme) -> RegistryCache:
     """The registry cache that the first worker is configured with."""
-    node_mirrors = mirrors.mirrors(at_node(inventory.workers[0].name))
-    return Cache(workstation, node_mirrors, acme.chosen.roots)
+    node_mirrors = mirrors.read_registry_mirrors(at_node(inventory.workers[0].name))
+    return RegistryCache(workstation, node_mirrors, acme.chosen.roots)
 
 
 @given("an image that neither the cache nor a node has", target_fixture="image")
-def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -> Image:
+def unseen_image(cache: RegistryCache, inventory: Planned, api: Api, eventually: Wait) -> Image:
     """Return the first image in `registry.unseen` that is neither cached nor present on a node."""
     present = workload_images.list_node_images(api)
     unseen = [image for image in map(Image, inventory.registry.unseen) if image.reference not in present]
@@ -116,15 +116,15 @@ def unseen_image(cache: Cache, inventory: Planned, api: Api, eventually: Wait) -
 
 @when(parsers.re("a pod on (?P<where>the .+) uses this image"))
 def pod_uses_image(scratch: Scratch, inventory: Planned, image: Image, where: str) -> None:
-    node = node_addresses.node(inventory, where).name
-    scratch.apply("puller.yaml", name=PULLER, node=node, image=image.reference)
+    node = node_addresses.select_node(inventory, where).name
+    scratch.apply("puller.yaml", name=PULL_POD_NAME, node=node, image=image.reference)
 
 
 @then("the pod runs, and its node has pulled the image")
 def image_is_pulled(eventually: Wait, api: Api, scratch: Scratch, image: Image) -> None:
     with blaming(IMAGE_NOT_PULLED, Ref("Image", "", image.reference)):
         eventually(
-            lambda: kubernetes.pods(api, scratch.namespace, f"app={PULLER}"),
+            lambda: kubernetes.pods(api, scratch.namespace, f"app={PULL_POD_NAME}"),
             lambda pods: any(pod.ready for pod in pods),
             expected=f"a pod runs {image}",
             timeouts="image_pulled",

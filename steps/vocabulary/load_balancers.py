@@ -27,7 +27,7 @@ from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Completed, Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.vocabulary.pods import Greeters
+from clusterspec.steps.vocabulary.pods import EchoPods
 from clusterspec.steps.vocabulary.rules import (
     ADDRESS_NOT_ANNOUNCED,
     NONE_EXISTS,
@@ -37,7 +37,7 @@ from clusterspec.steps.vocabulary.rules import (
 from clusterspec.steps.vocabulary.subjects import CLUSTER
 from clusterspec.steps.wiring import Scratch, Wait
 
-AUTO_ASSIGNED, INGRESS = "the auto-assigned pool", "the ingress pool"
+AUTO_ASSIGNED_POOL, INGRESS_POOL = "the auto-assigned pool", "the ingress pool"
 """The two pool roles. Steps select a pool by its role, because pool names differ between clusters."""
 PORT = 80
 """The port of the test LoadBalancer Services and of the echo pods' Service, as set in `steps/manifests`."""
@@ -94,7 +94,9 @@ def call_from_pod(client: Vantage, host: str, count: int, pods: Mapping[str, Pod
     # never responded directly to expose it.
     for node, pod in pods.items():
         if outcome.failure is None and Greeting(pod.namespace, pod.name, node) not in outcome.pods:
-            outcome = Balanced(outcome.pods, _call_repeatedly(client, f"{pod.ip}:{greeting.PORT}", 1).failure)
+            outcome = Balanced(
+                outcome.pods, _call_repeatedly(client, f"{pod.ip}:{greeting.TEST_POD_PORT}", 1).failure
+            )
     return outcome
 
 
@@ -119,7 +121,7 @@ class ServiceCalls:
         )
 
 
-def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:
+def call_service(vantage: Vantage, host: str, greeters: EchoPods) -> Balanced:
     """Send a fixed number of requests per echo pod to their Service, stopping at the first failure."""
     pods: set[Greeting] = set()
     for _ in range(REQUESTS_PER_POD * len(greeters.pods)):
@@ -134,7 +136,7 @@ def call(vantage: Vantage, host: str, greeters: Greeters) -> Balanced:
 class LoadBalancers:
     """Manages LoadBalancer Services in the scenario's temporary namespace, `scratch`.
 
-    Every `pool` argument is a role, either `AUTO_ASSIGNED` or `INGRESS`.
+    Every `pool` argument is a role, either `AUTO_ASSIGNED_POOL` or `INGRESS_POOL`.
     """
 
     api: Api
@@ -164,7 +166,7 @@ class LoadBalancers:
         return service.external_addresses if service else ()
 
     def announcer(self, name: str, other_than: Collection[Node] = ()) -> Node:
-        """Wait for the node that announces a Service. See the function `announcer`."""
+        """Wait for the node that announces a Service. See the function `await_announcing_node`."""
         service = kubernetes.service(self.api, self.scratch.namespace, name)
         with blaming(
             NONE_EXISTS,
@@ -172,13 +174,13 @@ class LoadBalancers:
             "Find out which controller or user deleted the test Service.",
         ):
             assert service is not None, f"there is no Service {name}"
-        return announcer(self.api, self.inventory, self.eventually, service, other_than)
+        return await_announcing_node(self.api, self.inventory, self.eventually, service, other_than)
 
-    def balances(self, vantage: Vantage, address: str, greeters: Greeters) -> Balanced:
+    def balances(self, vantage: Vantage, address: str, greeters: EchoPods) -> Balanced:
         """Wait until every echo pod answers at the address, and no call fails; return the answers."""
         with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
             return self.eventually(
-                lambda: call(vantage, address, greeters),
+                lambda: call_service(vantage, address, greeters),
                 lambda outcome: outcome == Balanced(greeters.greetings()),
                 expected=f"every echo pod responds at {address}, and no request fails",
                 timeouts="service_answers",
@@ -186,7 +188,7 @@ class LoadBalancers:
             )
 
     def answered(
-        self, vantage: Vantage, address: str, greeters: Greeters, timeouts: str | Timeouts = "service_answers"
+        self, vantage: Vantage, address: str, greeters: EchoPods, timeouts: str | Timeouts = "service_answers"
     ) -> Greeting | NetworkFailure:
         """Wait until one of the echo pods answers at the address, and return its answer."""
         with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
@@ -201,7 +203,7 @@ class LoadBalancers:
 
     def holders(self, pool: str) -> Mapping[str, Holder]:
         """Map each assigned address of a pool to the Service that holds it, across all namespaces."""
-        all_holders = address_requests.holders(self.api)
+        all_holders = address_requests.list_load_balancers(self.api)
         return {
             address: holder
             for holder in all_holders
@@ -237,10 +239,10 @@ class LoadBalancers:
         return names
 
     def _get_pool(self, role: str) -> Pool:
-        return self.inventory.auto_assigned if role == AUTO_ASSIGNED else self.inventory.ingress_pool
+        return self.inventory.auto_assigned if role == AUTO_ASSIGNED_POOL else self.inventory.ingress_pool
 
 
-def announcer(
+def await_announcing_node(
     api: Api, inventory: Planned, eventually: Wait, service: Service, other_than: Collection[Node] = ()
 ) -> Node:
     """Wait until a node that is not in `other_than` announces a Service, and return that node.

@@ -20,7 +20,7 @@ from clusterspec.probes.web.ingresses import Ingress
 
 Visits = Mapping[str, Mapping[str, Visit | NetworkFailure]]
 """The answers to anonymous requests, by host and path."""
-UNKNOWN = "no-such-path"
+UNKNOWN_PATH = "no-such-path"
 _NON_LITERAL_CHARACTER = re.compile(r"[^\w./~%@:-]")
 """Matches the first character after the literal prefix of an Ingress path, which may be a regular expression."""
 
@@ -109,4 +109,4 @@ def _find_open_responses(planned: Paths, visits: Mapping[str, Visit | NetworkFai
 
 
 def _build_unknown_path(path: str) -> str:
-    return f"{path.rstrip('/')}/{UNKNOWN}"
+    return f"{path.rstrip('/')}/{UNKNOWN_PATH}"

@@ -15,13 +15,13 @@ from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import logs, servers
-from clusterspec.probes.observability.history import Past, Reading
+from clusterspec.probes.observability.history import HistoryCache, VolumeReading
 from clusterspec.probes.observability.servers import Backend, Failed
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.vocabulary.accepted import Unaccepted
+from clusterspec.steps.vocabulary.accepted import DropAccepted
 from clusterspec.steps.vocabulary.record import nothing_found
-from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
+from clusterspec.steps.wiring import CredentialFile, StopAsUnsupported, Wait
 
 CONFIG_CHECK_TIMEOUTS = Timeouts(within=10.0, every=2.0)
 """Short timeouts for configuration checks. Waiting for a scrape would not help, so they only allow for a reload."""
@@ -52,7 +52,10 @@ class Monitoring:
         """The log store."""
         settings = self.inventory.logs
         return Backend(
-            self.api, settings.service, settings.port, headers=logs.headers(settings.kind, settings.tenant)
+            self.api,
+            settings.service,
+            settings.port,
+            headers=logs.tenant_headers(settings.kind, settings.tenant),
         )
 
     @property
@@ -60,7 +63,10 @@ class Monitoring:
         """The trace store."""
         settings = self.inventory.traces
         return Backend(
-            self.api, settings.service, settings.port, headers=logs.headers(settings.kind, settings.tenant)
+            self.api,
+            settings.service,
+            settings.port,
+            headers=logs.tenant_headers(settings.kind, settings.tenant),
         )
 
     @property
@@ -87,17 +93,17 @@ def monitoring(api: Api, inventory: Planned, credential: CredentialFile) -> Moni
 
 
 @pytest.fixture
-def past(remembered: Callable[..., Any]) -> Past:
+def past(remembered: Callable[..., Any]) -> HistoryCache:
     """Earlier measurements for trend checks, saved by previous runs or read from the monitoring server's history."""
-    return Past(partial(remembered, Reading))
+    return HistoryCache(partial(remembered, VolumeReading))
 
 
 @dataclass(frozen=True, slots=True)
-class Requires:
+class RequirePrerequisite:
     """Checks a prerequisite that the reference platform has but other clusters may lack."""
 
     inventory: Planned
-    unsupported: SayUnsupported
+    unsupported: StopAsUnsupported
 
     def __call__(self, has: Callable[[], object], lack: str, *, promised: bool = False) -> None:
         """Mark the scenario as unsupported if an optional prerequisite is missing.
@@ -117,13 +123,13 @@ class Requires:
 
 
 @pytest.fixture
-def requires(inventory: Planned, unsupported: SayUnsupported) -> Requires:
+def requires(inventory: Planned, unsupported: StopAsUnsupported) -> RequirePrerequisite:
     """Return a function that marks the scenario as unsupported if the cluster lacks an optional prerequisite."""
-    return Requires(inventory, unsupported)
+    return RequirePrerequisite(inventory, unsupported)
 
 
 @dataclass(frozen=True, slots=True)
-class Settles:
+class AwaitNoFindings:
     """Polls a check until it returns no findings. Findings that remain at the timeout fail the scenario.
 
     Attributes:
@@ -143,7 +149,7 @@ class Settles:
         `expected` describes the awaited state for the report. `timeouts` may name a timeout in the inventory.
         """
         self.eventually(
-            lambda: self.unaccepted(servers.findings(look)),
+            lambda: self.unaccepted(servers.collect_findings(look)),
             nothing_found,
             expected=expected,
             timeouts=timeouts,
@@ -151,6 +157,6 @@ class Settles:
 
 
 @pytest.fixture
-def settles(eventually: Wait, unaccepted: Unaccepted) -> Settles:
+def settles(eventually: Wait, unaccepted: DropAccepted) -> AwaitNoFindings:
     """Return a function that waits until a check has no findings except accepted ones."""
-    return Settles(eventually, unaccepted)
+    return AwaitNoFindings(eventually, unaccepted)

@@ -23,28 +23,28 @@ from clusterspec.probes.nameservers import dns, powerdns, published, search_list
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.powerdns import Pod
 from clusterspec.probes.nameservers.published import Host, OwnershipRecord
-from clusterspec.probes.nameservers.serials import Soa, Standing
-from clusterspec.probes.nameservers.transfer import Record, Transfer
+from clusterspec.probes.nameservers.serials import ReplicationState, Soa
+from clusterspec.probes.nameservers.transfer import Record, TransferOutcome
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM, Timeouts
+from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts
 from clusterspec.steps.vocabulary import node_addresses
 from clusterspec.steps.vocabulary.node_addresses import AddressOf
 from clusterspec.steps.vocabulary.record import no_findings
 from clusterspec.steps.vocabulary.rules import RECORD_NOT_WRITTEN, UNEXPECTED_DNS_ANSWER, ZONE_NOT_TRANSFERRED
-from clusterspec.steps.wiring import At, InPod, SayUnsupported, Scratch, Wait
+from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Scratch, StopAsUnsupported, Wait
 
 NXDOMAIN = "NXDOMAIN"
 
 VantageOf = Callable[[str], Vantage]
-Speaking = Callable[[Vantage, str], Vantage]
+RequireDnsProtocol = Callable[[Vantage, str], Vantage]
 # The inventory's timeouts, keyed by name.
-Table = Mapping[str, Timeouts]
+TimeoutsByName = Mapping[str, Timeouts]
 ZoneRecords = Callable[[], frozenset[Record]]
 
 
 @dataclass(frozen=True, slots=True)
-class Names:
+class NameServers:
     """Sends non-recursive queries to the domain's two name servers.
 
     Attributes:
@@ -78,21 +78,21 @@ class Names:
     def soa(self, query: Callable[[str, str], Answer | NetworkFailure]) -> Soa:
         """Return the domain's SOA, using `at_primary` or `at_vps` as the query function."""
         answer = query(self.domain, "SOA")
-        soa = serials.soa(answer)
+        soa = serials.extract_soa(answer)
         with blaming(UNEXPECTED_DNS_ANSWER, self.zone):
             assert soa is not None, f"the DNS response has no SOA record for {self.domain}: {answer}"
         return soa
 
 
 @pytest.fixture
-def names(workstation: Vantage, internet: Vantage, inventory: Planned, address_of: AddressOf) -> Names:
+def names(workstation: Vantage, internet: Vantage, inventory: Planned, address_of: AddressOf) -> NameServers:
     """The domain's name servers."""
     primary, vps = str(inventory.vips.dns), address_of("vps")
-    return Names(inventory.cluster.domain, primary, vps, workstation, internet)
+    return NameServers(inventory.cluster.domain, primary, vps, workstation, internet)
 
 
 @given("no wildcard answers for unknown names of the domain")
-def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: SayUnsupported) -> None:
+def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: StopAsUnsupported) -> None:
     no_findings(findings := _find_wildcard(workstation, str(inventory.vips.dns), inventory.cluster.domain))
     if findings:
         unsupported(
@@ -110,21 +110,21 @@ def _find_wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, 
 
 @pytest.fixture
 def vantage_of(
-    workstation: Vantage, vps: Vantage, internet: Vantage, inventory: Planned, pod_on: At
+    workstation: Vantage, vps: Vantage, internet: Vantage, inventory: Planned, pod_on: GetNodeVantage
 ) -> VantageOf:
     """Return a function that maps a step's wording, such as "a pod on the first worker", to a vantage point."""
     vantages = {"the operator's workstation": workstation, "the VPS": vps, "the public internet": internet}
 
     def vantage(client: str) -> Vantage:
         return vantages.get(client) or pod_on(
-            node_addresses.node(inventory, client.removeprefix("a pod on ")).name
+            node_addresses.select_node(inventory, client.removeprefix("a pod on ")).name
         )
 
     return vantage
 
 
 @pytest.fixture
-def speaking(unsupported: SayUnsupported) -> Speaking:
+def speaking(unsupported: StopAsUnsupported) -> RequireDnsProtocol:
     """Return a function that checks that a vantage point can send DNS queries over a protocol such as "UDP".
 
     The function returns the vantage point, or marks the scenario as unsupported. SSH hosts and pods support only
@@ -142,11 +142,13 @@ def speaking(unsupported: SayUnsupported) -> Speaking:
 @pytest.fixture
 def powerdns_pod(api: Api, inventory: Planned) -> Callable[[], Pod]:
     """``powerdns_pod()``: the pod behind the DNS VIP."""
-    return lambda: powerdns.pod(api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
+    return lambda: powerdns.find_ready_pod(
+        api, inventory.services["powerdns"].namespace, str(inventory.vips.dns)
+    )
 
 
 @pytest.fixture
-def in_powerdns(powerdns_pod: Callable[[], Pod], in_pod: InPod) -> Callable[[], Vantage]:
+def in_powerdns(powerdns_pod: Callable[[], Pod], in_pod: GetPodVantage) -> Callable[[], Vantage]:
     """Return a function that gives access to the PowerDNS pod, for running the PowerDNS command-line tools."""
 
     def inside() -> Vantage:
@@ -159,17 +161,17 @@ def in_powerdns(powerdns_pod: Callable[[], Pod], in_pod: InPod) -> Callable[[], 
 @pytest.fixture
 def zone_records(in_powerdns: Callable[[], Vantage], inventory: Planned) -> ZoneRecords:
     """``zone_records()``: the domain's records in PowerDNS' database."""
-    return lambda: powerdns.records(in_powerdns(), inventory.cluster.domain)
+    return lambda: powerdns.read_records(in_powerdns(), inventory.cluster.domain)
 
 
 @pytest.fixture
-def within_refresh(inventory: Planned, timeouts: Table) -> Timeouts:
+def within_refresh(inventory: Planned, timeouts: TimeoutsByName) -> Timeouts:
     """The timeout for a change to reach the VPS: the SOA's refresh interval and the time of a transfer."""
     return Timeouts(within=inventory.dns.refresh + timeouts["zone_transfer"].within, every=0.5)
 
 
 @pytest.fixture
-def within_issuance(within_refresh: Timeouts, timeouts: Table) -> Timeouts:
+def within_issuance(within_refresh: Timeouts, timeouts: TimeoutsByName) -> Timeouts:
     """The timeout for issuing a new host's certificate, whose DNS-01 record needs a zone refresh to reach the VPS."""
     issuance_timeouts = timeouts["certificate_issued"]
     return replace(issuance_timeouts, within=max(issuance_timeouts.within, within_refresh.within))
@@ -215,7 +217,7 @@ def publish_ingress(scratch: Scratch, inventory: Planned) -> PublishIngress:
 
 @when("a new Ingress has its A record at the primary", target_fixture="ingress")
 def new_ingress_at_primary(
-    eventually: Wait, names: Names, publish_ingress: PublishIngress
+    eventually: Wait, names: NameServers, publish_ingress: PublishIngress
 ) -> PublishedIngress:
     ingress = publish_ingress("new")
     await_at_primary(eventually, names, ingress.hosts)
@@ -223,7 +225,7 @@ def new_ingress_at_primary(
 
 
 def await_at_primary(
-    eventually: Wait, names: Names, hosts: Collection[str], timeouts: str | Timeouts = "record_written"
+    eventually: Wait, names: NameServers, hosts: Collection[str], timeouts: str | Timeouts = "record_written"
 ) -> Mapping[str, str]:
     """Wait until the primary resolves every host to the VPS only. Return the (empty) last set of failures."""
     with blaming(RECORD_NOT_WRITTEN, names.zone):
@@ -237,7 +239,7 @@ def await_at_primary(
 
 
 def await_at_vps(
-    eventually: Wait, names: Names, hosts: Collection[str], timeouts: Timeouts
+    eventually: Wait, names: NameServers, hosts: Collection[str], timeouts: Timeouts
 ) -> Mapping[str, str]:
     """Wait until the VPS resolves every host to itself only. Return the (empty) last set of failures."""
     query = partial(find_unresolved_hosts, names.internet, names.vps, address=names.vps)
@@ -276,9 +278,11 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
     return isinstance(answer, Answer) and answer.rcode == NXDOMAIN
 
 
-def await_zone_replication(eventually: Wait, names: Names, inventory: Planned, timeouts: Timeouts) -> object:
+def await_zone_replication(
+    eventually: Wait, names: NameServers, inventory: Planned, timeouts: Timeouts
+) -> object:
     """Wait until the VPS has at least the primary's current serial, and return its replication state."""
-    target_serial, first_seen = names.soa(names.at_primary).serial, SYSTEM.now()
+    target_serial, first_seen = names.soa(names.at_primary).serial, SYSTEM_CLOCK.now()
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         return eventually(
             lambda: _measure_replication_lag(names, inventory, target_serial, first_seen),
@@ -293,21 +297,21 @@ def await_zone_replication(eventually: Wait, names: Names, inventory: Planned, t
 
 
 def _measure_replication_lag(
-    names: Names, inventory: Planned, target_serial: int, first_seen: float
-) -> Standing | Answer | NetworkFailure:
+    names: NameServers, inventory: Planned, target_serial: int, first_seen: float
+) -> ReplicationState | Answer | NetworkFailure:
     """Return the VPS's replication state relative to `target_serial`, or its raw response if that has no SOA record."""
     answer = names.at_vps(names.domain, "SOA")
     # Query the primary after the VPS, so that a zone update in between cannot make the VPS appear to be ahead.
-    vps_soa, latest = serials.soa(answer), serials.soa(names.at_primary(names.domain, "SOA"))
+    vps_soa, latest = serials.extract_soa(answer), serials.extract_soa(names.at_primary(names.domain, "SOA"))
     if vps_soa is None:
         return answer
-    return serials.lag(
+    return serials.compare_serials(
         target_serial,
         vps_soa.serial,
         refresh=inventory.dns.refresh,
         retry=inventory.dns.retry,
         first_seen=first_seen,
-        now=SYSTEM.now(),
+        now=SYSTEM_CLOCK.now(),
         latest=latest.serial if latest else vps_soa.serial,
     )
 
@@ -319,7 +323,7 @@ class Axfr:
     vantage: Vantage
     server: str
     zone: str
-    outcome: Transfer
+    outcome: TransferOutcome
 
 
 def request_axfr(vantage: Vantage, server: str, zone: str) -> Axfr:

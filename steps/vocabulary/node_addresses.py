@@ -11,10 +11,10 @@ import pytest
 
 from clusterspec.inventory import Node, Planned, VantageName
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.steps.wiring import StopAsUnsupported
 
 AddressOf = Callable[[VantageName], str]
-Having = Callable[[Vantage, str], Vantage]
+RequireProgram = Callable[[Vantage, str], Vantage]
 _FIND_PROGRAM = 'command -v "$1" >/dev/null || exit 1'
 
 
@@ -28,7 +28,7 @@ def address_of(inventory: Planned) -> AddressOf:
 
 
 @pytest.fixture
-def having(unsupported: SayUnsupported) -> Having:
+def having(unsupported: StopAsUnsupported) -> RequireProgram:
     """Return a function that checks that a program is installed, as in `having(vantage, "testssl")`.
 
     The function returns the vantage point, or marks the scenario as unsupported if the program is missing.
@@ -42,7 +42,7 @@ def having(unsupported: SayUnsupported) -> Having:
     return require_program
 
 
-def node(inventory: Planned, words: str) -> Node:
+def select_node(inventory: Planned, words: str) -> Node:
     """Return the node described by a phrase such as "the first control-plane node" or "the last worker".
 
     Raises LeftOut if the inventory has no such node.
@@ -51,7 +51,7 @@ def node(inventory: Planned, words: str) -> Node:
     return (inventory.workers if role == "worker" else inventory.controlplanes).called(ordinal)
 
 
-def pod_node(inventory: Planned, words: str) -> Node:
-    """Like `node`, but for starting a pod: control-plane nodes that run applications count as workers."""
+def select_node_for_pod(inventory: Planned, words: str) -> Node:
+    """Like `select_node`, but for starting a pod: control-plane nodes that run applications count as workers."""
     ordinal, role = words.removeprefix("the ").split(" ", 1)
-    return inventory.pod_nodes.called(ordinal) if role == "worker" else node(inventory, words)
+    return inventory.pod_nodes.called(ordinal) if role == "worker" else select_node(inventory, words)

@@ -11,7 +11,7 @@ from clusterspec.probes.oidc.tokens import Revealed
 from clusterspec.probes.vantage import Vantage
 
 
-class Person(Protocol):
+class SsoUser(Protocol):
     """A test user at the identity provider. `password.reveal()` returns the password as text."""
 
     @property
@@ -22,21 +22,21 @@ class Person(Protocol):
     def password(self) -> Revealed: ...
 
 
-class People(Protocol):
+class SsoUsers(Protocol):
     """Creates users. They are removed after the scenario, with their accounts at the applications."""
 
-    def make(self, *groups: str, enabled: bool = ..., outside: bool = ...) -> Person:
+    def make(self, *groups: str, enabled: bool = ..., outside: bool = ...) -> SsoUser:
         """Create a user who belongs to `groups`.
 
         Unless `outside` is true, the user also joins the group that is allowed to sign in to the applications.
         """
         ...
 
-    def join(self, person: Person, group: str) -> None: ...
-    def leave(self, person: Person, group: str) -> None: ...
+    def join(self, person: SsoUser, group: str) -> None: ...
+    def leave(self, person: SsoUser, group: str) -> None: ...
 
 
-class Windows(Protocol):
+class BrowserWindows(Protocol):
     """Windows of a real browser; all of them are closed after the scenario."""
 
     def open(self, vantage: Vantage) -> Visitor:

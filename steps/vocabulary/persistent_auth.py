@@ -15,7 +15,7 @@ from pytest_bdd import then
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.steps.vocabulary.record import Recorder
@@ -34,19 +34,19 @@ def has_layer_00(inventory: Planned) -> bool:
     Both are optional only if the user rebuilds the cluster with custom commands (`rebuild.destroy` is set) and
     platform-specific checks (`inventory.conventions`) are off.
     """
-    rebuild = as_written(inventory).rebuild
+    rebuild = to_plain_inventory(inventory).rebuild
     return inventory.conventions or rebuild is None or not rebuild.destroy
 
 
-def sealing_pair(credential: CredentialFile) -> Pair:
+def read_sealing_pair(credential: CredentialFile) -> Pair:
     """Read the certificate and the private key."""
-    return certificates.pair(credential("sealing_certificate"), credential("sealing_key"))
+    return certificates.read_key_pair(credential("sealing_certificate"), credential("sealing_key"))
 
 
 @pytest.fixture
 def sealing_pair_before(credential: CredentialFile) -> Pair:
     """The key pair at the start of the scenario."""
-    return sealing_pair(credential)
+    return read_sealing_pair(credential)
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +70,7 @@ class Layer00:
 
 def _read_layer_00(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
     has_pair = {"sealing_certificate", "sealing_key"} <= set(inventory.credentials)
-    return Layer00(sealing_pair(credential) if has_pair else None, provider.persistent())
+    return Layer00(read_sealing_pair(credential) if has_pair else None, provider.persistent())
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.steps.vocabulary.nodes import present_nodes
 from clusterspec.steps.vocabulary.power import Outages
 from clusterspec.steps.vocabulary.rules import NODE_STATE_DIFFERS, WORKLOAD_INCOMPLETE
-from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last, first_differing
+from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last_poll, first_mismatch_ref
 from clusterspec.steps.wiring import Wait
 
 
@@ -19,7 +19,9 @@ from clusterspec.steps.wiring import Wait
 @then("every node of the inventory is Ready")
 def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
     expected_readiness = {node.name: True for node in inventory.nodes}
-    with blaming_last(NODE_STATE_DIFFERS, lambda ready: first_differing("Node", ready, expected_readiness)):
+    with blaming_last_poll(
+        NODE_STATE_DIFFERS, lambda ready: first_mismatch_ref("Node", ready, expected_readiness)
+    ):
         eventually(
             lambda: {node.name: node.ready for node in present_nodes(api, inventory)},
             lambda ready: ready == expected_readiness,
@@ -33,12 +35,12 @@ def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, po
     # After a short outage, the API may still show the Ready status from before the power cut. `power.outdated()`
     # lists such stale statuses, so wait until it is empty too.
     expected_readiness = {node.name: True for node in inventory.nodes}
-    with blaming_last(
+    with blaming_last_poll(
         NODE_STATE_DIFFERS,
         lambda state: (
             CLUSTER
             if state[0] == expected_readiness
-            else first_differing("Node", state[0], expected_readiness)
+            else first_mismatch_ref("Node", state[0], expected_readiness)
         ),
     ):
         eventually(

@@ -23,7 +23,7 @@ from clusterspec.steps.wiring import Scratch, Wait
 
 
 @dataclass(frozen=True, slots=True)
-class Greeters:
+class EchoPods:
     """A group of running test pods behind one Service.
 
     Attributes:
@@ -52,13 +52,13 @@ def pod_image(api: Api, inventory: Planned) -> str:
     return image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
 
 
-class StartGreeters:
+class StartEchoPods:
     """Starts test pods and waits until they are ready."""
 
     def __init__(self, scratch: Scratch, api: Api, image: str, eventually: Wait) -> None:
         self._scratch, self._api, self._image, self._eventually = scratch, api, image, eventually
 
-    def __call__(self, nodes: Collection[str], name: str = "greeter") -> Greeters:
+    def __call__(self, nodes: Collection[str], name: str = "greeter") -> EchoPods:
         """Start a test pod on each of these nodes, and a Service of the same name in front of them."""
         self._scratch.apply("greeters.yaml", name=name, nodes=sorted(nodes), image=self._image, sysctls={})
         with blaming(TEST_POD_NOT_READY, Ref("Namespace", "", self._scratch.namespace)):
@@ -68,16 +68,16 @@ class StartGreeters:
                 expected=f"a test pod is ready on {', '.join(sorted(nodes))}",
                 timeouts="pod_ready",
             )
-        return Greeters(self._scratch.namespace, name, {pod.node: pod for pod in ready_pods})
+        return EchoPods(self._scratch.namespace, name, {pod.node: pod for pod in ready_pods})
 
 
 @pytest.fixture
-def start_greeters(scratch: Scratch, api: Api, pod_image: str, eventually: Wait) -> StartGreeters:
+def start_greeters(scratch: Scratch, api: Api, pod_image: str, eventually: Wait) -> StartEchoPods:
     """Start test pods in the scenario's namespace."""
-    return StartGreeters(scratch, api, pod_image, eventually)
+    return StartEchoPods(scratch, api, pod_image, eventually)
 
 
 @given("a pod that says its own name runs on every node of the inventory", target_fixture="greeters")
 @when("a pod that says its own name is started on every node of the inventory", target_fixture="greeters")
-def greeters_everywhere(start_greeters: StartGreeters, inventory: Planned) -> Greeters:
+def greeters_everywhere(start_greeters: StartEchoPods, inventory: Planned) -> EchoPods:
     return start_greeters([node.name for node in inventory.nodes])

@@ -14,7 +14,7 @@ from clusterspec.inventory import Node, Planned
 from clusterspec.steps.vocabulary import node_addresses
 from clusterspec.steps.vocabulary.messages import describe_mismatch
 from clusterspec.steps.vocabulary.rules import POWER_NOT_SWITCHED
-from clusterspec.steps.vocabulary.subjects import first_differing
+from clusterspec.steps.vocabulary.subjects import first_mismatch_ref
 from clusterspec.steps.wiring import Power
 
 
@@ -28,25 +28,25 @@ class Outages(Power, Protocol):
 
 @when(parsers.re(r"(?P<which>the \w+ (control-plane node|worker)) is powered off"), target_fixture="switched")
 def switch_off_one(power: Power, inventory: Planned, which: str) -> tuple[Node, ...]:
-    return switch(power, (node_addresses.node(inventory, which),), "off")
+    return switch_power(power, (node_addresses.select_node(inventory, which),), "off")
 
 
 @when("two control-plane nodes are powered off", target_fixture="switched")
 def switch_off_two(power: Power, inventory: Planned) -> tuple[Node, ...]:
-    return switch(power, (inventory.controlplanes[1], inventory.controlplanes[2]), "off")
+    return switch_power(power, (inventory.controlplanes[1], inventory.controlplanes[2]), "off")
 
 
 @when("the power returns")
 def switch_on(power: Power, switched: tuple[Node, ...]) -> None:
-    switch(power, switched, "on")
+    switch_power(power, switched, "on")
 
 
-def switch(power: Power, nodes: tuple[Node, ...], way: str) -> tuple[Node, ...]:
+def switch_power(power: Power, nodes: tuple[Node, ...], way: str) -> tuple[Node, ...]:
     """Power the nodes on or off, assert that they reached that state, and return them. `way` is "on" or "off"."""
     for node in nodes:
         (power.off if way == "off" else power.on)(node.name)
     is_on = {node.name: power.is_on(node.name) for node in nodes}
     expected = dict.fromkeys(is_on, way == "on")
-    with blaming(POWER_NOT_SWITCHED, first_differing("Node", is_on, expected)):
+    with blaming(POWER_NOT_SWITCHED, first_mismatch_ref("Node", is_on, expected)):
         assert is_on == expected, describe_mismatch("whether each machine is powered on", is_on, expected)
     return nodes

@@ -1,7 +1,7 @@
 """Test the identity provider directly by acting as an application's OIDC client.
 
 The helpers use the client ID and secret of the application (the relying party) to request authorization codes and
-exchange them for tokens. A `Walker` is an HTTP client that keeps cookies like a browser.
+exchange them for tokens. A `LoginSession` is an HTTP client that keeps cookies like a browser.
 """
 
 from __future__ import annotations
@@ -20,18 +20,18 @@ from clusterspec.probes.oidc.codes import Request
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.oidc.tokens import Client, RefusedExchange, Revealed, Tokens, Verifier
-from clusterspec.probes.oidc.walk import Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM
+from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.vocabulary.people import Person
+from clusterspec.steps.vocabulary.people import SsoUser
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.relying_parties import SecretFile, WrongSecret
 from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, PROVIDER_ENDPOINT_FAILS
-from clusterspec.steps.wiring import CredentialFile, SayUnsupported
+from clusterspec.steps.wiring import CredentialFile, StopAsUnsupported
 
-Exchanged = Tokens | RefusedExchange | NetworkFailure
+TokenExchangeResult = Tokens | RefusedExchange | NetworkFailure
 
 
 def provider_ref(issuer: str) -> Ref:
@@ -46,7 +46,7 @@ class AuthorizationGrant:
     Attributes:
         request: The authorization request.
         callback: The provider's redirect, which contains the code.
-        at: The time of issue, in seconds on the `SYSTEM` clock.
+        at: The time of issue, in seconds on the `SYSTEM_CLOCK` clock.
 
     """
 
@@ -56,7 +56,7 @@ class AuthorizationGrant:
 
 
 @dataclass(frozen=True, slots=True)
-class AsClient:
+class OidcClient:
     """Sends requests to the identity provider on behalf of one OIDC client.
 
     Attributes:
@@ -88,32 +88,34 @@ class AsClient:
         """A reference to the identity provider, for use in findings."""
         return provider_ref(self.described.asked)
 
-    def code(self, person: Person, verifier: Verifier | None = None) -> AuthorizationGrant:
+    def code(self, person: SsoUser, verifier: Verifier | None = None) -> AuthorizationGrant:
         """Sign a user in and return the authorization code. `verifier` is an optional PKCE code verifier."""
-        request = codes.request(
+        request = codes.build_authorization_request(
             self.described.url("authorization_endpoint"),
             self.client.client_id,
             self.client.redirect_uri,
             self.planned.scopes,
             verifier=verifier,
         )
-        visitor = Walker(self.internet, self.roots)
+        visitor = LoginSession(self.internet, self.roots)
         outcome = codes.sign_in(visitor, self.kind, request.url, person.username, person.password)
         self.seen("the provider's answer", outcome, self.internet)
         with blaming(CODE_NOT_ISSUED, self.ref):
             assert isinstance(outcome, Callback), (
                 f"the identity provider does not redirect back to the application: {outcome}"
             )
-        return AuthorizationGrant(request, outcome, SYSTEM.now())
+        return AuthorizationGrant(request, outcome, SYSTEM_CLOCK.now())
 
-    def exchange(self, callback: Callback, verifier: Verifier | None = None) -> Exchanged:
+    def exchange(self, callback: Callback, verifier: Verifier | None = None) -> TokenExchangeResult:
         """Exchange a code at the token endpoint."""
         endpoint, roots = self.described.url("token_endpoint"), self.roots
-        return tokens.exchange(self.internet, endpoint, self.client, callback.code, roots, verifier=verifier)
+        return tokens.redeem_code(
+            self.internet, endpoint, self.client, callback.code, roots, verifier=verifier
+        )
 
 
-class GetClient:
-    """Builds an `AsClient` for an application, using the secret in the inventory's `[credentials.<name>-client]`."""
+class GetOidcClient:
+    """Builds an `OidcClient` for an application, using the secret in the inventory's `[credentials.<name>-client]`."""
 
     def __init__(
         self,
@@ -121,23 +123,23 @@ class GetClient:
         internet: Vantage,
         acme: Acme,
         credential: CredentialFile,
-        unsupported: SayUnsupported,
+        unsupported: StopAsUnsupported,
         record: Recorder,
     ) -> None:
         self._inventory, self._internet, self._roots = inventory, internet, acme.chosen.roots
         self._credential, self._unsupported, self._record = credential, unsupported, record
 
-    def __call__(self, name: str) -> AsClient:
+    def __call__(self, name: str) -> OidcClient:
         """Return the client for a relying party such as "Gitea". Without its secret, the scenario is unsupported."""
         if reason := get_unsupported_reason(name, self._inventory, client=True):
             self._unsupported(reason)
         return self._build_client(name.lower(), SecretFile(self._credential(f"{name.lower()}-client")))
 
-    def with_wrong_secret(self, name: str) -> AsClient:
+    def with_wrong_secret(self, name: str) -> OidcClient:
         """Return a client with this relying party's ID and a wrong secret."""
         return self._build_client(name.lower(), WrongSecret())
 
-    def _build_client(self, slug: str, secret: Revealed) -> AsClient:
+    def _build_client(self, slug: str, secret: Revealed) -> OidcClient:
         planned = self._inventory.relying_parties[slug]
         client = Client(planned.client_id, secret, planned.redirect_uri)
         document = self.describe(planned)
@@ -148,7 +150,7 @@ class GetClient:
                 f"the OIDC discovery document could not be read: {document}"
             )
         kind = self._inventory.identity.kind
-        return AsClient(kind, planned, client, document, self._internet, self._roots, self._record)
+        return OidcClient(kind, planned, client, document, self._internet, self._roots, self._record)
 
     def describe(self, planned: RelyingParty) -> Discovery | Response | NetworkFailure:
         """Request the discovery document of a relying party's issuer."""
@@ -163,8 +165,8 @@ def as_client(
     internet: Vantage,
     acme: Acme,
     credential: CredentialFile,
-    unsupported: SayUnsupported,
+    unsupported: StopAsUnsupported,
     record: Recorder,
-) -> GetClient:
+) -> GetOidcClient:
     """Return a factory for OIDC clients. For example, `as_client("Gitea")` acts as Gitea's client."""
-    return GetClient(inventory, internet, acme, credential, unsupported, record)
+    return GetOidcClient(inventory, internet, acme, credential, unsupported, record)

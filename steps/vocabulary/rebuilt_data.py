@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Protocol
 
-from clusterspec.probes.oidc.walk import Walker
-from clusterspec.steps.vocabulary.people import Person
+from clusterspec.probes.oidc.walk import LoginSession
+from clusterspec.steps.vocabulary.people import SsoUser
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +52,7 @@ class GiteaData(Protocol):
         """Stop Gitea, restore the newest backup from before the rebuild, and wait until Gitea runs again."""
         ...
 
-    def clone(self, visitor: Walker, url: str) -> str:
+    def clone(self, visitor: LoginSession, url: str) -> str:
         """Clone the repository and return its commit hash.
 
         The clone uses a new access token, created through the signed-in HTTP client `visitor`.
@@ -65,7 +65,7 @@ class IdentityData(Protocol):
 
     namespace: str
 
-    def new_user(self) -> Person:
+    def new_user(self) -> SsoUser:
         """Create a user whose password the scenarios after the rebuild know too."""
         ...
 
@@ -81,7 +81,7 @@ class IdentityData(Protocol):
         """Tell the scenarios after the rebuild that this user is in the newest backup."""
         ...
 
-    def backed_up(self) -> tuple[Person, str]:
+    def backed_up(self) -> tuple[SsoUser, str]:
         """Return the user who was backed up before the rebuild, and the user's OIDC `sub` claim at that time."""
         ...
 

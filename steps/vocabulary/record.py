@@ -19,15 +19,15 @@ from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import Observed, SayUnsupported
+from clusterspec.steps.wiring import AddObservation, StopAsUnsupported
 
 T = TypeVar("T")
 WORKSTATION = "the operator's workstation"
-COUNTING = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("counting", default=iter)
+FINDINGS_FILTER = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("counting", default=iter)
 """The running scenario's filter. It returns the findings that fail the scenario, and records the others."""
 
 
-def existing(kind: str, objects: T, missing: Ref | None = None) -> T:
+def require_any(kind: str, objects: T, missing: Ref | None = None) -> T:
     """Return the objects, and fail if there are none, because any condition would then hold trivially.
 
     `missing` is the object to report, if a specific one is expected.
@@ -39,7 +39,7 @@ def existing(kind: str, objects: T, missing: Ref | None = None) -> T:
 
 def no_findings(findings: Iterable[Finding]) -> None:
     """Fail if there is a finding that is neither accepted nor a warning; the report names each one as a cause."""
-    if failures := tuple(COUNTING.get()(findings)):
+    if failures := tuple(FINDINGS_FILTER.get()(findings)):
         raise Found(failures)
 
 
@@ -51,8 +51,8 @@ def nothing_found(findings: Collection[Finding]) -> bool:
     return not findings
 
 
-class Some(Protocol):
-    """Like `existing`, but for objects that are mandatory only on the reference platform."""
+class RequireSome(Protocol):
+    """Like `require_any`, but for objects that are mandatory only on the reference platform."""
 
     def __call__(self, kind: str, found: T) -> T:
         """Return the objects in `found`, or stop the scenario if there are none.
@@ -63,13 +63,13 @@ class Some(Protocol):
 
 
 @pytest.fixture
-def some(inventory: Planned, unsupported: SayUnsupported) -> Some:
+def some(inventory: Planned, unsupported: StopAsUnsupported) -> RequireSome:
     """Return a guard that keeps a scenario from passing with nothing to check: `some("Ingress", ingresses)`."""
 
     def require_some(kind: str, found: T) -> T:
         if not found and not inventory.conventions:
             unsupported(f"there is no {kind}")
-        return existing(kind, found)
+        return require_any(kind, found)
 
     return require_some
 
@@ -83,7 +83,7 @@ class Recorder(Protocol):
 
 
 @pytest.fixture
-def record(observed: Observed) -> Recorder:
+def record(observed: AddObservation) -> Recorder:
     """Record an observation and return it, so that a step asserts on what is recorded."""
 
     def record_value(what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:

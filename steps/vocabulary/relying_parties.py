@@ -1,7 +1,7 @@
 """Shared steps and fixtures that perform SSO logins from the public internet without a browser.
 
 A relying party is an application, such as Gitea, that signs users in through the OIDC identity provider. A visitor
-(`Walker`) is an HTTP client that keeps cookies like a browser.
+(`LoginSession`) is an HTTP client that keeps cookies like a browser.
 """
 
 from __future__ import annotations
@@ -23,16 +23,16 @@ from clusterspec.inventory import Acme, Identity, Planned, RelyingParty
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import Access, Account, Refusal, SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback, Denied
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM, Timeouts
+from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts
 from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import People, Person
+from clusterspec.steps.vocabulary.people import SsoUser, SsoUsers
 from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, INVALID_LOGIN_NOT_REJECTED, LOGIN_NOT_STARTED
-from clusterspec.steps.wiring import CredentialFile, SayUnsupported, Wait
+from clusterspec.steps.wiring import CredentialFile, StopAsUnsupported, Wait
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ class WrongSecret:
 
 
 @dataclass(frozen=True, slots=True)
-class Party:
+class SsoApplication:
     """An application that uses SSO.
 
     Attributes:
@@ -93,16 +93,16 @@ class Party:
         """The application's OIDC client at the identity provider."""
         return Ref("Client", "", self.planned.client_id)
 
-    def name_of(self, person: Person) -> str:
+    def name_of(self, person: SsoUser) -> str:
         """Return the value of the OIDC claim that the application uses as the username."""
         return person.email if self.planned.username_claim == "email" else person.username
 
-    def username_of(self, person: Person) -> str:
+    def username_of(self, person: SsoUser) -> str:
         """Return the user's name as the application writes it: "anna", or "@anna:example.org"."""
         domain = self.host.partition(".")[2]
         return self.application.username.format(name=self.name_of(person), domain=domain)
 
-    def account(self, person: Person) -> Account | None:
+    def account(self, person: SsoUser) -> Account | None:
         """Return and record the user's account in the application, or None if there is no account.
 
         The request is retried, because a replicated application returns errors during a leader election.
@@ -116,39 +116,39 @@ class Party:
             vantage=self.internet.name,
         )
 
-    def visitor(self) -> Walker:
+    def visitor(self) -> LoginSession:
         """Return an HTTP client without cookies."""
-        return Walker(self.internet, self.roots)
+        return LoginSession(self.internet, self.roots)
 
-    def begin(self, visitor: Walker) -> Start | Page | NetworkFailure:
+    def begin(self, visitor: LoginSession) -> Start | Page | NetworkFailure:
         """Start a login."""
         return self.application.api.begin(visitor, self.planned)
 
-    def finish(self, visitor: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+    def finish(self, visitor: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
         """Complete a login by requesting the callback URL to which the identity provider redirected."""
         return self.application.api.finish(visitor, url)
 
 
 @dataclass(frozen=True, slots=True)
-class Attempt:
+class LoginAttempt:
     """A login attempt.
 
     Attributes:
         party: The application that the user is signing in to.
         visitor: The HTTP client that holds the attempt's cookies.
         ended: The result at the identity provider: a redirect to the application, a denial or a network failure.
-        at: The time of that result, in seconds on the `SYSTEM` clock.
+        at: The time of that result, in seconds on the `SYSTEM_CLOCK` clock.
         outcome: The application's response to the redirect, or None if there is none yet.
         again: A function that repeats the login from the start.
 
     """
 
-    party: Party
-    visitor: Walker
+    party: SsoApplication
+    visitor: LoginSession
     ended: Callback | Denied | NetworkFailure
     at: float
     outcome: SignedIn | Refusal | NetworkFailure | None = None
-    again: Callable[[], Attempt] | None = field(default=None, compare=False, repr=False)
+    again: Callable[[], LoginAttempt] | None = field(default=None, compare=False, repr=False)
 
     @property
     def callback(self) -> Callback:
@@ -163,19 +163,19 @@ class Attempt:
     def returns(self) -> SignedIn | Refusal | NetworkFailure:
         """Follow the redirect back to the relying party, and sign in again if that is rate-limited."""
 
-        def finish(attempt: Attempt) -> SignedIn | Refusal | NetworkFailure:
+        def finish(attempt: LoginAttempt) -> SignedIn | Refusal | NetworkFailure:
             return attempt.party.finish(attempt.visitor, attempt.callback.url)
 
         return retry_rate_limited(
             finish(self), lambda: finish(self.again() if self.again else self), self.party.eventually
         )
 
-    def forged(self, **changed: str) -> Attempt:
+    def forged(self, **changed: str) -> LoginAttempt:
         """Follow the redirect to the relying party with changed parameters."""
         return replace(self, outcome=self.party.finish(self.visitor, self.callback.with_query(**changed)))
 
 
-class GetParty:
+class GetSsoApplication:
     """Returns a relying party by its name, "Gitea"."""
 
     def __init__(
@@ -184,22 +184,22 @@ class GetParty:
         internet: Vantage,
         acme: Acme,
         credential: CredentialFile,
-        unsupported: SayUnsupported,
+        unsupported: StopAsUnsupported,
         eventually: Wait,
     ) -> None:
         self._inventory, self._internet, self._acme = inventory, internet, acme
         self._credential, self._unsupported, self._eventually = credential, unsupported, eventually
 
-    def __call__(self, name: str) -> Party:
+    def __call__(self, name: str) -> SsoApplication:
         """Return a relying party. If the inventory does not list it, the scenario is unsupported."""
         if reason := get_unsupported_reason(name, self._inventory):
             self._unsupported(reason)
         planned, application = self._inventory.relying_parties[name.lower()], APPLICATIONS[name.lower()]
         roots, eventually = self._acme.chosen.roots, self._eventually
         access = partial(self._get_admin_access, planned, application)
-        return Party(planned, application, self._internet, roots, access, eventually)
+        return SsoApplication(planned, application, self._internet, roots, access, eventually)
 
-    def another(self, name: str) -> Party:
+    def another(self, name: str) -> SsoApplication:
         """Return any relying party other than this one."""
         others = [slug for slug in self._inventory.relying_parties if slug != name.lower()]
         return self(others[0]) if others else self._unsupported("the inventory has only one relying party")
@@ -217,11 +217,11 @@ def relying_party(
     internet: Vantage,
     acme: Acme,
     credential: CredentialFile,
-    unsupported: SayUnsupported,
+    unsupported: StopAsUnsupported,
     eventually: Wait,
-) -> GetParty:
+) -> GetSsoApplication:
     """``relying_party("Gitea")``: a relying party of the inventory."""
-    return GetParty(inventory, internet, acme, credential, unsupported, eventually)
+    return GetSsoApplication(inventory, internet, acme, credential, unsupported, eventually)
 
 
 class SignIn:
@@ -230,7 +230,9 @@ class SignIn:
     def __init__(self, identity: Identity, record: Recorder) -> None:
         self._identity, self._record = identity, record
 
-    def __call__(self, party: Party, person: Person, *, wrongly: bool = False, besides: str = "") -> Attempt:
+    def __call__(
+        self, party: SsoApplication, person: SsoUser, *, wrongly: bool = False, besides: str = ""
+    ) -> LoginAttempt:
         """Sign a user in. `wrongly` uses a wrong password, and `besides` adds a scope to the request."""
         visitor = party.visitor()
         start = self._record(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
@@ -244,7 +246,7 @@ class SignIn:
         outcome = codes.sign_in(visitor, self._identity.kind, url, person.username, password)
         self._record("the provider's answer", outcome, party.internet)
         again = partial(self, party, person, wrongly=wrongly, besides=besides)
-        return Attempt(party, visitor, outcome, SYSTEM.now(), again=again)
+        return LoginAttempt(party, visitor, outcome, SYSTEM_CLOCK.now(), again=again)
 
 
 @pytest.fixture
@@ -253,43 +255,45 @@ def sign_in(inventory: Planned, record: Recorder) -> SignIn:
     return SignIn(inventory.identity, record)
 
 
-Expire = Callable[[float], None]
+AwaitCodeExpiry = Callable[[float], None]
 
 
 @pytest.fixture
-def expire(inventory: Planned, eventually: Wait) -> Expire:
+def expire(inventory: Planned, eventually: Wait) -> AwaitCodeExpiry:
     """Return a function that waits until an authorization code has expired, given the time when it was issued."""
     lifetime = inventory.identity.code_lifetime
 
     def wait(since: float) -> None:
         eventually(
-            lambda: round(SYSTEM.now() - since, 1),
+            lambda: round(SYSTEM_CLOCK.now() - since, 1),
             lambda _age: True,
             expected=f"the authorization code is older than {lifetime} s",
             # Sleep through `hold` rather than `within`, because fault-injection tests shorten the `within` deadline.
-            timeouts=Timeouts(within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM.now())),
+            timeouts=Timeouts(
+                within=1.0, every=1.0, hold=max(0.0, since + lifetime + 1 - SYSTEM_CLOCK.now())
+            ),
         )
 
     return wait
 
 
 @given("a user in the allowed group", target_fixture="person")
-def allowed_user(people: People) -> Person:
+def allowed_user(people: SsoUsers) -> SsoUser:
     return people.make()
 
 
 @given("a user outside the allowed group", target_fixture="person")
-def outside_user(people: People) -> Person:
+def outside_user(people: SsoUsers) -> SsoUser:
     return people.make(outside=True)
 
 
 @given("a disabled user", target_fixture="person")
-def disabled_user(people: People) -> Person:
+def disabled_user(people: SsoUsers) -> SsoUser:
     return people.make(enabled=False)
 
 
 @then(parsers.parse("{name:w} has no session and no account for the user"))
-def no_session_and_no_account(attempt: Attempt, person: Person) -> None:
+def no_session_and_no_account(attempt: LoginAttempt, person: SsoUser) -> None:
     session = attempt.party.application.api.session(attempt.visitor, attempt.party.host)
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
         account = attempt.party.account(person)

@@ -19,36 +19,36 @@ from pytest_bdd import given, parsers, then, when
 
 from clusterspec.drills import questions
 from clusterspec.drills.comparison import questions as comparisons
-from clusterspec.drills.comparison.result import Comparison, Scope
-from clusterspec.drills.drill import Drill
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope
+from clusterspec.drills.drill import RestoreTest
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.sentences import Sentence, capture
+from clusterspec.steps.vocabulary.sentences import Sentence, capture_argument
 
-RESTORED = rf"the newest backup of {capture('data')}(?: by {capture('plan')})? is restored(?: from {capture('path')})?"
+RESTORE_STEP_PATTERN = rf"the newest backup of {capture_argument('data')}(?: by {capture_argument('plan')})? is restored(?: from {capture_argument('path')})?"
 """The pattern with which every restore step begins. A scenario with such a step is a restore test.
 
 `data` names the data that was backed up, `plan` optionally names the backup, and `path` selects files in the backup.
 """
-_RESTORED = parsers.re(RESTORED)
+_RESTORED = parsers.re(RESTORE_STEP_PATTERN)
 _BY_COMMAND = parsers.re(
-    rf"{RESTORED}(?: in the image {capture('image')}(?: with the Secrets? {capture('secrets')})?)? by this command:?"
+    rf"{RESTORE_STEP_PATTERN}(?: in the image {capture_argument('image')}(?: with the Secrets? {capture_argument('secrets')})?)? by this command:?"
 )
 _STARTED = parsers.re(
-    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {capture('name')}) is started on the copy"
+    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {capture_argument('name')}) is started on the copy"
     r"(?P<uninitialised> without its init containers)?"
 )
-_EXCEPT = rf"(?:,? except {capture('excepted')})?"
+_EXCEPT = rf"(?:,? except {capture_argument('excepted')})?"
 _SCOPE = rf"(?P<strict>, also those that its backup excludes)?{_EXCEPT}"
-_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {capture('secret')}(?: of {capture('user')})?)?"
+_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {capture_argument('secret')}(?: of {capture_argument('user')})?)?"
 
 
 @given(_RESTORED)
 @when(_RESTORED)
 def backup_is_restored(
-    drill: Drill, sentence: Sentence, record: Recorder, data: str, plan: str | None, path: str | None
+    drill: RestoreTest, sentence: Sentence, record: Recorder, data: str, plan: str | None, path: str | None
 ) -> None:
     """Given the newest backup of "wiki/data" is restored.
 
@@ -61,7 +61,7 @@ def backup_is_restored(
 @given(_BY_COMMAND)
 @when(_BY_COMMAND)
 def backup_is_restored_by_command(
-    drill: Drill,
+    drill: RestoreTest,
     sentence: Sentence,
     record: Recorder,
     docstring: str,
@@ -83,7 +83,7 @@ def backup_is_restored_by_command(
 @given(_STARTED)
 @when(_STARTED)
 def application_is_started(
-    drill: Drill,
+    drill: RestoreTest,
     sentence: Sentence,
     record: Recorder,
     kind: str | None,
@@ -98,8 +98,8 @@ def application_is_started(
     record("what was started", str(drill.start(workload, initialised=not uninitialised)))
 
 
-@then(parsers.re(rf'the file {capture("path")} of the copy (?:has "(?P<text>.+)"|is not empty)'))
-def file_has(drill: Drill, sentence: Sentence, path: str, text: str | None) -> None:
+@then(parsers.re(rf'the file {capture_argument("path")} of the copy (?:has "(?P<text>.+)"|is not empty)'))
+def file_has(drill: RestoreTest, sentence: Sentence, path: str, text: str | None) -> None:
     """Then the file "/data/pages/start.txt" of the copy has "Welcome".
 
     Then the file "/data/secret_key" of the copy is not empty.
@@ -110,12 +110,12 @@ def file_has(drill: Drill, sentence: Sentence, path: str, text: str | None) -> N
 @then(
     parsers.re(
         r'the query "(?P<statement>.+?)"'
-        rf"(?: in the database {capture('database')}| in the SQLite file {capture('file')})?"
+        rf"(?: in the database {capture_argument('database')}| in the SQLite file {capture_argument('file')})?"
         r' of the copy gives "(?P<row>.+)"'
     )
 )
 def query_gives(
-    drill: Drill, sentence: Sentence, statement: str, database: str | None, file: str | None, row: str
+    drill: RestoreTest, sentence: Sentence, statement: str, database: str | None, file: str | None, row: str
 ) -> None:
     """Then the query "select name, admin from users" of the copy gives "alice | 1".
 
@@ -127,8 +127,12 @@ def query_gives(
     )
 
 
-@then(parsers.re(rf'the page {capture("path")}(?: on port (?P<port>\d+))? of the copy has "(?P<text>.+)"'))
-def page_has(drill: Drill, sentence: Sentence, path: str, port: str | None, text: str) -> None:
+@then(
+    parsers.re(
+        rf'the page {capture_argument("path")}(?: on port (?P<port>\d+))? of the copy has "(?P<text>.+)"'
+    )
+)
+def page_has(drill: RestoreTest, sentence: Sentence, path: str, port: str | None, text: str) -> None:
     """Then the page "/wiki/Runbooks" of the copy has "Restoring etcd".
 
     Then the page "/status" on port 9000 of the copy has "ok".
@@ -139,17 +143,17 @@ def page_has(drill: Drill, sentence: Sentence, path: str, port: str | None, text
 
 
 @then(parsers.re(r"the restored backup is at most (?P<number>\d+) (?P<unit>hour|day)s? old"))
-def backup_is_young(drill: Drill, number: str, unit: str) -> None:
+def backup_is_young(drill: RestoreTest, number: str, unit: str) -> None:
     """Then the restored backup is at most 26 hours old."""
     no_findings(questions.check_age(drill, timedelta(**{f"{unit}s": int(number)})))
 
 
-def _build_scope(sentence: Sentence, excepted: str | None, strict: str | None = None) -> Scope:
+def _build_scope(sentence: Sentence, excepted: str | None, strict: str | None = None) -> ComparisonScope:
     patterns = (pattern.strip() for pattern in sentence.text(excepted or "").split(","))
-    return Scope(tuple(filter(None, patterns)), is_strict=bool(strict))
+    return ComparisonScope(tuple(filter(None, patterns)), is_strict=bool(strict))
 
 
-def _record_comparison(drill: Drill, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
+def _record_comparison(drill: RestoreTest, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
     """Record a comparison and return its findings. Raise CannotObserve if nothing was compared.
 
     `comparison.noun` names the kind of item, such as "files". `same` counts the matching items, `later` counts the
@@ -192,7 +196,7 @@ def _build_auth_header(
 
 @then(parsers.re(rf"the copy has the files of the original{_SCOPE}"))
 def has_files(
-    drill: Drill, sentence: Sentence, record: Recorder, strict: str | None, excepted: str | None
+    drill: RestoreTest, sentence: Sentence, record: Recorder, strict: str | None, excepted: str | None
 ) -> None:
     """Then the copy has the files of the original.
 
@@ -208,11 +212,11 @@ def has_files(
 @then(
     parsers.re(
         r"the copy has the rows of the original"
-        rf"(?: in the database {capture('database')}| in the SQLite file {capture('file')})?{_SCOPE}"
+        rf"(?: in the database {capture_argument('database')}| in the SQLite file {capture_argument('file')})?{_SCOPE}"
     )
 )
 def has_rows(
-    drill: Drill,
+    drill: RestoreTest,
     sentence: Sentence,
     record: Recorder,
     database: str | None,
@@ -239,7 +243,7 @@ def has_rows(
     parsers.re(rf"the copy serves every repository of the original with its last commit{_SIGNED_IN}{_EXCEPT}")
 )
 def serves_repositories(
-    drill: Drill,
+    drill: RestoreTest,
     sentence: Sentence,
     record: Recorder,
     credential: Callable[[str], Path],
@@ -262,12 +266,12 @@ def serves_repositories(
 
 @then(
     parsers.re(
-        rf"the page {capture('path')} of the copy lists every {capture('name')} of the original, "
-        rf"dated by {capture('date')}{_SIGNED_IN}"
+        rf"the page {capture_argument('path')} of the copy lists every {capture_argument('name')} of the original, "
+        rf"dated by {capture_argument('date')}{_SIGNED_IN}"
     )
 )
 def page_lists(
-    drill: Drill,
+    drill: RestoreTest,
     sentence: Sentence,
     record: Recorder,
     credential: Callable[[str], Path],

@@ -6,16 +6,16 @@ from collections.abc import Callable
 from typing import Protocol, TypeVar
 
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.secret_stores.vault_reader import Reader
+from clusterspec.probes.secret_stores.vault_reader import VaultReader
 from clusterspec.probes.settings.recorded import Settings
 
 T = TypeVar("T")
 
 
-class Products(Protocol):
+class AdminApis(Protocol):
     """Reads Vault, the identity provider and the applications through their admin APIs."""
 
-    def vault(self) -> Reader:
+    def vault(self) -> VaultReader:
         """Return a client for reading Vault's configuration."""
         ...
 
@@ -40,7 +40,7 @@ class Products(Protocol):
         ...
 
 
-class Remembered(Protocol):
+class ScenarioStateStore(Protocol):
     """Stores a dictionary for each scenario between test runs."""
 
     def __call__(self, kind: type[T], update: Callable[[dict[str, T]], dict[str, T]]) -> dict[str, T]:

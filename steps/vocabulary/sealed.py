@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import sealed_secrets, secrets
 from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
@@ -13,7 +13,7 @@ from clusterspec.probes.secret_stores.secrets import SecretDigests
 
 def list_platform_secrets(api: Api) -> tuple[SealedSecret, ...]:
     """Return all SealedSecrets except those that test scenarios created."""
-    return sealed_secrets.sealed_secrets(api, selector=NOT_OURS)
+    return sealed_secrets.list_sealed_secrets(api, selector=NON_TEST_SELECTOR)
 
 
 def read_unsealed(api: Api) -> Mapping[str, SecretDigests | None]:

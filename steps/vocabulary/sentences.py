@@ -19,14 +19,14 @@ from pytest_bdd import given, parsers
 
 from clusterspec import suites
 from clusterspec.inventory import Inventory, LeftOut, Planned, needs
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.wiring import Target
 
-PLACES = {
+VANTAGE_BY_PHRASE = {
     "the workstation": "workstation",
     "the operator's workstation": "workstation",
     "the internet": "internet",
@@ -34,14 +34,14 @@ PLACES = {
     "the VPS": "vps",
 }
 """Maps the wording in a step to the name of a vantage point in the inventory."""
-WITHIN = r"(?: within (?P<within>\d+ (?:second|minute)s?))?"
-FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?{WITHIN}"
+WITHIN_SUFFIX = r"(?: within (?P<within>\d+ (?:second|minute)s?))?"
+FROM_WITHIN_SUFFIX = rf"(?: from (?P<place>{'|'.join(VANTAGE_BY_PHRASE)}))?{WITHIN_SUFFIX}"
 """Patterns for the optional "from …" and "within …" suffixes of a step."""
 INVENTORY_REFERENCE = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 _SECONDS_PER_MINUTE = 60
 
 
-def capture(name: str) -> str:
+def capture_argument(name: str) -> str:
     """Return a regular expression that captures a double-quoted step argument in the group `name`."""
     return rf'"(?P<{name}>[^"]+)"'
 
@@ -112,7 +112,7 @@ class Sentence:
 
         Raises LeftOut if the inventory does not define that vantage point.
         """
-        name = PLACES[place] if place else "workstation"
+        name = VANTAGE_BY_PHRASE[place] if place else "workstation"
         if name not in self.target.vantages:
             raise LeftOut(f"[vantages.{name}]")
         return self.target.vantages[name]
@@ -129,11 +129,13 @@ class Sentence:
 
 def get_inventory_value(inventory: Inventory, key: str) -> str:
     """Return the value of a dotted key as text. Raises as `Sentence.text`."""
-    values, table = flatten_inventory(as_written(inventory)), key.rpartition(".")[0]
+    values, table = flatten_inventory(to_plain_inventory(inventory)), key.rpartition(".")[0]
     values = {f"users.{name}.username": name for name in inventory.users} | dict(values)
     if key in values:
         return values[key]
-    if not key.startswith("extra.") and (missing := needs.explain_first_unmet(as_written(inventory), [key])):
+    if not key.startswith("extra.") and (
+        missing := needs.explain_first_unmet(to_plain_inventory(inventory), [key])
+    ):
         raise LeftOut(missing.removeprefix("the inventory has no "))
     if not (table_keys := [other for other in values if other.startswith(f"{table}.")]):
         raise LeftOut(f"[{table}]")
@@ -165,7 +167,7 @@ def trusted_roots(inventory: Planned) -> Path | None:
 
 
 @given(
-    parsers.re(rf"the certificate authority in {capture('file')}"),
+    parsers.re(rf"the certificate authority in {capture_argument('file')}"),
     target_fixture="trusted_roots",
 )
 def certificate_authority(request: pytest.FixtureRequest, sentence: Sentence, file: str) -> Path:

@@ -8,7 +8,7 @@ from typing import Protocol
 import pytest
 
 from clusterspec.inventory import Planned
-from clusterspec.steps.wiring import SayUnsupported
+from clusterspec.steps.wiring import StopAsUnsupported
 
 
 class NamespacesOf(Protocol):
@@ -20,7 +20,7 @@ class NamespacesOf(Protocol):
 
 
 @pytest.fixture
-def namespaces_of(inventory: Planned, unsupported: SayUnsupported) -> NamespacesOf:
+def namespaces_of(inventory: Planned, unsupported: StopAsUnsupported) -> NamespacesOf:
     """Find the namespaces of services; if the inventory has none of them, the scenario is *unsupported*."""
 
     def namespaces(*services: str) -> Mapping[str, str]:

@@ -15,12 +15,12 @@ from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.vocabulary.vault import ScratchKv
 from clusterspec.steps.wiring import Scratch
 
-REFRESH = "2s"
+REFRESH_INTERVAL = "2s"
 """The refresh interval of the ExternalSecrets."""
 
 
 @dataclass(frozen=True, slots=True)
-class FromVault:
+class VaultExternalSecrets:
     """Creates ExternalSecrets for a scenario's temporary Vault secrets.
 
     Attributes:
@@ -38,7 +38,12 @@ class FromVault:
 
     def create(self, name: str) -> None:
         """Create an ExternalSecret that copies the secret of the same name."""
-        template_values = {"name": name, "version": self.version, "store": self.store, "refresh": REFRESH}
+        template_values = {
+            "name": name,
+            "version": self.version,
+            "store": self.store,
+            "refresh": REFRESH_INTERVAL,
+        }
         self.scratch.apply("external_secret.yaml", path=self.scratch_kv.path(name), **template_values)
 
 
@@ -48,7 +53,7 @@ def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
     expected = ("ClusterSecretStore", "vault", scratch_kv.mount)
     stores = [
         store
-        for store in external_secrets.stores(api)
+        for store in external_secrets.list_stores(api)
         if (store.kind, store.provider, store.mount) == expected
     ]
     advice = "Create a ClusterSecretStore for this Vault secrets engine, or correct the engine's name in the inventory."
@@ -58,6 +63,6 @@ def vault_store(api: Api, scratch_kv: ScratchKv) -> Store:
 
 
 @pytest.fixture
-def from_vault(api: Api, scratch: Scratch, scratch_kv: ScratchKv, vault_store: Store) -> FromVault:
+def from_vault(api: Api, scratch: Scratch, scratch_kv: ScratchKv, vault_store: Store) -> VaultExternalSecrets:
     """Creates ExternalSecrets in the scenario's namespace."""
-    return FromVault(scratch, scratch_kv, vault_store, external_secrets.version(api))
+    return VaultExternalSecrets(scratch, scratch_kv, vault_store, external_secrets.get_api_version(api))

@@ -28,12 +28,12 @@ class Namespaced(Protocol):
     def name(self) -> str: ...
 
 
-def host(name: object) -> Ref:
+def host_ref(name: object) -> Ref:
     """Return a host name or an address as the object of a finding."""
     return Ref("Host", "", str(name))
 
 
-def first(kind: str, failing: Iterable[Namespaced]) -> Ref:
+def first_object_ref(kind: str, failing: Iterable[Namespaced]) -> Ref:
     """Return a reference to the first failing object, or a reference without a name if nothing failed.
 
     `kind` is used unless the object has a `kind` attribute of its own.
@@ -44,20 +44,20 @@ def first(kind: str, failing: Iterable[Namespaced]) -> Ref:
     return next(objects, Ref(kind, "", ""))
 
 
-def first_named(kind: str, failing: Iterable[str]) -> Ref:
+def first_name_ref(kind: str, failing: Iterable[str]) -> Ref:
     """Return a reference to the first failing object, given names in the form "NAME" or "NAMESPACE/NAME"."""
     namespace, _, name = next(iter(failing), "").rpartition("/")
     return Ref(kind, namespace, name)
 
 
-def first_differing(kind: str, actual: Mapping[str, object], expected: Mapping[str, object]) -> Ref:
+def first_mismatch_ref(kind: str, actual: Mapping[str, object], expected: Mapping[str, object]) -> Ref:
     """Return a reference to the first key that is missing from one mapping or has different values."""
     equal = {key for key in actual.keys() & expected.keys() if actual[key] == expected[key]}
-    return first_named(kind, (key for key in (*actual, *expected) if key not in equal))
+    return first_name_ref(kind, (key for key in (*actual, *expected) if key not in equal))
 
 
 @contextmanager
-def blaming_last(rule: Rule, subject_of: Callable[[Any], Ref]) -> Generator[None]:
+def blaming_last_poll(rule: Rule, subject_of: Callable[[Any], Ref]) -> Generator[None]:
     """Attribute a polling timeout in the block to `rule` and to an object derived from the last poll.
 
     `subject_of` receives the last polled value and returns the object. Use `blaming` if the object is known in

@@ -18,12 +18,12 @@ from clusterspec.probes.secret_stores.vault import Member, Peer, State, VaultCli
 from clusterspec.probes.together import map_concurrently
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED, VAULT_SERVERS_DIFFER
-from clusterspec.steps.vocabulary.subjects import blaming_last
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll
 from clusterspec.steps.wiring import Wait
 
 T = TypeVar("T")
 VAULT = Ref("Vault", "", "")
-Members = Mapping[str, "Member | NetworkFailure"]
+VaultStates = Mapping[str, "Member | NetworkFailure"]
 """The state that each server reports, by its name."""
 
 
@@ -87,7 +87,7 @@ ChangePassword = Callable[[str, str, str, str, str], PasswordChange]
 class Cluster:
     """The state that each server reports, and the Raft peers that the active server lists."""
 
-    members: Members
+    members: VaultStates
     peers: tuple[Peer, ...] | NetworkFailure
 
     @property
@@ -135,26 +135,26 @@ def active_servers(servers: VaultServers) -> tuple[Member, ...]:
     """Return the servers that currently report being active, without waiting for an election."""
     clients = {name: servers.client(name, anonymous=True) for name in servers.names}
     states = map_concurrently(
-        lambda name: retry_on_timeout(partial(vault.member, clients[name], name)), clients
+        lambda name: retry_on_timeout(partial(vault.read_server_state, clients[name], name)), clients
     )
     return Cluster(states, ()).active
 
 
-def members(servers: VaultServers) -> Members:
+def read_server_states(servers: VaultServers) -> VaultStates:
     """Query all servers concurrently and return their states."""
     clients = {name: servers.client(name, anonymous=True) for name in servers.names}
-    return map_concurrently(lambda name: vault.member(clients[name], name), clients)
+    return map_concurrently(lambda name: vault.read_server_state(clients[name], name), clients)
 
 
-def cluster(servers: VaultServers) -> Cluster:
+def read_raft_cluster(servers: VaultServers) -> Cluster:
     """Return all server states and the Raft peer list, read from the active server or else from any server."""
-    states = members(servers)
+    states = read_server_states(servers)
     active = [
         member.name
         for member in states.values()
         if isinstance(member, Member) and member.state is State.ACTIVE
     ]
-    return Cluster(states, vault.peers(servers.client(*active[:1])))
+    return Cluster(states, vault.list_peers(servers.client(*active[:1])))
 
 
 def _is_server_address(name: str, address: str) -> bool:
@@ -162,7 +162,7 @@ def _is_server_address(name: str, address: str) -> bool:
     return address.partition(":")[0].partition(".")[0] == name
 
 
-def find_not_unsealed(states: Members) -> dict[str, str]:
+def find_not_unsealed(states: VaultStates) -> dict[str, str]:
     """Return the servers that do not report to be unsealed, with their state or failure."""
     return {
         name: member.state.value if isinstance(member, Member) else str(member)
@@ -179,12 +179,12 @@ def all_are_unsealed(vault_servers: VaultServers, inventory: Planned, eventually
             f"Vault has {len(vault_servers.names)} servers ({format_value(vault_servers.names)}); the "
             f"inventory expects {inventory.vault.servers}"
         )
-    with blaming_last(
+    with blaming_last_poll(
         VAULT_NOT_UNSEALED,
         lambda states: Ref("Pod", vault_servers.namespace, next(iter(find_not_unsealed(states)), "")),
     ):
         eventually(
-            lambda: members(vault_servers),
+            lambda: read_server_states(vault_servers),
             lambda states: find_not_unsealed(states) == {},
             expected=f"{', '.join(vault_servers.names)} are unsealed",
             timeouts="vault",

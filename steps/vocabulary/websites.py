@@ -28,12 +28,12 @@ from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import SYSTEM
+from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
-from clusterspec.steps.vocabulary.pods import Greeters, StartGreeters
-from clusterspec.steps.vocabulary.record import Recorder, Some
+from clusterspec.steps.vocabulary.pods import EchoPods, StartEchoPods
+from clusterspec.steps.vocabulary.record import Recorder, RequireSome
 from clusterspec.steps.wiring import Scratch
 from clusterspec.websites import routes
 
@@ -43,7 +43,7 @@ _API_ONLY_APPLICATIONS = frozenset({"matrix"})
 """SSO applications that only provide an API. All other SSO applications must serve a page at "/"."""
 
 
-class AskHosts(Protocol):
+class CheckHosts(Protocol):
     """Checks one website requirement on every published host, and returns the findings.
 
     `promise` names the requirement, such as having a valid certificate. `may_write` allows the check to send an
@@ -129,7 +129,7 @@ class Websites:
 
 
 @dataclass(frozen=True, slots=True)
-class OwnAnswers:
+class ResponseClassifier:
     """Distinguishes a website's own response from a proxy's default response.
 
     Attributes:
@@ -146,7 +146,7 @@ class OwnAnswers:
     prefixes: frozenset[str] = frozenset()
 
     @classmethod
-    def of(cls, websites: Websites, unknown: Response | NetworkFailure) -> OwnAnswers:
+    def of(cls, websites: Websites, unknown: Response | NetworkFailure) -> ResponseClassifier:
         """Build the classifier for these websites."""
         paths = {host: websites.path(host) for host in websites.hosts}
         prefixes = frozenset(
@@ -174,7 +174,7 @@ def is_same_response(response: Response | NetworkFailure, other: Response | Netw
 
 
 @dataclass(frozen=True, slots=True)
-class Website:
+class ScratchWebsite:
     """A test website that a scenario created.
 
     Attributes:
@@ -190,7 +190,7 @@ class Website:
     namespace: str
     host: str
     secret: str
-    greeters: Greeters
+    greeters: EchoPods
 
     def served_by(self, answer: object) -> bool:
         """Return whether a response came from one of this website's pods."""
@@ -201,20 +201,22 @@ class MakeWebsites:
     """Creates websites for the scenario: an Ingress, a Service and an echo pod."""
 
     def __init__(
-        self, scratch: Scratch, start_greeters: StartGreeters, inventory: Planned, acme: Acme
+        self, scratch: Scratch, start_greeters: StartEchoPods, inventory: Planned, acme: Acme
     ) -> None:
         self._scratch, self._start, self._inventory, self._acme = scratch, start_greeters, inventory, acme
-        self._greeters: list[Greeters] = []
+        self._greeters: list[EchoPods] = []
 
     def name(self, label: str) -> str:
         """Return an unused host of the cluster's domain."""
         return f"{label}-{self._scratch.host_label}.{self._inventory.cluster.domain}"
 
-    def __call__(self, label: str, *, host: str = "", secret: str = "", asks: bool = False) -> Website:
+    def __call__(self, label: str, *, host: str = "", secret: str = "", asks: bool = False) -> ScratchWebsite:
         """Create a website. `secret` names its TLS Secret, and `asks` requests the certificate from cert-manager."""
         if not self._greeters:
             self._greeters.append(self._start([self._inventory.workers[0].name]))
-        site = Website(label, self._scratch.namespace, host or self.name(label), secret, self._greeters[0])
+        site = ScratchWebsite(
+            label, self._scratch.namespace, host or self.name(label), secret, self._greeters[0]
+        )
         self._scratch.apply(
             "website.yaml",
             name=label,
@@ -229,32 +231,32 @@ class MakeWebsites:
 
 @pytest.fixture
 def make_website(
-    scratch: Scratch, start_greeters: StartGreeters, inventory: Planned, acme: Acme
+    scratch: Scratch, start_greeters: StartEchoPods, inventory: Planned, acme: Acme
 ) -> MakeWebsites:
     """Create websites for the scenario."""
     return MakeWebsites(scratch, start_greeters, inventory, acme)
 
 
 @dataclass(slots=True)
-class Monitor:
+class DowntimeMonitor:
     """Requests all hosts from the public internet, and measures how long any of them was down."""
 
     internet: Vantage
     hosts: tuple[str, ...]
     roots: Path | None
-    answers: OwnAnswers
-    _began: float = field(default_factory=SYSTEM.now)
+    answers: ResponseClassifier
+    _began: float = field(default_factory=SYSTEM_CLOCK.now)
     _last_failure: float | None = None
 
     def restart(self) -> None:
         """Reset the downtime measurement."""
-        self._began, self._last_failure = SYSTEM.now(), None
+        self._began, self._last_failure = SYSTEM_CLOCK.now(), None
 
     def check(self) -> Mapping[str, str]:
         """Request all hosts at once; return UP or the failure, by host."""
         states = map_concurrently(self._check, self.hosts)
         if not are_all_up(states):
-            self._last_failure = SYSTEM.now()
+            self._last_failure = SYSTEM_CLOCK.now()
         return states
 
     @property
@@ -295,11 +297,11 @@ def unknown_host(inventory: Planned) -> str:
 @pytest.fixture
 def own_answers(
     workstation: Vantage, inventory: Planned, websites: Websites, unknown_host: str, record: Recorder
-) -> OwnAnswers:
+) -> ResponseClassifier:
     """Return a classifier that separates the websites' responses from the ingress controller's default."""
     vip = Pinned(workstation, str(inventory.vips.ingress))
     unknown = http.get(vip, f"https://{unknown_host}/", verify=False)
-    return OwnAnswers.of(websites, record("the answer for an unknown host", unknown, workstation))
+    return ResponseClassifier.of(websites, record("the answer for an unknown host", unknown, workstation))
 
 
 def identify_responder(answer: Response | NetworkFailure) -> Greeting | NetworkFailure:
@@ -318,6 +320,6 @@ def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
 
 
 @given("the websites of the cluster", target_fixture="websites")
-def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder, some: Some) -> Websites:
+def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder, some: RequireSome) -> Websites:
     all_routes = record("the Ingresses of the cluster", routes.list_http_routes(api))
     return Websites.of(some("Ingress or route", all_routes), inventory)

@@ -5,9 +5,9 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.health.workloads.readiness import availability
+from clusterspec.health.workloads.readiness import check_availability
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from clusterspec.runner.check_mode import NamespaceLimitedApi
 from tests.apiserver.objects import (
     READY,
@@ -31,7 +31,7 @@ def space(apiserver):
 
 def seen(space):
     api = NamespaceLimitedApi(space.server.kubeconfig, LocalVantage("here"), space.name)
-    return {f"{one.kind} {one.name}": one for one in availability(api).unavailable}
+    return {f"{one.kind} {one.name}": one for one in check_availability(api).unavailable}
 
 
 def reasons(space):
@@ -135,6 +135,6 @@ def test_a_stuck_new_pod_is_named_while_the_old_one_serves(space):
 
 
 def test_the_namespaces_of_scenarios_are_left_out(apiserver):
-    space = Namespace(apiserver, Run("2026-abc123").new_name())
+    space = Namespace(apiserver, RunIdentity("2026-abc123").new_name())
     space.workload("web", crashing())
     assert seen(space) == {}

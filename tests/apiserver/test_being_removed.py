@@ -4,14 +4,14 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.resources import objects
 from clusterspec.resources.namespaces import Namespaces
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
-OURS = {"app.kubernetes.io/managed-by": objects.MANAGER, objects.RUN: "a-run"}
-RUN = Run("20261230-abcdef", "gw1")
+OURS = {"app.kubernetes.io/managed-by": objects.MANAGER, objects.RUN_ID_LABEL: "a-run"}
+RUN = RunIdentity("20261230-abcdef", "gw1")
 
 
 def test_only_the_ending_namespaces_and_released_volumes_of_this_run(apiserver, tmp_path):
-    ended, in_use, stuck = RUN.new_name(), RUN.new_name(), Run("20261229-fedcba").new_name()
+    ended, in_use, stuck = RUN.new_name(), RUN.new_name(), RunIdentity("20261229-fedcba").new_name()
     for name, labels in {ended: OURS, in_use: OURS, stuck: OURS, "of-the-owner": {}}.items():
         apiserver.request("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": labels}})
     for name in (ended, stuck, "of-the-owner"):
@@ -32,5 +32,7 @@ def test_only_the_ending_namespaces_and_released_volumes_of_this_run(apiserver, 
         }
         apiserver.request("POST", "/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": spec})
         apiserver.set_status(f"/api/v1/persistentvolumes/{name}", {"phase": phase})
-    namespaces = Namespaces(Api(apiserver.kubeconfig, LocalVantage("here")), Run(RUN.id, "gw2"), tmp_path)
+    namespaces = Namespaces(
+        Api(apiserver.kubeconfig, LocalVantage("here")), RunIdentity(RUN.id, "gw2"), tmp_path
+    )
     assert namespaces.being_removed() == [ended, "released"]

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.discovery.draft import Sources, draft
+from clusterspec.discovery.draft import DiscoverySources, build_draft
 from clusterspec.inventory import load
 from clusterspec.probes.vantage import LocalVantage
 from tests import warm
@@ -149,7 +149,7 @@ def test_what_cannot_be_checked_is_one_error(
 
 def test_the_draft_of_a_plain_cluster_loads(plain, tmp_path):
     file = tmp_path / "mine.toml"
-    file.write_text(draft(Sources(plain.kubeconfig, LocalVantage("here"), file)).text)
+    file.write_text(build_draft(DiscoverySources(plain.kubeconfig, LocalVantage("here"), file)).text)
     inventory = load(file)
     assert [(one.name, str(one.address)) for one in inventory.nodes] == [
         ("nuc.home.example.org", "127.0.0.10")

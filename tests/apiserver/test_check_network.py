@@ -114,5 +114,5 @@ def test_only_kinds_that_exist_can_be_forbidden(site):
         "HTTPRoute",
     ]
     let_read(server, "alice", ["ingresses", "ingressclasses"])
-    found = routes.routing(Api(server.kubeconfig_of("alice"), LocalVantage("here")))
+    found = routes.read_routing(Api(server.kubeconfig_of("alice"), LocalVantage("here")))
     assert (found.items, sorted(found.forbidden)) == ((), ["Gateway", "HTTPRoute"])

@@ -53,9 +53,11 @@ def test_an_ingress_is_a_finding_only_if_no_controller_serves_it(empty_apiserver
     edit = {"metadata": {"annotations": notes}, "spec": {"ingressClassName": None}}
     server.request("PATCH", f"{path}/web", edit, content_type="application/merge-patch+json")
 
-    snapshot = health.take(Api(server.kubeconfig, LocalVantage("here"), timeout=120), name, logs=False)
+    snapshot = health.capture_snapshot(
+        Api(server.kubeconfig, LocalVantage("here"), timeout=120), name, logs=False
+    )
     snapshot.taken = datetime.now(UTC) + timedelta(minutes=5)
-    assert [str(one).split(": ")[:2] for one in health.findings(snapshot)] == [
+    assert [str(one).split(": ")[:2] for one in health.list_confirmed_findings(snapshot)] == [
         [f"Ingress {name}/web", reason]
     ] * bool(reason)
-    assert (health.trace(snapshot, site.host, "tls").certainty == "cause") is bool(reason)
+    assert (health.trace_root_cause(snapshot, site.host, "tls").certainty == "cause") is bool(reason)

@@ -122,7 +122,7 @@ def at(taken, moment):
 
 @pytest.fixture(scope="module")
 def snapshot(server):
-    return at(health.take(api_of(server), logs=False), NOW)
+    return at(health.capture_snapshot(api_of(server), logs=False), NOW)
 
 
 def ref(text, namespace):
@@ -133,7 +133,9 @@ def ref(text, namespace):
 @pytest.mark.parametrize("name", FAILURES)
 def test_a_failure_is_traced_to_its_object(snapshot, name):
     truth = FAILURES[name]
-    cause = health.trace(snapshot, ref(truth.start, name) if truth.start else f"https://{name}.example.org/")
+    cause = health.trace_root_cause(
+        snapshot, ref(truth.start, name) if truth.start else f"https://{name}.example.org/"
+    )
     assert cause.finding, cause.path
     assert (cause.finding.object, cause.finding.reason, cause.certainty) == (
         ref(truth.object, name),
@@ -144,25 +146,29 @@ def test_a_failure_is_traced_to_its_object(snapshot, name):
     assert cause.finding.remediation
     assert (cause.path[0], cause.path[-1], cause.others) == (cause.start, cause.finding.object, ())
     assert len(cause.apart) > len(FAILURES)
-    assert (cause.finding in {one.finding for one in health.roots(snapshot)}) == (truth.certainty == "cause")
+    assert (cause.finding in {one.finding for one in health.find_root_causes(snapshot)}) == (
+        truth.certainty == "cause"
+    )
 
 
 @pytest.mark.parametrize("name", [*HEALTHY, SCRATCH, "default", "kube-system"])
 def test_what_is_healthy_or_a_scenario_s_own_has_no_finding(snapshot, name):
-    assert [str(one) for one in health.findings(snapshot) if one.object.namespace == name] == []
+    assert [
+        str(one) for one in health.list_confirmed_findings(snapshot) if one.object.namespace == name
+    ] == []
 
 
 def test_a_healthy_path_has_no_cause_and_a_scenario_s_own_object_has_one(snapshot):
-    cause = health.trace(snapshot, "recovered.example.org")
+    cause = health.trace_root_cause(snapshot, "recovered.example.org")
     assert (cause.certainty, [one.kind for one in cause.path]) == (
         "unknown",
         ["Host", "Ingress", "Service", "Deployment"],
     )
-    assert health.trace(snapshot, f"{SCRATCH}.example.org").finding.reason == "CrashLoopBackOff"
+    assert health.trace_root_cause(snapshot, f"{SCRATCH}.example.org").finding.reason == "CrashLoopBackOff"
 
 
 def test_the_path_has_every_link_and_a_symptom_rules_out_parts_of_it(snapshot):
-    kinds = [one.kind for one in health.trace(snapshot, "sealed-store.example.org").path]
+    kinds = [one.kind for one in health.trace_root_cause(snapshot, "sealed-store.example.org").path]
     assert kinds == [
         "Host",
         "Ingress",
@@ -175,13 +181,15 @@ def test_the_path_has_every_link_and_a_symptom_rules_out_parts_of_it(snapshot):
         "Deployment",
     ]
     for host, symptom in (("sealed-store", "tls"), ("sealed-store", "dns"), ("no-certificate", "http")):
-        assert health.trace(snapshot, f"{host}.example.org", symptom).certainty == "unknown"
+        assert health.trace_root_cause(snapshot, f"{host}.example.org", symptom).certainty == "unknown"
 
 
 def test_what_does_not_end_in_time_is_a_finding(snapshot):
     def reasons(moment, namespace):
         return {
-            one.reason for one in health.findings(at(snapshot, moment)) if one.object.namespace == namespace
+            one.reason
+            for one in health.list_confirmed_findings(at(snapshot, moment))
+            if one.object.namespace == namespace
         }
 
     later = datetime.now(UTC) + timedelta(minutes=20)
@@ -196,9 +204,11 @@ def test_a_change_that_the_controller_does_not_observe_is_a_finding_in_time(serv
     path = "/apis/apps/v1/namespaces/unobserved/deployments/web"
 
     def reasons(seconds):
-        taken = health.take(api_of(server), site.name, logs=False)
+        taken = health.capture_snapshot(api_of(server), site.name, logs=False)
         later = at(taken, datetime.now(UTC) + timedelta(seconds=seconds))
-        return [one.reason for one in health.findings(later) if one.object.namespace == site.name]
+        return [
+            one.reason for one in health.list_confirmed_findings(later) if one.object.namespace == site.name
+        ]
 
     assert reasons(600) == []
     server.request(
@@ -225,9 +235,9 @@ def test_an_accepted_finding_takes_its_effects_with_it_until_its_date(snapshot):
 
 def test_a_user_of_one_namespace_gets_no_reference_that_is_only_unseen(server):
     let_read(server, "bob", ["pods", "deployments", "services", "ingresses"], "misnamed-secret")
-    taken = health.take(api_of(server, "bob"), "misnamed-secret", logs=False)
+    taken = health.capture_snapshot(api_of(server, "bob"), "misnamed-secret", logs=False)
     assert {"Secret", "IngressClass", "Node"} <= taken.unread.keys()
-    assert [one.finding.reason for one in health.roots(taken)] == ["CreateContainerConfigError"]
+    assert [one.finding.reason for one in health.find_root_causes(taken)] == ["CreateContainerConfigError"]
 
 
 def test_no_secret_is_in_the_file_and_it_is_judged_offline(server, tmp_path, capsys, monkeypatch):

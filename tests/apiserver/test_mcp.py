@@ -37,7 +37,7 @@ HOSTILE = {
 
 @asynccontextmanager
 async def client(folder, *options):
-    command, *words = [*suites.python(), "-m", "clusterspec", "mcp", *options]
+    command, *words = [*suites.get_python_command(), "-m", "clusterspec", "mcp", *options]
     environment = {"HOME": str(folder / "home"), "TMPDIR": str(folder / "home")}
     server = StdioServerParameters(command=command, args=words, cwd=folder / "cluster", env=environment)
     # The handshake has no time limit, unlike the question for the newest protocol.

@@ -51,7 +51,7 @@ def cluster(apiserver, tmp_path_factory):
 
 @pytest.fixture
 def home(cluster, monkeypatch):
-    monkeypatch.setenv(key.VARIABLE, "k" * key.SHORTEST_CHARACTERS)
+    monkeypatch.setenv(key.KEY_ENV_VAR, "k" * key.MIN_KEY_LENGTH)
     cluster.push(HEALTHY, "restore the shop")
     cluster.run("check", "--network=websites")
     return cluster

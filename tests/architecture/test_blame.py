@@ -22,7 +22,9 @@ def test_every_assertion_and_wait_of_a_step_blames_an_object() -> None:
 
 
 def test_every_rule_of_a_step_has_a_next_step() -> None:
-    rules = {rule.reason: rule for topic in catalogue.by_topic(["steps"]).values() for rule in topic}
+    rules = {
+        rule.reason: rule for topic in catalogue.group_rules_by_topic(["steps"]).values() for rule in topic
+    }
     assert "SnapshotOutdated" in rules
     assert [reason for reason, rule in rules.items() if not rule.remediation] == []
 

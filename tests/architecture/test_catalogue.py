@@ -84,5 +84,5 @@ def test_no_word_leads_to_several_rules_by_accident():
 
 def test_only_the_rule_of_a_step_lacks_examples():
     packages = (package for package in catalogue.PACKAGES if package not in {"steps", "fixtures"})
-    rules = (rule for topic in catalogue.by_topic(packages).values() for rule in topic)
+    rules = (rule for topic in catalogue.group_rules_by_topic(packages).values() for rule in topic)
     assert [rule for rule in rules if not (rule.summary and rule.failing and rule.harmless)] == []

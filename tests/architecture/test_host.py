@@ -95,7 +95,7 @@ def taken(module: Module, others: Sequence[Module] = ()) -> Iterator[tuple[str, 
 
 @cache
 def own_programs() -> frozenset[str]:
-    every = [pins.load(variants=[name]) for name in variants.names()]
+    every = [pins.load(variants=[name]) for name in variants.list_names()]
     built = (name for each in every for module in each.modules for name in module.binaries)
     fetched = (name for each in every for one in (*each.condas, *each.wheels) for name in one.programs)
     return frozenset((*built, *fetched, *tools.PROGRAMS))

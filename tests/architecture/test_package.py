@@ -202,7 +202,7 @@ def test_the_base_judges_the_example_and_its_page_names_the_commit(installed, tm
 def test_the_base_lists_every_rule(installed, tmp_path):
     done = python(installed, tmp_path, "-m", "clusterspec", "check", "--rules", "-o", "json")
     assert done.returncode == 0, done.stderr
-    assert [rule["reason"] for rule in json.loads(done.stdout)["rules"]] == catalogue.reasons()
+    assert [rule["reason"] for rule in json.loads(done.stdout)["rules"]] == catalogue.list_reasons()
 
 
 def test_decisions_name_the_extra_that_they_lack(installed, tmp_path):
@@ -226,5 +226,5 @@ def test_a_browser_names_the_extra_that_it_lacks(installed, tmp_path):
 
 
 def test_only_the_absence_of_an_extra_is_explained():
-    assert "clusterspec[nightly]" in extras.explain(ModuleNotFoundError(name="minio.error"))
-    assert extras.explain(ModuleNotFoundError(name="yaml")) == ""
+    assert "clusterspec[nightly]" in extras.explain_import_error(ModuleNotFoundError(name="minio.error"))
+    assert extras.explain_import_error(ModuleNotFoundError(name="yaml")) == ""

@@ -20,7 +20,7 @@ def test_the_reference_is_current(path: Path) -> None:
 
 def test_every_table_is_in_the_reference_once() -> None:
     text = (reference.FOLDER / "README.md").read_text(encoding="utf-8")
-    names = [each.__name__ for each in reference.tables()]
+    names = [each.__name__ for each in reference.iter_table_classes()]
     assert {name: text.count(f"<!-- keys of {name}, ") for name in names} == dict.fromkeys(names, 1)
 
 

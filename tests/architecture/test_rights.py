@@ -15,7 +15,7 @@ from clusterspec.inventory.write import flatten_inventory
 from tests.architecture.code import ROOT, features
 from tests.unfinished import allow_until_ci
 
-SECRETS = rights.secrets(flatten_inventory(load(ROOT / "inventories/lab.toml")))
+SECRETS = rights.locate_credential_secrets(flatten_inventory(load(ROOT / "inventories/lab.toml")))
 
 
 def granted(document: dict[str, Any]) -> Iterator[str]:
@@ -52,7 +52,7 @@ def test_a_manifest_grants_what_was_recorded_and_nothing_else(profile: str) -> N
         right.replace("list", "get", 1) for right in needed - {"list *.*"} if right.startswith("list ")
     }
     assert {right for document in yaml.safe_load_all(text) for right in granted(document)} == needed | implied
-    assert text == rights.manifest(
+    assert text == rights.render_manifest(
         rights.get_profile_permissions(rights.load_recorded_permissions(), profile), SECRETS
     )
 

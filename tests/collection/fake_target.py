@@ -13,7 +13,7 @@ import pytest
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.events import Outcome, PhaseEvent
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.provisioning.target import Target
 from tests.collection.isolation import OfflineVantage, restrict_to_loopback
 
@@ -32,7 +32,7 @@ class FakeProvider:
 
     root: Path
     inventory: Inventory
-    options: Options
+    options: ProviderOptions
     trouble: str
 
     @property
@@ -100,7 +100,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_clusterspec_provider(
-    config: pytest.Config, inventory: Inventory, options: Options
+    config: pytest.Config, inventory: Inventory, options: ProviderOptions
 ) -> FakeProvider:
     trouble = str(config.getoption("trouble"))
     if trouble == "lost" and not hasattr(config, "workerinput"):

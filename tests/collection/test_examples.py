@@ -43,7 +43,7 @@ def test_all_examples_can_be_copied_into_one_suite(tmp_path):
 
 def test_the_minimal_lab_supports_the_gitea_example(tmp_path, monkeypatch):
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path))
-    inventory = load(composition.inventory(["minimal"]))
+    inventory = load(composition.compose_inventory(["minimal"]))
     assert get_inventory_value(inventory, "users.alice.username") == "alice"
     assert get_inventory_value(inventory, "extra.git.url") == f"https://{inventory.services['gitea'].host}"
     assert inventory.users["alice"].hosts == (inventory.services["identity"].host,)

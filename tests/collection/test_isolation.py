@@ -11,7 +11,7 @@ from tests.collection.conftest import STEPS, Suite
 def test_failure_diagnosis_opens_no_connection(suite: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
     hosts = []
     # Every connection starts with this lookup. Without an address, even a regression sends nothing.
-    monkeypatch.setattr(namespaces, "addresses", lambda _namespace, host, *_: hosts.append(host) or [])
+    monkeypatch.setattr(namespaces, "resolve_host", lambda _namespace, host, *_: hosts.append(host) or [])
     suite.add("water/kettle", steps=STEPS.replace("> 90", "> 900"))
     assert suite.run().ret == pytest.ExitCode.TESTS_FAILED
     assert hosts == []

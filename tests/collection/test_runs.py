@@ -259,9 +259,9 @@ def test_one_worker_runs_all_that_judge_a_snapshot_one_after_another(suite: Suit
 
 def test_the_record_has_the_rights_that_each_scenario_needed(suite: Suite) -> None:
     """Also with workers, and without those of what happened between two scenarios."""
-    need = "from clusterspec.probes.cluster.rights import Right, need\n" + STEPS
+    record_permissions = "from clusterspec.probes.cluster.rights import Right, need\n" + STEPS
     for name in ("pods", "nodes"):
-        steps = need.replace("return {", f'need(Right("list", "{name}"))\n    return {{')
+        steps = record_permissions.replace("return {", f'need(Right("list", "{name}"))\n    return {{')
         suite.add(f"water/{name}", profile("conformance", name), steps)
     suite.add("water/red", profile("conformance", "red"), STEPS.replace("> 90", "> 900"))
     for arguments in ((), ("-n", "2")):

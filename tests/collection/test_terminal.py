@@ -45,7 +45,9 @@ def test_a_log_has_units_phases_and_failures_but_no_line_for_a_scenario_that_pas
 
 
 def test_a_first_run_has_the_shipped_durations_and_renews_them(suite, monkeypatch):
-    shipped = reference.Reference(reference.this_machine(), 120.0, scenarios={"water-kettle-3": 480.0})
+    shipped = reference.ReferenceTimings(
+        reference.benchmark_machine(), 120.0, scenarios={"water-kettle-3": 480.0}
+    )
     file, load = suite.root / "reference.json", reference.load
     monkeypatch.setattr(reference, "load", lambda: shipped)
     monkeypatch.setattr(reference, "FILE", file)

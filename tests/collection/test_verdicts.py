@@ -226,7 +226,7 @@ def test_what_explains_a_red_scenario_is_on_record(suite: Suite) -> None:
 def test_scenarios_that_fail_together_share_their_evidence(
     suite: Suite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("clusterspec.reports.attachments.INLINE", 0)
+    monkeypatch.setattr("clusterspec.reports.attachments.INLINE_LIMIT", 0)
     for name in ("is_otherwise", "is_not_seen"):
         suite.add(f"ends/{name}", feature(name, "@conformance"), IMPORTS + ENDS[name].steps)
     suite.run()

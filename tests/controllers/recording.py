@@ -53,7 +53,7 @@ class Recorder:
         def keep(items):
             now.update((_key(item), copy.deepcopy(item)) for item in items if self._keeps(item))
 
-        taken = health.take(self._api, secrets="none", logs=False, before_scrubbing=keep).taken
+        taken = health.capture_snapshot(self._api, secrets="none", logs=False, before_scrubbing=keep).taken
         commit = _git(self._checkout, "rev-parse", "HEAD").strip()
         gone = sorted(self._last.keys() - now.keys())
         self.lines.append({"moment": name, "taken": f"{taken:%FT%TZ}", "commit": commit, "gone": gone})
@@ -99,7 +99,7 @@ class Moment:
 
     def snapshot(self, later=None):
         """Return it scrubbed. later: a timedelta, for which nothing has changed since."""
-        return health.of_objects(self.items, taken=self.taken + later if later else self.taken)
+        return health.snapshot_from_objects(self.items, taken=self.taken + later if later else self.taken)
 
 
 class Recording:

@@ -17,7 +17,7 @@ import pytest
 from bench.corpus import recording
 from bench.corpus.replay import RecordedApi
 from clusterspec import health
-from clusterspec.health.fields import WORKLOADS, is_ready, template
+from clusterspec.health.fields import WORKLOAD_KINDS, get_pod_template, is_ready
 from clusterspec.health.scenarios import coverage
 from clusterspec.kube.objects import ref_of
 from tests.apiserver.objects import waiting
@@ -60,7 +60,7 @@ def while_starting(snapshot, *, knows_its_time):
             item["metadata"]["creationTimestamp"] = now
             item["status"] = {**waiting("ContainerCreating"), "startTime": now}
             item["status"]["conditions"][0]["lastTransitionTime"] = now
-        elif item["kind"] in WORKLOADS:
+        elif item["kind"] in WORKLOAD_KINDS:
             item["status"] = {**item.get("status", {}), **dict.fromkeys(READY_COUNTS, 0), "conditions": []}
     return health.Snapshot(items, snapshot.taken, snapshot.complete, clock_inferred=not knows_its_time)
 
@@ -72,7 +72,7 @@ def failing_examples():
     found = []
     for build in dict.fromkeys(build for builds in examples.FAILING.values() for build in builds):
         site = Site(NAMESPACE)
-        snapshot = build(site) or health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
+        snapshot = build(site) or health.snapshot_from_objects(site.items, site.logs, taken=datetime.now(UTC))
         runs = any(
             is_ready(item) if ref.kind == "Pod" else any(map(item.get("status", {}).get, READY_COUNTS))
             for ref, item in snapshot.objects.items()
@@ -97,11 +97,11 @@ def some(snapshot, rng, *kinds):
 
 def a_wrong_port(snapshot, rng):
     services = some(snapshot, rng, "Service")[:1]
-    workloads = [item for item in some(snapshot, rng, *WORKLOADS, "Pod") if template(item)]
+    workloads = [item for item in some(snapshot, rng, *WORKLOAD_KINDS, "Pod") if get_pod_template(item)]
     for workload in workloads:
         for service in map(ref_of, services):
             address = f"[redacted] //{service.name}.{service.namespace}.svc:1"
-            template(workload)["spec"]["containers"][0].setdefault("env", []).append(
+            get_pod_template(workload)["spec"]["containers"][0].setdefault("env", []).append(
                 {"name": "BACKEND_URL", "value": address}
             )
     return workloads
@@ -169,7 +169,9 @@ def improvements(snapshot, rng, count):
 
 @pytest.mark.parametrize("file", [*SAMPLES, *RECORDINGS], ids=lambda file: file.name)
 def test_no_fault_improves_the_verdict_on_the_corpus(file):
-    snapshot = health.load(file) if file in SAMPLES else health.take(RecordedApi(recording.load(file)))
+    snapshot = (
+        health.load(file) if file in SAMPLES else health.capture_snapshot(RecordedApi(recording.load(file)))
+    )
     rng = random.Random(file.name)
     states = [snapshot]
     if snapshot.of("Pod"):

@@ -53,7 +53,7 @@ def test_a_program_that_never_started_has_no_log_to_read():
     items = read_items("cilium-capability-denied")
     (status,) = select_kind(items, "Pod")[0]["status"]["initContainerStatuses"]
     status["lastState"]["terminated"]["message"] = "runc create failed: error setting rlimit"
-    assert "describe pod/cilium" in only_cause(health.of_objects(items, taken=NOW)).remediation
+    assert "describe pod/cilium" in only_cause(health.snapshot_from_objects(items, taken=NOW)).remediation
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_the_pod_of_an_unlisted_job_may_be_the_first_backup(namespace, phase, le
     owner = {"apiVersion": "batch/v1", "kind": "Job", "name": "mover", "controller": True}
     mover["metadata"] = {"name": "mover", "namespace": namespace, "ownerReferences": [owner]}
     mover["status"]["phase"] = phase
-    findings = health.findings(health.of_objects([*items, mover], taken=NOW))
+    findings = health.list_confirmed_findings(health.snapshot_from_objects([*items, mover], taken=NOW))
     assert [finding.level for finding in findings if finding.reason == "Overdue"] == [level]
 
 
@@ -82,7 +82,7 @@ def test_only_a_condition_without_a_cause_is_extended(message, ceph_health, is_e
     items = read_items("rook-monitors-unreachable")
     status = select_kind(items, "CephCluster")[0]["status"]
     status["conditions"][0]["message"], status["ceph"]["health"] = message, ceph_health
-    assert ("timed out" in only_cause(health.of_objects(items, taken=NOW)).message) == is_extended
+    assert ("timed out" in only_cause(health.snapshot_from_objects(items, taken=NOW)).message) == is_extended
 
 
 @pytest.mark.parametrize(
@@ -94,5 +94,5 @@ def test_reload_failures_are_reported_only_while_they_continue(minutes_later, re
     select_kind(items, "Pod")[0]["status"]["conditions"][-1]["lastTransitionTime"] = (
         f"2030-03-10T{ready_since}Z"
     )
-    snapshot = health.of_objects(items, taken=NOW + timedelta(minutes=minutes_later))
+    snapshot = health.snapshot_from_objects(items, taken=NOW + timedelta(minutes=minutes_later))
     assert [finding.reason for finding in causes(snapshot)] == expected

@@ -39,7 +39,7 @@ CAUSES = {
 @pytest.mark.parametrize("name", CAUSES)
 def test_a_sample_gets_its_cause(name):
     named, words, advice = CAUSES[name]
-    (root,) = health.roots(health.load(Path(__file__).with_name("samples") / f"{name}.yaml"))
+    (root,) = health.find_root_causes(health.load(Path(__file__).with_name("samples") / f"{name}.yaml"))
     assert f"{root.finding.object}: {root.finding.reason}" == named
     assert words in root.finding.message
     assert advice in root.finding.remediation

@@ -34,7 +34,7 @@ def select_kinds(items, *kinds):
 
 
 def build_snapshot(items, log=""):
-    return files.of_raw_logs(
+    return files.snapshot_from_raw_logs(
         items, {Run(ref_of(pod), "main"): log for pod in select_kinds(items, "Pod")}, NOW
     )
 
@@ -134,9 +134,10 @@ def test_grace_period_after_a_reboot_ends():
     pod["status"]["containerStatuses"][0].update(
         ready=False, state={"waiting": {"reason": "CrashLoopBackOff"}}
     )
-    assert names(health.of_objects([node, pod], taken=NOW)) == []
+    assert names(health.snapshot_from_objects([node, pod], taken=NOW)) == []
     assert (
-        only_cause(health.of_objects([node, pod], taken=NOW.replace(minute=5))).reason == "CrashLoopBackOff"
+        only_cause(health.snapshot_from_objects([node, pod], taken=NOW.replace(minute=5))).reason
+        == "CrashLoopBackOff"
     )
 
 

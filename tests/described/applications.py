@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from clusterspec.probes.browser.outcomes import Greeted
 from clusterspec.probes.browser.site import Held, Site
 from clusterspec.probes.oidc.relying_party import SignedIn
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.probes.strangers.visitor import Visitor
 from tests.described.traffic import ACCESS, ADMINISTRATION, HERE, HOST, ORIGIN
 
@@ -19,7 +19,7 @@ def sign_in_and_remove(wire, application):
     assert (pages.is_administrator(page, site), pages.accepts(page, site, Held())) == (True, True)
     pages.sign_out(page, site)
 
-    walker, party = Walker(HERE, None), SimpleNamespace(login_start=ORIGIN + sign_in.start)
+    walker, party = LoginSession(HERE, None), SimpleNamespace(login_start=ORIGIN + sign_in.start)
     assert api.begin(walker, party).client_id == application.name.lower()
     assert api.finish(walker, f"{ORIGIN}{sign_in.back}?code=a&state=b") == SignedIn("anna")
     assert api.account(HERE, HOST, "anna", ACCESS, None).administrator

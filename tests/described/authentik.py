@@ -6,8 +6,8 @@ from types import SimpleNamespace
 
 from clusterspec.probes.browser.providers import authentik as pages
 from clusterspec.probes.oidc import authentik as login
-from clusterspec.probes.oidc.signin import CREDENTIALS, FORBIDDEN
-from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.oidc.signin import REASON_CREDENTIALS, REASON_FORBIDDEN
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.settings import providers as settings
 from clusterspec.probes.strangers import providers as strangers
 from clusterspec.probes.strangers.visitor import Visitor
@@ -45,7 +45,7 @@ def talk(wire):
     wire.answer = lambda asked: (
         RECORDED.get(f"open: {asked.url.removeprefix(ORIGIN)}") or _stage("identification")
     )
-    found = strangers.authentik(Visitor("it", HOST, HERE), ["default-enrollment-flow"])
+    found = strangers.check_authentik(Visitor("it", HOST, HERE), ["default-enrollment-flow"])
     assert [each.reason for each in found] == ["SignUpOpen", "SetupOpen"]
     wire.answer = lambda asked: RECORDED[asked.path]
     pages.sign_out(wire.page(), f"{ORIGIN}/application/o/gitea/", "gitea", "")
@@ -77,7 +77,7 @@ def _administer(wire):
     cluster = SimpleNamespace(
         _inventory=inventory, _translate_errors=nullcontext, _connect_provider=lambda: provider
     )
-    assert products.Products.enrollments(cluster) == ["made-up"]
+    assert products.ProductAdminAccess.enrollments(cluster) == ["made-up"]
 
 
 def _stage(name):
@@ -85,7 +85,7 @@ def _stage(name):
 
 
 def _sign_in(wire):
-    walker, page = Walker(HERE, None), Page(f"{ORIGIN}/if/flow/login/?next=%2F", 200)
+    walker, page = LoginSession(HERE, None), Page(f"{ORIGIN}/if/flow/login/?next=%2F", 200)
     walker.jar.set("authentik_csrf", "made-up")
 
     def through(*stages):
@@ -109,5 +109,5 @@ def _sign_in(wire):
 
     came = through("identification", "password", "user-login", "next flow", "consent", "away")
     assert came.location.startswith("https://app.example/")
-    assert through("identification with password", "denied").why == FORBIDDEN
-    assert through("identification", "wrong password").why == CREDENTIALS
+    assert through("identification with password", "denied").why == REASON_FORBIDDEN
+    assert through("identification", "wrong password").why == REASON_CREDENTIALS

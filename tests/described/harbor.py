@@ -7,7 +7,7 @@ from clusterspec.applications.harbor import api, audit, pages
 from clusterspec.probes.workloads import registry
 from clusterspec.regressions import apis
 from clusterspec.resources import images
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from tests.described.applications import sign_in_and_remove, visit
 from tests.described.traffic import ACCESS, ADMINISTRATION, HERE, ORIGIN
 from tests.recorded import Answer, answers
@@ -53,8 +53,10 @@ def talk(wire):
     assert "Harbor project library" in audit.settings(ADMINISTRATION)
     assert len(list(audit.list_robot_expiries(ADMINISTRATION))) == 2
 
-    assert registry.images(HERE, f"{ORIGIN}/v2/quay-proxy") == {"prometheus/busybox"}
-    pushed = images.Images(Run("1-ours", is_over=lambda _nonce: True), HERE, ORIGIN, None, lambda: ACCESS)
+    assert registry.list_repositories(HERE, f"{ORIGIN}/v2/quay-proxy") == {"prometheus/busybox"}
+    pushed = images.Images(
+        RunIdentity("1-ours", is_over=lambda _nonce: True), HERE, ORIGIN, None, lambda: ACCESS
+    )
     # A recorded response is text, so the layer is not compressed.
     with mock.patch.object(images.gzip, "compress", return_value=b"layer"):
         reference = pushed.make(0, "amd64")

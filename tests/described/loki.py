@@ -49,13 +49,13 @@ def talk(wire):
         assert int(asked.query.get("end", 0)) - int(asked.query.get("start", 0)) <= _LONGEST
         return monitor(asked.path, asked.query, asked.headers, asked.body)
 
-    wire.answer, server = answer, Server("it", HERE, ORIGIN, logs.headers("loki", "home"))
-    store = logs.store("loki", server)
+    wire.answer, server = answer, Server("it", HERE, ORIGIN, logs.tenant_headers("loki", "home"))
+    store = logs.make_log_store("loki", server)
     assert len(store.lines(logs.Question({"namespace": "a"}, NOW - 7 * DAY, NOW, "line"))) == 14
     assert store.counts(["namespace"], NOW - 300, NOW) == {("a",): 3}
     assert store.deletes_after() == 31 * DAY
     assert (store.values("namespace", NOW - DAY, NOW), store.dropped()) == ({"a"}, {"rate_limited": 4})
-    assert [each.reason for each in retention.logs_lost(store, "namespace", 40 * DAY, NOW)] == [
+    assert [each.reason for each in retention.check_log_retention(store, "namespace", 40 * DAY, NOW)] == [
         "RetentionShort"
     ]
     canaries.LogLine(

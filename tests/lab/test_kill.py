@@ -21,15 +21,15 @@ from pathlib import Path
 import pytest
 
 from clusterspec.probes import kubernetes
-from clusterspec.probes.leftovers import leftovers
+from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.probes.vantage import NamespaceVantage
-from clusterspec.probes.waiting import SYSTEM, Timeouts, eventually
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts, eventually
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from tests import shared_lab as labs
 from tests.shared_lab import Kept
 
 LAB = f"kill-{labs.CHECKOUT}"
-STATE = HOME / LAB
+STATE = LABS_DIR / LAB
 SEED = int(os.environ.get("CLUSTERSPEC_SEED") or secrets.randbelow(10**6))
 GONE_WITHIN = 30.0
 """The maximum time in seconds to remove a killed build."""
@@ -162,7 +162,7 @@ def _begun(moment: Moment, chance: random.Random, start: Start) -> Build:
         _until(build, moment.after, within=120.0)
     delay = chance.uniform(moment.soonest, moment.latest)
     sys.stderr.write(f"killed {delay:.2f} s {moment}\n")
-    SYSTEM.sleep(delay)
+    SYSTEM_CLOCK.sleep(delay)
     assert build.process.poll() is None, build.last()
     return build
 
@@ -200,10 +200,10 @@ def _gone() -> None:
     begun = time.monotonic()
     labs.down(LAB)
     seconds = time.monotonic() - begun
-    found = leftovers(LAB, STATE)
+    found = find_leftovers(LAB, STATE)
     assert found.nothing, found
     assert seconds < GONE_WITHIN
-    assert (HOME / "persistent" / LAB).is_dir()
+    assert (LABS_DIR / "persistent" / LAB).is_dir()
 
 
 def _nodes_of(kept: Kept) -> dict[str, bool]:

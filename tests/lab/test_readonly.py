@@ -15,10 +15,10 @@ import yaml
 from clusterspec.fixtures import pins
 from clusterspec.inventory import load
 from clusterspec.probes.vantage import Completed
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.units.layer_01_infrastructure.apiserver import AUDIT_LOG
 from clusterspec.provisioning.target import Target
-from clusterspec.rbac import ACCOUNT
+from clusterspec.rbac import SERVICE_ACCOUNT
 from tests.shared_lab import INVENTORY, ROOT, Kept
 
 MANIFEST = ROOT / "deploy/rbac/readonly.yaml"
@@ -40,7 +40,9 @@ def restricted(kept: Kept) -> Iterator[Path]:
     kubeconfig, inventory = kept.folder / "restricted.kubeconfig", kept.folder / "restricted.toml"
     kubectl(target, "apply", "-f", MANIFEST)
     try:
-        token = kubectl(target, "create", "token", ACCOUNT, f"--namespace={ACCOUNT}", "--duration=1h").strip()
+        token = kubectl(
+            target, "create", "token", SERVICE_ACCOUNT, f"--namespace={SERVICE_ACCOUNT}", "--duration=1h"
+        ).strip()
         access: dict[str, Any] = yaml.safe_load(target.kubeconfig.read_text())
         for each in access["users"]:
             each["user"] = {"token": token}
@@ -57,7 +59,7 @@ def restricted(kept: Kept) -> Iterator[Path]:
 def logged(kept: Kept) -> dict[str, dict[str, Any]]:
     """The requests of the service account that the API servers have logged, by ID."""
     log = Path(AUDIT_LOG)
-    files = (HOME / kept.lab / "hosts").glob(f"*/root{log.with_name(f'{log.stem}*{log.suffix}')}")
+    files = (LABS_DIR / kept.lab / "hosts").glob(f"*/root{log.with_name(f'{log.stem}*{log.suffix}')}")
     events = (json.loads(line) for file in files for line in file.read_text().splitlines())
     return {event["auditID"]: event for event in events}
 

@@ -8,14 +8,14 @@ from clusterspec.inventory import load
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import events
 from clusterspec.provisioning.lab.provider import LabProvider
-from clusterspec.provisioning.provider import Options
-from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal
+from clusterspec.provisioning.provider import ProviderOptions
+from clusterspec.provisioning.rebuild.journal import COMPLETE_ENTRY, Journal
 from tests import shared_lab as labs
 from tests.shared_lab import Kept
 
 
 def provider() -> LabProvider:
-    return LabProvider(load(labs.INVENTORY), Options())
+    return LabProvider(load(labs.INVENTORY), ProviderOptions())
 
 
 def test_the_rebuild_was_killed_and_has_survived_the_hazards(kept: Kept) -> None:
@@ -33,7 +33,7 @@ def test_the_rebuild_was_killed_and_has_survived_the_hazards(kept: Kept) -> None
 
 
 def _complete() -> list[Journal]:
-    return [each for each in Journal.below(provider().lab().workspace / "state") if each.last(COMPLETE)]
+    return [each for each in Journal.below(provider().lab().workspace / "state") if each.last(COMPLETE_ENTRY)]
 
 
 @pytest.mark.usefixtures("kept")

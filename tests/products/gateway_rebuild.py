@@ -10,7 +10,7 @@ from pathlib import Path
 
 import tomli_w
 
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from tests import shared_lab as labs
 
@@ -31,7 +31,7 @@ class Owner:
     def __init__(self, lab, drafted):
         self.lab, self.folder = lab, drafted.parent
         self.drafted, self.inventory = drafted, drafted.with_name("rebuild.toml")
-        key, known = HOME / "persistent" / lab.name / "operator", lab.home / "git_known_hosts"
+        key, known = LABS_DIR / "persistent" / lab.name / "operator", lab.home / "git_known_hosts"
         self.variables = {
             **{name: value for name, value in os.environ.items() if not name.startswith(("GIT_", "PYTEST"))},
             "CLUSTERSPEC_LAB_NAME": lab.name,

@@ -9,12 +9,12 @@ import shutil
 from clusterspec.inventory import load
 from clusterspec.provisioning.lab import machine, variants
 from clusterspec.provisioning.lab.provider import LabProvider
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 
 
 def reset():
     (variant,) = variants.load(["gateway"])
-    lab = LabProvider(load(variant.folder / "inventory.toml"), Options()).lab()
+    lab = LabProvider(load(variant.folder / "inventory.toml"), ProviderOptions()).lab()
     for host in lab.machines:
         machine.power_off(lab.name, host)
     for folder in (*(lab.root(host.name).parent for host in lab.machines), lab.pki):

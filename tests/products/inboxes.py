@@ -73,7 +73,9 @@ def _name() -> str:
 
 
 def _secret(lab: Lab, name: str) -> str:
-    return credentials.secret(lab.inventory, name, partial(credentials.read_secret, lab.api())).reveal()
+    return credentials.load_secret_value(
+        lab.inventory, name, partial(credentials.read_secret, lab.api())
+    ).reveal()
 
 
 def _ask(

@@ -9,19 +9,19 @@ import pytest
 
 from clusterspec.inventory import load, roadmap
 from clusterspec.provisioning.lab.variants import composition
-from clusterspec.suites import selects
+from clusterspec.suites import matches_selector
 from tests.products.variant import VariantLab, red, unnamed
 from tests.unit.faults.test_catalogue import SCENARIOS
 
 LAB = VariantLab("backlog")
-WORDS = load(composition.inventory(["backlog"])).cluster.built
-BUILT = {str(name) for name in SCENARIOS if any(selects(word, name) for word in WORDS)}
+WORDS = load(composition.compose_inventory(["backlog"])).cluster.built
+BUILT = {str(name) for name in SCENARIOS if any(matches_selector(word, name) for word in WORDS)}
 PROMISED = {
     word
-    for line in roadmap.read(roadmap.SHIPPED).lines
+    for line in roadmap.read(roadmap.BUILTIN_ROADMAP).lines
     if any(word.startswith("planned-") for word in line.scenarios)
     for word in (replace(line.roles, supporting=()).scenarios if line.roles else line.scenarios)
-    if not any(selects(word, name) and "bootstrap" in one.tags for name, one in SCENARIOS.items())
+    if not any(matches_selector(word, name) and "bootstrap" in one.tags for name, one in SCENARIOS.items())
 }
 """All that the planned lines need but a rebuild, so that the run's report counts them."""
 TOGETHER = (

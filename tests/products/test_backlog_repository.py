@@ -33,7 +33,7 @@ class Owner:
 
     def __init__(self, folder, server):
         self.folder, self.server, self.checkout = folder, server, folder / "platform"
-        shutil.copytree(composition.repository(["backlog"]), self.checkout)
+        shutil.copytree(composition.compose_repository(["backlog"]), self.checkout)
         headscale = folder / "headscale"
         headscale.write_text(HEADSCALE)
         headscale.chmod(0o755)

@@ -55,7 +55,7 @@ def test_velero_restores_the_marker():
     with empty_namespace():
         try:
             mapping = f"--namespace-mappings={PHOTOS}:{COPY}"
-            velero("restore", "create", COPY, f"--from-backup={lab_velero.FIRST}", mapping, "--wait")
+            velero("restore", "create", COPY, f"--from-backup={lab_velero.FIRST_BACKUP}", mapping, "--wait")
             assert read(f"restores.velero.io/{COPY}", lab_velero.NAMESPACE)["status"]["phase"] == "Completed"
             wait_for(f"deployment/{PHOTOS}", "Available")
             assert marker(f"deployment/{PHOTOS}", COPY) == marker(f"deployment/{PHOTOS}", PHOTOS)
@@ -64,7 +64,7 @@ def test_velero_restores_the_marker():
 
 
 def test_k8up_restores_the_marker():
-    backend = read(f"backups.k8up.io/{lab_k8up.FIRST}", DOCUMENTS)["spec"]["backend"]
+    backend = read(f"backups.k8up.io/{lab_k8up.FIRST_BACKUP}", DOCUMENTS)["spec"]["backend"]
     claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "100Mi"}}}
     reader = {
         "name": "reader",

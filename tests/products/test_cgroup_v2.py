@@ -54,10 +54,10 @@ def artifacts(shared: Path, root: Path, work: Path, system: Path) -> None:
     layout.build(
         images, ImageSources(work, {}, system), versions, folder=work, log=shared / "images.log", task=task
     )
-    seed.prepare(layout.tar(work), root / "seed", shared / "seed.log", task, system)
+    seed.import_images(layout.archive_path(work), root / "seed", shared / "seed.log", task, system)
     record = {
         "bin": "/mnt/artifacts/programs/bin",
-        "image_seed": str(seed.root(Path("/seed"))),
+        "image_seed": str(seed.containerd_root(Path("/seed"))),
         "images": {image.name: image.reference(versions) for image in images},
         "manifests": "/none",
         "versions": {},
@@ -93,7 +93,7 @@ def guest(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
         qemu.unpack(kernel)
         getattr(request, "param", artifacts)(shared, root, work, system)
         # For the guest's Python, whichever runs this test.
-        packages = layers.packages((paths.ROOT / "requirements.lock").read_text())
+        packages = layers.make_packages_layer((paths.ROOT / "requirements.lock").read_text())
         packages.fill(python, top / "python.log", Task(silent, "packages", 1, 1))
         # The guest cannot keep what it compiles, and compiles slowly.
         compiler = ["python3.11", "-m", "compileall", "-qq", "clusterspec", "provisioning"]

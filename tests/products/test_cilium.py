@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.leftovers import leftovers
+from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine
 from clusterspec.provisioning.lab.variants.cilium import release
@@ -55,7 +55,7 @@ def on_connect(group):
 
 
 def unified():
-    return next(top for top in machine.hierarchies() if (top / "cgroup.controllers").exists())
+    return next(top for top in machine.list_cgroup_hierarchies() if (top / "cgroup.controllers").exists())
 
 
 def of_this_machine():
@@ -100,7 +100,7 @@ def test_nothing_stays(before):
     ours = programs() - before[1]
     assert ours
     LAB.command("down")
-    assert leftovers(LAB.name, LAB.home).nothing
+    assert find_leftovers(LAB.name, LAB.home).nothing
     assert of_this_machine() == before[0]
     eventually(
         lambda: ours & programs(),

@@ -11,8 +11,8 @@ import pytest
 
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import dispatch, firing, flows, notifications, prometheus, series
-from clusterspec.probes.observability.history import Past
-from clusterspec.probes.observability.servers import findings
+from clusterspec.probes.observability.history import HistoryCache
+from clusterspec.probes.observability.servers import collect_findings
 from clusterspec.probes.waiting import eventually
 from clusterspec.probes.web import http
 from tests.products.test_observability import SOON, a_prometheus, alert, an_alertmanager, becomes
@@ -193,7 +193,7 @@ def test_the_alerts_that_are_said_to_be_held_back_now_are_those_that_do_not_arri
         assert received == {*sent, "Watchdog"}
         listed = {
             finding.reason: finding.warning
-            for finding in firing.findings(alerts.json("/api/v2/alerts?silenced=false"))
+            for finding in firing.alerts_to_findings(alerts.json("/api/v2/alerts?silenced=false"))
         }
         assert (listed["Plain"], listed["Warned"], "Watchdog" in listed) == (False, True, False)
 
@@ -239,12 +239,12 @@ def test_series_that_are_dropped_or_renamed_are_named_and_those_that_nobody_offe
         becomes(lambda: series.find_unreadable_series(server), renamed, dropped)
         assert (
             "drops queue_depth of 127.0.0.1"
-            in findings(lambda: series.find_unreadable_series(server))[0].message
+            in collect_findings(lambda: series.find_unreadable_series(server))[0].message
         )
         becomes(of_nodes, dropped)
         relabel(step("keep", "node_cpu.*"), step("keep", "node_memory.*"))
         eventually(
-            lambda: findings(of_nodes),
+            lambda: collect_findings(of_nodes),
             lambda found: "no sample" in str(found),
             expected="none",
             timeouts=SOON,
@@ -278,7 +278,7 @@ def test_series_are_compared_with_those_of_earlier_runs(tmp_path, page, reasons)
         eventually(
             lambda: prometheus.query(server, 'up{job="shop"} == 1'), bool, expected="a scrape", timeouts=SOON
         )
-        found = flows.check_series(server, Past(lambda update: update(kept)), [], time.time())
+        found = flows.check_series(server, HistoryCache(lambda update: update(kept)), [], time.time())
         assert [finding.reason for finding in found] == reasons
 
 
@@ -304,6 +304,6 @@ def test_a_receiver_that_refuses_is_noticed_while_another_accepts(tmp_path):
         eventually(
             lambda: received and notifications.is_counted(metrics), bool, expected="a delivery", timeouts=SOON
         )
-        assert findings(failing) == ()
+        assert collect_findings(failing) == ()
         alerts.ask("/api/v2/alerts", [{"labels": {"alertname": "Full"}}])
         becomes(failing, "Service alerts: NotDelivered")

@@ -22,7 +22,7 @@ from clusterspec.faults.kinds.kubernetes import ObjectChanged, collection_path, 
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.probes import kubernetes
 from clusterspec.probes.waiting import eventually
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
 from tests import shared_lab as labs
 
@@ -33,13 +33,17 @@ REPETITIONS = 20
 @dataclass(frozen=True, slots=True)
 class CheckAndSetRequired(Change):
     def _read(self, target, _place):
-        return vault_api.as_root(target_access.lab(target)).get("kv/config")["data"]["cas_required"]
+        return vault_api.connect_as_root(target_access.require_lab(target)).get("kv/config")["data"][
+            "cas_required"
+        ]
 
     def _alter(self, _target, _place, _saved):
         return True
 
     def _write(self, target, _place, value):
-        vault_api.as_root(target_access.lab(target)).send("POST", "kv/config", {"cas_required": value})
+        vault_api.connect_as_root(target_access.require_lab(target)).send(
+            "POST", "kv/config", {"cas_required": value}
+        )
 
 
 def define_fault(slug, kind, shows=None):
@@ -85,7 +89,7 @@ GITEA_DOWN = define_fault("gitea_down", scale_to_zero("gitea"), symptoms.detect_
 @pytest.fixture(scope="module")
 def inject(kept):
     """Use a separate journal, because other runs cannot revert a fault that is not in the catalogue."""
-    target, folder = kept.target(), HOME / kept.lab / "example-faults"
+    target, folder = kept.target(), LABS_DIR / kept.lab / "example-faults"
     faults = {fault.slug: fault for fault in (*FAULTS.values(), GITEA_DOWN)}
     with journal.lock_abandoned_entries(folder) as entries:
         for entry in entries:
@@ -96,7 +100,7 @@ def inject(kept):
 
 @pytest.fixture(scope="module")
 def suite(kept, inject):  # noqa: ARG001 - the faults of a killed run must be reverted first
-    suite = ExampleSuite(kept.inventory, HOME / kept.lab / "examples")
+    suite = ExampleSuite(kept.inventory, LABS_DIR / kept.lab / "examples")
     try:
         suite.create()
         yield suite
@@ -149,7 +153,7 @@ def test_it_passes_twenty_times_in_a_row(suite, application):
     folder = suite.folder / "features/repeated" / application
     folder.mkdir(parents=True, exist_ok=True)
     for number in range(REPETITIONS):
-        (folder / f"{number}.feature").write_text(suites.ID.sub(rf"\g<0>-{number}", text))
+        (folder / f"{number}.feature").write_text(suites.ID_TAG_PATTERN.sub(rf"\g<0>-{number}", text))
     outcome = run_feature(suite, f"repeated/{application}", application)
     shutil.rmtree(folder)
     assert (outcome.code, list(outcome.verdicts.values())) == (0, ["pass"] * REPETITIONS), outcome.said
@@ -157,7 +161,7 @@ def test_it_passes_twenty_times_in_a_row(suite, application):
 
 @pytest.mark.parametrize("application", APPLICATIONS)
 def test_it_fails_while_all_pods_are_ready(kept, suite, inject, application):
-    api, fault = target_access.api(kept.target()), FAULTS[application]
+    api, fault = target_access.connect_api(kept.target()), FAULTS[application]
     with inject(fault):
         wait_for_ready_pods(api)
         ready_names = {pod.name for pod in kubernetes.pods(api) if pod.ready}

@@ -62,7 +62,7 @@ def definitions():
     source = download_source(
         module, toolchain.find(pinned.toolchain), CacheLayout(cache.default_root()).build_cache
     )
-    return gateways.definitions(file for pattern in module.manifests for file in source.glob(pattern))
+    return gateways.render_crds(file for pattern in module.manifests for file in source.glob(pattern))
 
 
 def unapplied(lab):
@@ -97,7 +97,7 @@ def moved(lab, checkout):
 
 
 def test_the_scenarios_of_a_website_stay_green_when_it_moves(kept, tmp_path):
-    lab, reports = target_access.lab(kept.target()), labs.REPORTS / "httproute"
+    lab, reports = target_access.require_lab(kept.target()), labs.REPORTS / "httproute"
     # In one folder, so that the second run compares with the first.
     before = kept.specification("-m", "conformance", only=OF_WEBSITES, workers=2, out=reports)
     assert red(before) == {}

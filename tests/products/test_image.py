@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 import requests
 
-from clusterspec.preflight.required_programs import PROGRAMS
+from clusterspec.preflight.required_programs import REQUIRED_PROGRAMS
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
 from clusterspec.provisioning.image.build import TAG, BuiltImage
@@ -156,7 +156,7 @@ def test_chromium_opens_a_page(pods: Pods) -> None:
 
 
 def test_it_has_the_programs_of_a_run(pods: Pods) -> None:
-    wanted = sorted({"bash", "git", "ssh", *(program.name for program in PROGRAMS)} - LACKING)
+    wanted = sorted({"bash", "git", "ssh", *(program.name for program in REQUIRED_PROGRAMS)} - LACKING)
     find = f"import shutil; print(*[each for each in {wanted} if not shutil.which(each)])"
     assert pods.run("-c", find).stdout == "\n"
 

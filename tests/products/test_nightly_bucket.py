@@ -73,7 +73,7 @@ def keys(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_the_report_is_in_the_bucket(tmp_path: Path, url: str) -> None:
     run = published(tmp_path)
     made = order(tmp_path, url)
-    assert channels.test(made) == {"bucket": "works"}
+    assert channels.send_test_messages(made) == {"bucket": "works"}
     assert [*bucket.upload_reports(made, run)] == []
     reader = Minio(urlsplit(url).netloc, "nights", "made-up-for-this-test", secure=False)
     for name in publish.DOCUMENTS:

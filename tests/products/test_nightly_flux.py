@@ -17,7 +17,7 @@ from clusterspec.faults import target_access
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
 from clusterspec.provisioning.lab.images import published
-from clusterspec.provisioning.lab.lab import MEMORY, Lab
+from clusterspec.provisioning.lab.lab import MEMORY_LIMIT, Lab
 from clusterspec.provisioning.lab.machine import limit_memory
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server, upstream_registry
 from tests.integration.nightly import git_suite
@@ -52,7 +52,10 @@ def write_repository(lab: Lab, folder: Path) -> None:
     patch = [{"op": "replace", "path": path, "value": value} for path, value in changes.items()]
     file = folder / "kustomization.yaml"
     kustomization = yaml.safe_load(file.read_text())
-    kustomization["images"][0] |= {"newName": f"{upstream_registry.name(lab)}/{CRONJOB}", "newTag": tag}
+    kustomization["images"][0] |= {
+        "newName": f"{upstream_registry.docker_hub_hostname(lab)}/{CRONJOB}",
+        "newTag": tag,
+    }
     kustomization["patches"].append({"target": {"kind": "CronJob"}, "patch": json.dumps(patch)})
     file.write_text(yaml.safe_dump(kustomization))
     lab.run(["git", "init", f"--initial-branch={NAME}", folder])
@@ -92,12 +95,12 @@ def reconcile_branch(lab: Lab) -> Generator[None]:
         "spec": {"interval": "1m", "prune": True, "sourceRef": {"kind": "GitRepository", "name": NAME}},
     }
     try:
-        limit_memory(lab.name, MEMORY + OF_A_SHARD)
+        limit_memory(lab.name, MEMORY_LIMIT + OF_A_SHARD)
         lab.apply(json.dumps({"apiVersion": "v1", "kind": "List", "items": [repository, kustomization]}))
         yield
     finally:
         remove_installation(lab)
-        limit_memory(lab.name, MEMORY)
+        limit_memory(lab.name, MEMORY_LIMIT)
 
 
 def await_next_report(lab: Lab, commit: str) -> dict[str, str]:
@@ -129,7 +132,7 @@ def await_next_report(lab: Lab, commit: str) -> dict[str, str]:
 
 
 def test_a_pushed_feature_is_in_the_next_report(kept: Kept, tmp_path: Path) -> None:
-    lab, folder = target_access.lab(kept.target()), tmp_path / "repository"
+    lab, folder = target_access.require_lab(kept.target()), tmp_path / "repository"
     remove_installation(lab)  # a killed test may have left one
     write_repository(lab, folder)
     first_commit = push_commit(lab, folder, "Add nightly runs")

@@ -28,12 +28,12 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.image import build
 from clusterspec.provisioning.image.layers import RESULTS
 from clusterspec.provisioning.lab.images import published
-from clusterspec.provisioning.lab.lab import MEMORY, Lab
-from clusterspec.provisioning.lab.machine import MARK, limit_memory
-from clusterspec.provisioning.lab.network import NETNS, namespace
+from clusterspec.provisioning.lab.lab import MEMORY_LIMIT, Lab
+from clusterspec.provisioning.lab.machine import LAB_ENV_VAR, limit_memory
+from clusterspec.provisioning.lab.network import NETNS, netns_name
 from clusterspec.provisioning.lab.provider import LabProvider
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import upstream_registry
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.resources import baseline
 from tests import shared_lab as labs
 from tests.architecture.code import ROOT
@@ -182,7 +182,7 @@ class Nights:
 
 @pytest.fixture(scope="module")
 def nights(kept: Kept, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nights]:
-    lab = LabProvider(load(labs.INVENTORY), Options()).lab()
+    lab = LabProvider(load(labs.INVENTORY), ProviderOptions()).lab()
     with inboxes.room(lab) as room, inboxes.repository(lab) as repository:
         folder = tmp_path_factory.mktemp("nights")
         try:
@@ -197,10 +197,10 @@ def nights(kept: Kept, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Nig
         )
         remove()  # what a killed test has left
         made.apply(*made.manifests, {**secret, "stringData": values})
-        limit_memory(lab.name, MEMORY + 3 * OF_A_SHARD)
+        limit_memory(lab.name, MEMORY_LIMIT + 3 * OF_A_SHARD)
         yield made
         remove()
-        limit_memory(lab.name, MEMORY)
+        limit_memory(lab.name, MEMORY_LIMIT)
 
 
 @pytest.fixture(scope="module")
@@ -211,7 +211,7 @@ def watch(nights: Nights, tmp_path_factory: pytest.TempPathFactory) -> Iterator[
 
     def on(host: str) -> tuple[str, ...]:
         # By the mark, the removal of the lab ends what a killed test has left.
-        return ("env", f"{MARK}={lab.name}", "nsenter", f"--net={NETNS / namespace(lab.name, host)}")
+        return ("env", f"{LAB_ENV_VAR}={lab.name}", "nsenter", f"--net={NETNS / netns_name(lab.name, host)}")
 
     about, ports = {"apiVersion": "v1", "metadata": _named("figures")}, [{"port": EXPORTER}]
     nights.apply(
@@ -244,7 +244,7 @@ def _named(name: str) -> dict[str, str]:
 def _manifests(kept: Kept, lab: Lab, folder: Path, repository: str) -> tuple[dict[str, Any], ...]:
     """Publish the image in the lab, and follow the steps of docs/nightly.md."""
     image = build.build()
-    registry, tag = upstream_registry.name(lab), image.digest.rpartition(":")[2][:12]
+    registry, tag = upstream_registry.docker_hub_hostname(lab), image.digest.rpartition(":")[2][:12]
     published.copy(
         lab.root(upstream_registry.HOST) / upstream_registry.FOLDER.lstrip("/"), CRONJOB, tag, image.layout
     )
@@ -330,7 +330,7 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
         "issues": issues,
     }
     (overlay / "cluster.toml").write_text(tomli_w.dumps(document))
-    shutil.copy(baseline.file_of(kept.inventory), overlay / SETTINGS)
+    shutil.copy(baseline.locate_baseline(kept.inventory), overlay / SETTINGS)
     pinned, why = (
         labs.INVENTORY.with_suffix(pins.SUFFIX).read_text(),
         "as seen in a run: the kubeconfig has no client certificate",
@@ -354,8 +354,8 @@ def _describe(kept: Kept, lab: Lab, folder: Path, repository: str) -> None:
 def _settings_accepting(kept: Kept, *patterns: str) -> str:
     """Accept the objects that match in a copy of the lab's settings, and return it."""
     inventory = kept.variant("nights", {})
-    settings = baseline.file_of(inventory)
-    shutil.copy(baseline.file_of(kept.inventory), settings)
+    settings = baseline.locate_baseline(inventory)
+    shutil.copy(baseline.locate_baseline(kept.inventory), settings)
     drift = (sys.executable, "-m", "clusterspec", "drift", f"--inventory={inventory}")
     for pattern in patterns:
         done = subprocess.run(

@@ -8,7 +8,7 @@ import tomli_w
 from clusterspec import suites
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.injection import get_journal_dir, inject_fault
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.network import NETNS
 from tests.products.installed import prepared
 from tests.products.machine import booted
@@ -30,7 +30,7 @@ def described(nights, attached, folder):
 
 
 def test_the_owner_hears_of_a_red_night_and_of_the_green_one_after_it(kept, authority, tmp_path):
-    with booted(tmp_path, NETNS, HOME) as machine, prepared(machine, "lab", authority) as nights:
+    with booted(tmp_path, NETNS, LABS_DIR) as machine, prepared(machine, "lab", authority) as nights:
         done = nights.install(described(nights, kept.impatient, tmp_path))
         assert done.returncode == 0, done.stdout + done.stderr
         target = kept.target()

@@ -23,7 +23,7 @@ from clusterspec.probes.observability import (
 )
 from clusterspec.probes.observability.logs import Question
 from clusterspec.probes.observability.retention import DAY, HOUR
-from clusterspec.probes.observability.servers import Server, findings
+from clusterspec.probes.observability.servers import Server, collect_findings
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
@@ -43,7 +43,7 @@ OWN = {"namespace": "clusterspec-0123abcd-x-gwx1"}
 def becomes(look, *expected):
     """Wait until a look finds exactly these, as "OBJECT: REASON"."""
     eventually(
-        lambda: findings(look),
+        lambda: collect_findings(look),
         lambda found: sorted(f"{one.object}: {one.reason}" for one in found) == sorted(expected),
         expected=f"only {expected}",
         timeouts=SOON,
@@ -136,7 +136,7 @@ def test_targets_monitors_and_rules_are_named(tmp_path):
             "Rule shop/joined: RuleFailed",
             "PrometheusRule shop/new: NotLoaded",
         )
-        becomes(lambda: rules.critical(server), "PersistentVolumeClaim shop/data: VolumeFull")
+        becomes(lambda: rules.check_critical_alerts(server), "PersistentVolumeClaim shop/data: VolumeFull")
         becomes(lambda: prometheus.check_reload(server))
         (tmp_path / "rules.yaml").write_text("groups: 1")
         server.ask("/-/reload", {})
@@ -165,9 +165,9 @@ def test_a_young_prometheus_is_told_from_one_that_lost_its_samples(tmp_path, hol
         tmp_path, "--storage.tsdb.retention.time=7d", "--storage.tsdb.retention.size=15GB"
     ) as server:
         old = replace(server, created=now - installed)
-        becomes(lambda: retention.metrics_lost(old, WEEK, time.time()), *found)
+        becomes(lambda: retention.check_metrics_retention(old, WEEK, time.time()), *found)
         assert "RetentionShort" in {
-            one.reason for one in retention.metrics_lost(old, WEEK + DAY, time.time())
+            one.reason for one in retention.check_metrics_retention(old, WEEK + DAY, time.time())
         }
         usage = retention.measure_metrics_store(server, time.time())
         assert (usage.kept, usage.limit) == (WEEK, 15 * 1024**3)
@@ -203,7 +203,7 @@ def test_routes_are_followed_as_amtool_does(tmp_path):
         {"path": "c:\\12", "job": "website", "said": 'a "quote"'},
     ]
     with an_alertmanager(tmp_path, {"route": ROUTES, "receivers": receivers}) as server:
-        configuration = alertmanager.configuration(server)
+        configuration = alertmanager.get_config(server)
     for labels in cases:
         words = [f"{key}={json.dumps(value)}" for key, value in labels.items()]
         argv = (
@@ -215,7 +215,7 @@ def test_routes_are_followed_as_amtool_does(tmp_path):
             *words,
         )
         said = subprocess.run(argv, cwd=tmp_path, check=True, capture_output=True, text=True).stdout.strip()
-        assert ",".join(one.name for one in routing.receivers(configuration, labels)) == said, labels
+        assert ",".join(one.name for one in routing.resolve_receivers(configuration, labels)) == said, labels
 
 
 @contextmanager
@@ -317,7 +317,7 @@ def test_silences(tmp_path, matchers, days, why):
         amtool = built.debian(*PACKAGES) / "amtool"
         given = (f"--alertmanager.url={server.url}", "--author=me", "--comment=why", f"--duration={days}d")
         subprocess.run([amtool, "silence", "add", *given, *matchers], check=True, capture_output=True)
-        found = [one.message.rpartition("; ")[2] for one in alertmanager.silences(server, WEEK)]
+        found = [one.message.rpartition("; ")[2] for one in alertmanager.check_silences(server, WEEK)]
     assert found == ([why] if why else [])
 
 
@@ -334,21 +334,22 @@ def test_victorialogs_answers_the_question_for_its_tenant(tmp_path):
     values = [[str(int((now - age) * 1e9)), text] for age, text in texts.items()]
     body = json.dumps({"streams": [{"stream": {"namespace": "shop"}, "values": values}]}).encode()
     with started(tmp_path, "logs", port, "/health", program, *flags) as server:
-        tenant = logs.headers("victorialogs", "7:1")
+        tenant = logs.tenant_headers("victorialogs", "7:1")
         pushed = {"Content-Type": "application/json", **tenant}
         http.request(HERE, "POST", f"{server.url}/insert/loki/api/v1/push", headers=pushed, body=body)
 
         def store(age):
-            return logs.store("victorialogs", replace(server, headers=tenant, created=now - age))
+            return logs.make_log_store("victorialogs", replace(server, headers=tenant, created=now - age))
 
-        becomes(lambda: retention.logs_lost(store(6 * DAY), "namespace", WEEK, now))
+        becomes(lambda: retention.check_log_retention(store(6 * DAY), "namespace", WEEK, now))
         becomes(
-            lambda: retention.logs_lost(store(30 * DAY), "namespace", WEEK, now), "Service logs: HistoryLost"
+            lambda: retention.check_log_retention(store(30 * DAY), "namespace", WEEK, now),
+            "Service logs: HistoryLost",
         )
         asked = Question({"namespace": "shop"}, now - HOUR, now)
         assert [one.text for one in store(0).lines(asked)] == [f"in{odd}side", "in side"]
         assert [one.at for one in store(0).lines(replace(asked, text=odd))] == [int(values[2][0])]
-        assert logs.store("victorialogs", server).lines(asked) == []
+        assert logs.make_log_store("victorialogs", server).lines(asked) == []
         assert store(0).values("namespace", now - HOUR, now) == {"shop"}
         assert store(0).dropped()["too_small_timestamp"] == 1
         usage = retention.measure_log_store(store(0), None, now)

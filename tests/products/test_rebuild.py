@@ -12,7 +12,7 @@ from pathlib import Path
 
 from clusterspec.provisioning.lab.layers import rehearsal
 from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
-from clusterspec.provisioning.rebuild.journal import COMPLETE
+from clusterspec.provisioning.rebuild.journal import COMPLETE_ENTRY
 from tests import shared_lab as labs
 from tests.lab.test_kill import SEED
 from tests.lab.test_rehearsal import provider
@@ -44,9 +44,9 @@ def test_a_rebuild_that_is_killed_at_random_moments_is_resumed(kept: Kept) -> No
                 kills += ended[0] != 0
                 sys.stderr.write(f"{kills} kills; now: {rebuild.journal.last('begins')}\n")
                 rebuild.settle()
-                if rebuild.journal.last(COMPLETE):
+                if rebuild.journal.last(COMPLETE_ENTRY):
                     break
-            assert rebuild.journal.last(COMPLETE)
+            assert rebuild.journal.last(COMPLETE_ENTRY)
         kept.describe()
         kept.be_healthy()
         assert (kept.target().identity != before, _layer_00()) == (True, keys)

@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from clusterspec.inventory.tailnet import API_KEY
+from clusterspec.inventory.tailnet import HEADSCALE_API_CREDENTIAL
 from clusterspec.provisioning.lab import network, topology
 from clusterspec.provisioning.lab.variants.tailnet import control
 from tests.products.variant import VariantLab, red, unnamed
@@ -28,7 +28,7 @@ def scenarios(report, *options, only=(), faults=()):
     # Only the lab's provider may cut the power.
     inventory = LAB.command("inventory") if "tailnet-router-lost" in only else None
     outcome = LAB.specification(report, *options, only=only, faults=faults, inventory=inventory)
-    key = control.files(LAB.home)[API_KEY].read_bytes()
+    key = control.credential_paths(LAB.home)[HEADSCALE_API_CREDENTIAL].read_bytes()
     written = (file.read_bytes() for file in (LAB.reports / report).rglob("*") if file.is_file())
     leaked = any(key in text for text in (*written, outcome.said.encode()))
     assert not leaked
@@ -36,7 +36,7 @@ def scenarios(report, *options, only=(), faults=()):
 
 
 def within(host, *argv):
-    return network.run_in_namespace(network.namespace(LAB.name, host), list(argv))
+    return network.run_in_namespace(network.netns_name(LAB.name, host), list(argv))
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -62,7 +62,7 @@ def test_a_restarted_client_sends_only_to_the_lab():
     host, chain = MEMBERS[-1], "outside"
     within(host, "iptables", "-t", "raw", "-N", chain)
     for known in (
-        topology.PUBLIC,
+        topology.PUBLIC_CIDR,
         TARGET.inventory.cluster.node_network,
         TARGET.inventory.cluster.pod_network,
     ):

@@ -67,7 +67,7 @@ def test_a_healthy_member(node: Node) -> None:
     configuration = node("well")
     assert talos.etcd_status(HERE, NODE, configuration) == Status(FIRST, FIRST, "3.6.5")
     assert talos.etcd_alarms(HERE, NODE, configuration) == ()
-    listed = talos.table(answers("talos")["etcd members"].text.lstrip(), ("ID", "HOSTNAME"))
+    listed = talos.parse_table(answers("talos")["etcd members"].text.lstrip(), ("ID", "HOSTNAME"))
     members = talos.etcd_members(HERE, NODE, configuration)
     assert isinstance(members, tuple)
     assert sorted(one.name for one in members) == sorted(row["HOSTNAME"] for row in listed)
@@ -86,7 +86,7 @@ def test_a_member_that_does_not_answer(node: Node) -> None:
 
 
 def test_services(node: Node) -> None:
-    done = HERE.run(("/bin/sh", "-c", talos.command(NODE, node("well"))))
+    done = HERE.run(("/bin/sh", "-c", talos.build_services_command(NODE, node("well"))))
     found = {one.name: one.state for one in talos.parse(done.stdout, datetime.now(UTC))}
     assert found == {
         "cri": ServiceState.RUNNING,

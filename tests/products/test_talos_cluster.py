@@ -149,15 +149,19 @@ def test_a_refusal_is_no_pass_if_the_operator_is_refused_too(cluster: Cluster, t
 
 
 def test_the_table_has_the_checks_of_talosctl_and_each_is_broken_here(cluster: Cluster) -> None:
-    assert talos_health.health(HERE, PLANES, cluster.talosconfig, WORKERS).passed == tuple(talos_health.RULES)
-    assert [rule.reason for rule in talos_health.RULES.values()] == list(BREAKS)
+    assert talos_health.run_health_checks(HERE, PLANES, cluster.talosconfig, WORKERS).passed == tuple(
+        talos_health.RULE_BY_CHECK
+    )
+    assert [rule.reason for rule in talos_health.RULE_BY_CHECK.values()] == list(BREAKS)
 
 
 @pytest.mark.parametrize("reason", BREAKS)
 def test_a_failed_check_names_its_object(cluster: Cluster, reason: str) -> None:
     breaks, object_, words = BREAKS[reason]
     breaks(cluster)
-    found = talos_health.health(HERE, PLANES, cluster.talosconfig, WORKERS, WAIT).findings(ADDRESSES)
+    found = talos_health.run_health_checks(HERE, PLANES, cluster.talosconfig, WORKERS, WAIT).findings(
+        ADDRESSES
+    )
     assert [(one.object, one.reason, words in one.message) for one in found] == [(object_, reason, True)], (
         found
     )
@@ -166,7 +170,7 @@ def test_a_failed_check_names_its_object(cluster: Cluster, reason: str) -> None:
 def test_a_reader_can_neither_check_kubernetes_nor_reboot(cluster: Cluster) -> None:
     cluster.talos(reader=True)
     with pytest.raises(CannotObserve, match="PermissionDenied"):
-        talos_health.health(HERE, PLANES, cluster.talosconfig, WORKERS, WAIT)
+        talos_health.run_health_checks(HERE, PLANES, cluster.talosconfig, WORKERS, WAIT)
     with pytest.raises(CannotObserve, match="PermissionDenied"):
         talos_api.reboot(HERE, WORKERS[0], cluster.talosconfig)
 
@@ -177,7 +181,7 @@ def test_no_node_is_blamed_if_talosctl_cannot_ask_kubernetes(cluster: Cluster) -
     handed.write_text(before.replace(cluster.server.tokens["admin"], "void"))
     try:
         with pytest.raises(CannotObserve, match="all k8s nodes to report: Unauthorized"):
-            talos_health.health(HERE, PLANES, cluster.talosconfig, WORKERS, WAIT)
+            talos_health.run_health_checks(HERE, PLANES, cluster.talosconfig, WORKERS, WAIT)
     finally:
         handed.write_text(before)
 

@@ -13,7 +13,7 @@ import pytest
 from clusterspec.inventory import Node
 from clusterspec.probes.network import namespaces
 from clusterspec.probes.nodes import talos, talos_api
-from clusterspec.probes.nodes.node import services, shell_host
+from clusterspec.probes.nodes.node import list_services, shell_host
 from clusterspec.probes.nodes.supervised import ServiceState
 from clusterspec.probes.nodes.system import TalosSystem
 from clusterspec.probes.outcomes import CannotObserve
@@ -55,7 +55,7 @@ class TestANodeThatWaitsForItsImages:
     def talosconfig(cls, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
         with node.booted(tmp_path_factory.mktemp("machined"), ["tailscale", "schematic"]) as made:
             eventually(
-                lambda: services(shell_host(WORKSTATION), "talos", node=NODE.address, talosconfig=made),
+                lambda: list_services(shell_host(WORKSTATION), "talos", node=NODE.address, talosconfig=made),
                 lambda found: {"etcd", "kubelet"} <= {one.name for one in found},
                 expected="it tries to start etcd and the kubelet",
                 timeouts=SOON,
@@ -91,7 +91,7 @@ class TestANodeThatWaitsForItsImages:
         assert system.read_service_state("apid") is ServiceState.RUNNING
 
     def test_the_probes_of_other_scenarios_read_it(self, talosconfig: Path) -> None:
-        found = services(shell_host(WORKSTATION), "talos", node=NODE.address, talosconfig=talosconfig)
+        found = list_services(shell_host(WORKSTATION), "talos", node=NODE.address, talosconfig=talosconfig)
         running = {one.name for one in found if one.state is ServiceState.RUNNING}
         assert running & {"apid", "containerd", "machined", "kubelet"} == {"apid", "containerd", "machined"}
         assert talos.dns_servers(WORKSTATION, NODE.address, talosconfig) == (node.DESK.address,)

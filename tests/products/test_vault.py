@@ -15,14 +15,14 @@ import pytest
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.capacity import credentials
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.oidc.relying_party import Access, Account
 from clusterspec.probes.recovery import unseal
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
 from clusterspec.probes.secret_stores.vault_reader import open_reader
 from clusterspec.probes.settings import platform
-from clusterspec.probes.settings.recorded import differences
+from clusterspec.probes.settings.recorded import find_drift
 from clusterspec.probes.strangers.vault import find_open_access
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -71,7 +71,7 @@ class Server:
 
     def becomes(self, state: State) -> Member:
         found = eventually(
-            lambda: vault.member(self.client(), "one"),
+            lambda: vault.read_server_state(self.client(), "one"),
             lambda now: isinstance(now, Member) and now.state is state,
             expected=f"the server is {state}",
             timeouts=SOON,
@@ -80,7 +80,7 @@ class Server:
         return found
 
     def call(self, token: str, call: Callable[[Any], Any]) -> Any:
-        return vault.ask(self.client(token), call)
+        return vault.try_call(self.client(token), call)
 
     def run(self, *argv: str, token: str) -> None:
         """Run a command as in the server's container."""
@@ -118,7 +118,7 @@ def test_a_server_reports_its_state_and_its_peers(start: Callable[[str], Server]
     token = drills.initialize_vault(server.client(), HERE, ONE_KEY).reveal()
     active = server.becomes(State.ACTIVE)
     assert (active.version, active.since is not None) == ("1.21.4", True)
-    (peer,) = _some(vault.peers(server.client(token)))
+    (peer,) = _some(vault.list_peers(server.client(token)))
     assert (peer.id, peer.voter, peer.leader) == ("one", True, True)
     server.call(token, lambda api: api.sys.seal())
     server.becomes(State.SEALED)
@@ -147,7 +147,7 @@ def test_a_snapshot_is_restored_and_needs_the_old_keys(start: Callable[[str], Se
 
     # As bank-vaults' side-car does: again and again, since a server that is still sealing ignores the keys.
     eventually(
-        lambda: (second.call("", unseal), vault.member(second.client(), "one"))[1],
+        lambda: (second.call("", unseal), vault.read_server_state(second.client(), "one"))[1],
         lambda now: isinstance(now, Member) and now.state is State.ACTIVE,
         expected="the server is active with the old keys",
         timeouts=Timeouts(within=60.0, every=2.0),
@@ -165,7 +165,7 @@ def _written(server: Server, token: str, text: str) -> KvSecret:
         expected="the engine accepts a secret",
         timeouts=SOON,
     )
-    return KvSecret(1, {"text": digest(text)})
+    return KvSecret(1, {"text": short_sha256(text)})
 
 
 def test_an_account_is_read_as_in_openbao(start: Callable[[str], Server]) -> None:
@@ -209,11 +209,11 @@ def test_unseal_keys_are_tried_without_sealing(
     # As bank-vaults stores them.
     stored = {f"vault-unseal-{number}": each.encode() for number, each in enumerate(made["keys"])}
     with open_reader(server.client(made["root_token"])) as reader:
-        sealed = unseal.sample(reader)
-    assert unseal.wrong_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-root": b"no key"}) == []
-    (wrong,) = unseal.wrong_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-unseal-0": b"ab" * 33})
+        sealed = unseal.fetch_sealed_checksums(reader)
+    assert unseal.check_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-root": b"no key"}) == []
+    (wrong,) = unseal.check_keys(sealed, Ref("Secret", "", "s"), {**stored, "vault-unseal-0": b"ab" * 33})
     assert wrong.message.startswith("vault-unseal-0 would not unseal")
-    assert [each.reason for each in unseal.wrong_keys(sealed, Ref("Secret", "", "s"), None)] == [
+    assert [each.reason for each in unseal.check_keys(sealed, Ref("Secret", "", "s"), None)] == [
         "UnsealKeyMissing"
     ]
     server.becomes(State.ACTIVE)
@@ -239,12 +239,12 @@ def test_tokens_roles_and_settings_are_judged(start: Callable[[str], Server]) ->
     with open_reader(second.client(other)) as reader:
         accepted = platform.read_vault_settings(reader)
     with open_reader(first.client(token)) as reader:
-        assert differences(accepted, platform.read_vault_settings(reader)) == []
+        assert find_drift(accepted, platform.read_vault_settings(reader)) == []
         assert find_open_access(reader) == []
         role = {"bound_service_account_names": "*", "bound_service_account_namespaces": "*"}
         reader.send("POST", "auth/kubernetes/role/all", role).raise_for_status()
         assert named(find_open_access(reader)) == ["Vault role auth/kubernetes/role/all: BoundToEveryAccount"]
-        assert named(differences(accepted, platform.read_vault_settings(reader))) == [
+        assert named(find_drift(accepted, platform.read_vault_settings(reader))) == [
             "Vault role auth/kubernetes/role/all: SettingAdded"
         ]
         reader.send("POST", "kv/metadata/a/b", {"delete_version_after": "47h"}).raise_for_status()
@@ -258,7 +258,7 @@ def test_tokens_roles_and_settings_are_judged(start: Callable[[str], Server]) ->
         cluster = api_of(
             secret("root", token=token), secret("short", token=short), secret("revoked", token=revoked)
         )
-        ends, dead = credentials.vault_tokens(cluster, reader)
+        ends, dead = credentials.look_up_vault_tokens(cluster, reader)
         assert ([each.object for each in ends], named(dead)) == (
             ["Secret shop/short"],
             ["Secret shop/revoked: TokenInvalid"],

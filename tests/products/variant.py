@@ -12,7 +12,7 @@ from fnmatch import fnmatchcase
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.placeholders import expand_text
 from clusterspec.provisioning.lab import machine
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 from tests import shared_lab as labs
 from tests.unit.faults.test_catalogue import TARGET
@@ -26,7 +26,7 @@ class VariantLab:
         self.kept = not anew and variant in _running_variants()
         self.variants = _running_variants() if self.kept else [variant]
         self.name = lab_name() if self.kept else f"{variant}-{labs.CHECKOUT}"
-        self.home, self.reports = HOME / self.name, labs.REPORTS / variant
+        self.home, self.reports = LABS_DIR / self.name, labs.REPORTS / variant
         self.faults = [fault for fault in discover().values() if fault.variant == variant]
 
     def _run(self, *words):
@@ -76,7 +76,7 @@ class VariantLab:
 
 
 def _running_variants():
-    file = HOME / lab_name() / "variants"
+    file = LABS_DIR / lab_name() / "variants"
     runs = file.exists() and machine.list_running(lab_name())
     return file.read_text().split() if runs else []
 

@@ -15,7 +15,7 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds.files import FileChanged
-from clusterspec.faults.symptoms import API_SILENT
+from clusterspec.faults.symptoms import API_UNREACHABLE
 
 FILE = Path(__file__).with_suffix(".txt")
 VARIABLE = "CLUSTERSPEC_PROOF"
@@ -53,7 +53,7 @@ def observers(faults: Sequence[Fault], names: Sequence[Name]) -> Mapping[str, li
 
 
 def _part(fault: Fault, name: Name) -> str:
-    return name.feature.partition("/")[0] if fault.shows is API_SILENT else name.feature
+    return name.feature.partition("/")[0] if fault.shows is API_UNREACHABLE else name.feature
 
 
 def conflicts(batch: Batch, names: Sequence[Name]) -> Iterator[str]:

@@ -35,8 +35,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     from clusterspec.fixtures import timeouts  # noqa: PLC0415
     from clusterspec.runner import options, scenarios  # noqa: PLC0415
 
-    if options.settings(config).faults:
-        config.stash[timeouts.LONGEST] = float(os.environ.get(VARIABLE, LONGEST))
-    left_out = [item for item in items if not any(map(scenarios.name(item).matches, patterns))]
+    if options.get_settings(config).faults:
+        config.stash[timeouts.MAX_WAIT_SECONDS] = float(os.environ.get(VARIABLE, LONGEST))
+    left_out = [item for item in items if not any(map(scenarios.get_name(item).matches, patterns))]
     config.hook.pytest_deselected(items=left_out)
     items[:] = [item for item in items if item not in left_out]

@@ -312,7 +312,7 @@ class Placing:
                     yield Selected("test", path, f"{why} → {slug}")
 
     def _variant(self, variant: str, why: str) -> list[Selected]:
-        grown = (one for name in variants.names() for one in variants.load([name]))
+        grown = (one for name in variants.list_names() for one in variants.load([name]))
         changed = {variant, *(one.name for one in grown if one.grown_from == variant)}
         found = [Selected("test", path, why) for path in self._variants if changed & self._variants[path]]
         return found or [_all(f"no test builds the variant {variant}")]

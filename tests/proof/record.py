@@ -19,7 +19,7 @@ from types import ModuleType
 from typing import Any
 
 from clusterspec.diagnosis import chapters, facts, snapshot
-from clusterspec.diagnosis.causes import evidence_of, load_issue_tables, name_of, read_snapshots
+from clusterspec.diagnosis.causes import build_evidence, get_scenario_name, load_issue_tables, read_snapshots
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
 from clusterspec.reports import attachments, store
@@ -40,7 +40,7 @@ def recording(run: Run, folder: Path, fault: Fault) -> dict[str, Any] | None:
     kept: list[dict[str, Any]] = []
     for scenario in red:
         last = read_snapshots(scenario, lambda each: _text(folder, each)) or last
-        if fault.is_expected_to_fail(name_of(scenario)) and len(kept) < _SCENARIOS:
+        if fault.is_expected_to_fail(get_scenario_name(scenario)) and len(kept) < _SCENARIOS:
             kept.append(_scenario(scenario))
     wanted = set(_kinds(fault.cause))
     looks = [facts.encode(each) for kind, each in last.items() if kind in wanted]
@@ -64,7 +64,7 @@ def text(found: Mapping[str, Any]) -> str:
 
 
 def _scenario(scenario: Scenario) -> dict[str, Any]:
-    evidence = evidence_of(scenario, {})
+    evidence = build_evidence(scenario, {})
     small = [each for each in evidence.observed if len(json.dumps(each)) <= _BYTES]
     return {"feature": evidence.scenario.feature, "id": scenario.id, "facts": small}
 
@@ -82,7 +82,7 @@ def _kinds(cause: str) -> Iterator[type]:
 
 
 def _text(folder: Path, attachment: Attachment) -> str:
-    return (attachments.content(folder, attachment) or b"").decode("utf-8", "replace")
+    return (attachments.read_content(folder, attachment) or b"").decode("utf-8", "replace")
 
 
 def main() -> None:

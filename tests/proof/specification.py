@@ -15,7 +15,7 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings.rule import Rule
 from clusterspec.fixtures import pins
-from clusterspec.health.scenarios.definitions import FURTHER
+from clusterspec.health.scenarios.definitions import EXTRA_SCENARIOS
 from clusterspec.health.scenarios.definitions import SCENARIOS as SUBJECTS
 from clusterspec.reports.pins import UNSUPPORTED
 from clusterspec.runner import rows
@@ -59,7 +59,7 @@ def is_supported(name: Name) -> bool:
 def of_rule(rule: Rule) -> tuple[set[str], list[str]]:
     """Return the causes that a rule finds, and the scenario that reports its findings."""
     slugs = {sign.slug for sign in signatures.SIGNATURES if rule in sign.rules}
-    subject = {**SUBJECTS, **FURTHER}.get(rule.check)
+    subject = {**SUBJECTS, **EXTRA_SCENARIOS}.get(rule.check)
     return {rule.reason, *rule.own_reasons, *slugs}, [subject.id] if subject else []
 
 
@@ -77,7 +77,7 @@ def of_the_walk() -> tuple[set[str], list[str]]:
     written = {
         issue.slug for name, table in causes.load_issue_tables().items() if name != "named" for issue in table
     }
-    subjects = (*SUBJECTS.values(), *FURTHER.values())
+    subjects = (*SUBJECTS.values(), *EXTRA_SCENARIOS.values())
     return {fault.cause for fault in FAULTS.values()} - written, [subject.id for subject in subjects]
 
 

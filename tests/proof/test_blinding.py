@@ -62,7 +62,7 @@ def blind(kept: Kept) -> Iterator[Path]:
 
 
 def _send(target: Target, method: str, path: str, body: Mapping[str, Any] | None) -> dict[str, Any]:
-    reply = target_access.api(target).request(
+    reply = target_access.connect_api(target).request(
         method, path, what=path, body=body, kind="application/json" if body else ""
     )
     assert not isinstance(reply, NetworkFailure), reply

@@ -19,7 +19,7 @@ from clusterspec.faults.catalogue import discover
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.injection import CannotInject, get_journal_dir, has_symptom, revert_leftovers
 from clusterspec.faults.placeholders import expand_text
-from clusterspec.faults.symptoms import API_SILENT
+from clusterspec.faults.symptoms import API_UNREACHABLE
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
 from clusterspec.reports.pins import UNSUPPORTED
@@ -109,7 +109,7 @@ def test_conformance_notices(kept: Kept, batch: Batch) -> None:
     turned = _observing(batch)
     witnesses = [name for name in CONFORMANCE if any(map(name.matches, WITNESSES))]
     witnesses += [WITH_PODS] if any(name.matches("networking/*") for name in turned) else []
-    if batch[0].shows is API_SILENT:
+    if batch[0].shows is API_UNREACHABLE:
         spared = [NAMES[WITHOUT_API]]
     else:
         spared = [name for name in witnesses if all(fault.must_pass(name) for fault in batch)]

@@ -15,25 +15,25 @@ from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import load_issue_tables
 from clusterspec.faults.catalogue import discover
 from clusterspec.inventory import load
-from clusterspec.probes.pki.certificates import private_key
+from clusterspec.probes.pki.certificates import parse_private_key
 from clusterspec.probes.pki.tls import trusting
 from clusterspec.probes.secret_stores import printed
-from clusterspec.provisioning.lab.lab import HOME
+from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 from clusterspec.reports import pages
 from tests.proof.record import PLACE
 from tests.shared_lab import PLUGINS
 
-_INVENTORY = HOME / lab_name() / "inventory.toml"
+_INVENTORY = LABS_DIR / lab_name() / "inventory.toml"
 
 pytest.main([*PLUGINS, f"--inventory={_INVENTORY}", "--collect-only", "-qq"])
 load_issue_tables()
 discover()
 trusting(None)
-pages.template("index.html")
+pages.load_template("index.html")
 for recording in PLACE.glob("*.json"):
     facts.decode(json.loads(recording.read_bytes()))
 if command := load(_INVENTORY).credentials["sealing_key"].command:
-    private_key(printed.file("sealing_key", command).read_bytes())
+    parse_private_key(printed.capture_to_file("sealing_key", command).read_bytes())
 inspect.getmodule(discover.__code__)  # indexes the files of all modules, which pytest needs for a traceback
 gc.freeze()

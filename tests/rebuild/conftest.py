@@ -19,8 +19,8 @@ from clusterspec.provisioning.lab.artifacts import build
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.provisioning.lab.layers import token
 from clusterspec.provisioning.rebuild import start, tool
-from clusterspec.provisioning.rebuild.agreement import Agreement
-from clusterspec.provisioning.rebuild.run import Run
+from clusterspec.provisioning.rebuild.agreement import RebuildPlan
+from clusterspec.provisioning.rebuild.run import RebuildRun
 from tests.rebuild.doubles import api
 from tests.unit.provisioning.test_existing import kubeconfig
 
@@ -46,7 +46,7 @@ def built(tmp_path_factory: pytest.TempPathFactory, tools: Path) -> Path:
     shutil.copytree(HERE / "owner", folder / "cluster")
     shutil.copy(REPOSITORY / "scripts/token-is-valid", folder / "cluster/scripts")
     (folder / "outside").mkdir()
-    environment = {**tool.environment(os.environ), "PATH": f"{tools}:{os.environ['PATH']}"}
+    environment = {**tool.build_environment(os.environ), "PATH": f"{tools}:{os.environ['PATH']}"}
 
     def run(*argv: str) -> None:
         subprocess.run(argv, cwd=folder / "cluster", env=environment, check=True, capture_output=True)
@@ -112,11 +112,11 @@ class Owner:
         assert text.count(old) == 1, old
         self.inventory_file.write_text(text.replace(old, new))
 
-    def planned(self) -> Agreement:
+    def planned(self) -> RebuildPlan:
         """Plan, as the first run does."""
-        plans: list[Agreement] = []
+        plans: list[RebuildPlan] = []
 
-        def note(agreement: Agreement) -> bool:
+        def note(agreement: RebuildPlan) -> bool:
             plans.append(agreement)
             return False
 
@@ -128,7 +128,9 @@ class Owner:
                 raise
         return plans[0]
 
-    def rebuild(self, plan: str, *, resume: bool = False, name: str | None = NAME, grace: float = 900) -> Run:
+    def rebuild(
+        self, plan: str, *, resume: bool = False, name: str | None = NAME, grace: float = 900
+    ) -> RebuildRun:
         """Do all phases."""
         consent = Consent(name, plan, resume=resume)
         with start.rebuild(self.inventory(), consent, Collector(self.seen)) as run:

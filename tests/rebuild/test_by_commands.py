@@ -12,7 +12,7 @@ import pytest
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.consent import Consent
 from clusterspec.provisioning.events import NullListener
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.provisioning.rebuild import arrival, cluster_guard, journal, start
 from tests.rebuild.conftest import NAME, Owner
 from tests.rebuild.doubles import api
@@ -140,7 +140,7 @@ def test_a_failed_fetch_does_not_leave_the_cluster_down(owner: Owner) -> None:
 
 def test_another_checkout_cannot_rebuild_it_meanwhile(owner: Owner) -> None:
     with (
-        journal.lock_directory(journal.private_home(NAME)),
+        journal.lock_directory(journal.create_journals_dir(NAME)),
         pytest.raises(UserError, match="another rebuild"),
     ):
         owner.planned()
@@ -261,7 +261,7 @@ def test_what_git_gave_to_the_old_cluster_must_return(owner: Owner, monkeypatch:
 
 def test_a_second_bootstrap_runs_only_the_procedure(owner: Owner) -> None:
     owner.edit("[rebuild]", "[rebuild]\nrepeatable = true")
-    chosen = provider_for(owner.inventory(), Options(rebuild=Consent(NAME, owner.planned().digest)))
+    chosen = provider_for(owner.inventory(), ProviderOptions(rebuild=Consent(NAME, owner.planned().digest)))
     chosen.destroy()
     assert chosen.build().identity == chosen.build().identity == owner.identity != OLD
     with pytest.raises(UserError):

@@ -61,7 +61,7 @@ def test_the_dry_run_has_the_last_proven_restore_of_this_cluster_only(
         (owner.outside / f"claim-{name}").touch()
         drilled = restores.Drilled(name, cluster, (f"PersistentVolumeClaim git/claim-{name}",), passed=passed)
         restores.save_result(tmp_path / "reports/out", "inventory", drilled)
-    assert live.volume_backups(inventory) == [
+    assert live.describe_volume_backups(inventory) == [
         f"PersistentVolumeClaim git/claim-photos: no backup; the last proven restore: {passed}",
         "PersistentVolumeClaim git/claim-wiki: no backup",
     ]

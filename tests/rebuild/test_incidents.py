@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.rebuild import __main__ as command
-from clusterspec.provisioning.rebuild.tool import Tool
+from clusterspec.provisioning.rebuild.tool import TerraformCli
 from tests.rebuild.conftest import NAME, Owner
 
 MACHINES = ["machine-1500", "machine-2000"]
@@ -48,7 +48,7 @@ def test_a_machine_that_a_refresh_does_not_find_is_refused_before_anything_is_de
     owner: Owner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     owner.refuses = True
-    plan, show = owner.planned().digest, Tool.show
+    plan, show = owner.planned().digest, TerraformCli.show
 
     def without_it(*arguments: Any) -> dict[str, Any]:
         """No resource of OpenTofu itself can disappear in a refresh."""
@@ -58,7 +58,7 @@ def test_a_machine_that_a_refresh_does_not_find_is_refused_before_anything_is_de
             "resource_changes": [each for each in found["resource_changes"] if "2000" not in each["address"]],
         }
 
-    monkeypatch.setattr(Tool, "show", without_it)
+    monkeypatch.setattr(TerraformCli, "show", without_it)
     with pytest.raises(
         UserError, match=r'(?s)does not find terraform_data.machine\["2000"].*nothing was destroyed'
     ):

@@ -19,8 +19,8 @@ from clusterspec.provisioning.lab import machine, topology
 from clusterspec.provisioning.lab.artifacts import build
 from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
 from clusterspec.provisioning.lab.layers import workspace
-from clusterspec.provisioning.lab.layers.api import Operations
-from clusterspec.provisioning.lab.layers.resources import KINDS
+from clusterspec.provisioning.lab.layers.api import LabOperations
+from clusterspec.provisioning.lab.layers.resources import RESOURCE_TYPES
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.rebuild import states
 from tests.shared_lab import INVENTORY
@@ -34,12 +34,12 @@ def _fail(_lab: Lab) -> None:
 
 
 @pytest.fixture
-def operations(monkeypatch: pytest.MonkeyPatch) -> Iterator[Operations]:
+def operations(monkeypatch: pytest.MonkeyPatch) -> Iterator[LabOperations]:
     """A lab in a temporary folder, in which every unit above layer 00 fails."""
     # Not tmp_path, which is too long for a socket.
     with TemporaryDirectory(prefix="layers-") as folder:
         home, inventory = Path(folder), load(INVENTORY)
-        monkeypatch.setattr("clusterspec.provisioning.lab.lab.HOME", home)
+        monkeypatch.setattr("clusterspec.provisioning.lab.lab.LABS_DIR", home)
         provider = "terraform-provider-lab"
         for artifact, program in {
             "opentofu": "tofu",
@@ -56,24 +56,24 @@ def operations(monkeypatch: pytest.MonkeyPatch) -> Iterator[Operations]:
             for unit in discovery.discover()
         }
         log = events.PhaseLog(lab.state / "phases")
-        yield Operations(lab, units, "test", log, lambda: pytest.fail("the lab counts as complete"))
+        yield LabOperations(lab, units, "test", log, lambda: pytest.fail("the lab counts as complete"))
 
 
-def bootstrap(operations: Operations, *options: str) -> ProvisioningFailed:
+def bootstrap(operations: LabOperations, *options: str) -> ProvisioningFailed:
     with pytest.raises(ProvisioningFailed) as raised:
         workspace.run(operations, ("./bootstrap.sh", *options))
     return raised.value
 
 
-def tofu(operations: Operations, layer: Layer, *arguments: str) -> int:
+def tofu(operations: LabOperations, layer: Layer, *arguments: str) -> int:
     return workspace.run(operations, ("tofu", f"-chdir=terraform/{layer}", *arguments))
 
 
-def ran(operations: Operations) -> list[str]:
+def ran(operations: LabOperations) -> list[str]:
     return sorted(event.unit for event in events.read(operations.lab.state / "phases"))
 
 
-def kept(operations: Operations) -> dict[str, bytes]:
+def kept(operations: LabOperations) -> dict[str, bytes]:
     return {file.name: file.read_bytes() for file in operations.lab.persistent.iterdir() if file.is_file()}
 
 
@@ -88,12 +88,12 @@ def test_the_script_refuses_what_it_does_not_know(options: str) -> None:
 
 def test_every_type_is_in_the_layer_of_its_unit() -> None:
     layers = {unit.name: unit.layer for unit in discovery.discover()}
-    for name, kind in KINDS.items():
+    for name, kind in RESOURCE_TYPES.items():
         assert f'resource "lab_{name}"' in (REPOSITORY / f"terraform/{layers[kind.unit]}/main.tf").read_text()
 
 
 def test_a_failed_unit_is_named_and_ends_the_script(
-    operations: Operations, capfd: pytest.CaptureFixture[str]
+    operations: LabOperations, capfd: pytest.CaptureFixture[str]
 ) -> None:
     failed = bootstrap(operations)
     assert (failed.unit, failed.cause) == ("network_segments", f"OSError: {CAUSE}")
@@ -103,12 +103,12 @@ def test_a_failed_unit_is_named_and_ends_the_script(
     assert CAUSE not in printed
 
 
-def test_start_from_leaves_the_layers_below_alone(operations: Operations) -> None:
+def test_start_from_leaves_the_layers_below_alone(operations: LabOperations) -> None:
     assert bootstrap(operations, "--start-from", "02-services").layer is Layer.SERVICES
     assert kept(operations) == {}
 
 
-def test_a_hurried_script_ends_before_the_last_layer_has_converged(operations: Operations) -> None:
+def test_a_hurried_script_ends_before_the_last_layer_has_converged(operations: LabOperations) -> None:
     operations.hurry()
     operations.converge(str(max(Layer)))
     assert ran(operations) == []
@@ -117,7 +117,7 @@ def test_a_hurried_script_ends_before_the_last_layer_has_converged(operations: O
     assert raised.value.layer is max(Layer)
 
 
-def test_layer_00_is_adopted_and_then_never_changes(operations: Operations) -> None:
+def test_layer_00_is_adopted_and_then_never_changes(operations: LabOperations) -> None:
     operations.converge(str(FIRST))
     keys = kept(operations)
     bootstrap(operations)
@@ -130,7 +130,7 @@ def test_layer_00_is_adopted_and_then_never_changes(operations: Operations) -> N
     assert kept(operations) == adopted
 
 
-def test_a_plan_observes_and_a_saved_plan_deletes(operations: Operations) -> None:
+def test_a_plan_observes_and_a_saved_plan_deletes(operations: LabOperations) -> None:
     disk, only = operations.lab.root("worker0"), "-target=lab_volume.root"
     assert tofu(operations, SECOND, "init") == 0
     assert tofu(operations, SECOND, "apply", "-auto-approve", only) == 0
@@ -146,16 +146,16 @@ def test_a_plan_observes_and_a_saved_plan_deletes(operations: Operations) -> Non
 
 
 def test_an_interrupt_ends_the_script_and_all_that_it_started(
-    operations: Operations, monkeypatch: pytest.MonkeyPatch
+    operations: LabOperations, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     running: list[int] = []
 
     def interrupt(*_: object, **__: object) -> None:
-        running.extend(machine.processes(operations.lab.name))
+        running.extend(machine.list_lab_pids(operations.lab.name))
         raise KeyboardInterrupt
 
     monkeypatch.setattr("clusterspec.provisioning.lab.layers.api.converge", interrupt)
     with pytest.raises(KeyboardInterrupt):
         workspace.run(operations, ("./bootstrap.sh",))
     assert running
-    assert machine.processes(operations.lab.name) == ()
+    assert machine.list_lab_pids(operations.lab.name) == ()

@@ -9,7 +9,7 @@ import pytest
 from clusterspec.fixtures.building import Bootstrap
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.consent import Consent
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.provisioning.rebuild import journal
 from clusterspec.provisioning.rebuild.provider import RebuildProvider
 from clusterspec.steps.vocabulary.bootstraps import list_unit_problems
@@ -17,7 +17,7 @@ from tests.rebuild.conftest import NAME, Collector, Owner
 
 
 def provider(owner: Owner, plan: str | None, *, resume: bool = False) -> RebuildProvider:
-    options = Options(listener=Collector(owner.seen), rebuild=Consent(NAME, plan, resume))
+    options = ProviderOptions(listener=Collector(owner.seen), rebuild=Consent(NAME, plan, resume))
     made = provider_for(owner.inventory(), options)
     assert isinstance(made, RebuildProvider)
     return made

@@ -10,7 +10,7 @@ import time
 import pytest
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.rebuild.journal import COMPLETE, Journal, find_unfinished
+from clusterspec.provisioning.rebuild.journal import COMPLETE_ENTRY, Journal, find_unfinished
 from tests.rebuild.conftest import NAME, Owner
 
 
@@ -47,7 +47,7 @@ def commit(owner: Owner) -> str:
 def test_a_rebuild_that_is_killed_after_every_entry_of_its_journal_is_resumed(owner: Owner) -> None:
     before, kept = owner.identity, owner.state(0).read_bytes()
     plan, kills = owner.planned().digest, 0
-    while not any(journal.last(COMPLETE) for journal in Journal.all(NAME)):
+    while not any(journal.last(COMPLETE_ENTRY) for journal in Journal.all(NAME)):
         assert killed(owner, plan, resume=find_unfinished(NAME) is not None) == -signal.SIGKILL
         settle()
         kills += 1

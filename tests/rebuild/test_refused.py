@@ -142,7 +142,7 @@ def test_what_is_wrong_is_said_before_anything_is_planned_or_destroyed(owner: Ow
 @pytest.mark.parametrize("name", ["TF_CLI_ARGS", "TF_CLI_ARGS_apply", "TF_WORKSPACE", "TF_DATA_DIR"])
 def test_a_variable_that_misleads_the_tool_is_refused(name: str) -> None:
     with pytest.raises(UserError, match=f"{name} would change"):
-        tool.environment({name: "-target=x"})
+        tool.build_environment({name: "-target=x"})
 
 
 def test_nothing_is_destroyed_without_the_name_and_the_hash(owner: Owner) -> None:

@@ -25,10 +25,10 @@ from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.fixtures.repository import FEATURES, decisions
 from clusterspec.provisioning.lab.lab import REPOSITORY
 from clusterspec.repository import baseline, settings
-from clusterspec.repository.audit import Audit, Verdict, audit
+from clusterspec.repository.audit import Audit, Verdict, audit_repository
 from clusterspec.repository.decision import discover
 from clusterspec.repository.read import read
-from clusterspec.repository.reading.kustomize import Rendered, Renderer
+from clusterspec.repository.reading.kustomize import Renderer, RenderOutput
 from clusterspec.repository.waivers import Waivers
 
 HERE = Path(__file__).parent
@@ -45,17 +45,17 @@ OF_THE_LAB = tomllib.loads((HERE / "platform_breaks.toml").read_text(encoding="u
 
 def held(root: Path) -> Audit:
     """The results of all rules, without waivers."""
-    provided = settings.load(root / settings.NAME, RULES).provided
-    return audit(replace(read(root), provided=provided), RULES.values(), Waivers(), TODAY)
+    provided = settings.load(root / settings.FILE_NAME, RULES).provided
+    return audit_repository(replace(read(root), provided=provided), RULES.values(), Waivers(), TODAY)
 
 
 @pytest.fixture(scope="module", autouse=True)
 def _equal_folders_are_rendered_once() -> Iterator[None]:
     """Render each folder once: most are the same in every changed repository."""
-    known: dict[tuple[str, ...], Rendered] = {}
+    known: dict[tuple[str, ...], RenderOutput] = {}
     run = Renderer._run
 
-    def remembered(self: Renderer, place: Path) -> Rendered:
+    def remembered(self: Renderer, place: Path) -> RenderOutput:
         question = (place / "kustomization.yaml").read_text(encoding="utf-8")
         folders = [(place / each).resolve() for each in yaml.safe_load(question)["resources"]]
         files = sorted(file for folder in folders for file in folder.rglob("*") if file.is_file())

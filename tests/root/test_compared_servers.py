@@ -14,9 +14,9 @@ import pytest
 
 from clusterspec.drills import databases, dumps
 from clusterspec.drills.comparison import files, lists, repositories, rows, trees
-from clusterspec.drills.comparison.result import Scope
-from clusterspec.drills.comparison.selection import Selection
-from clusterspec.drills.comparison.servers import SERVERS
+from clusterspec.drills.comparison.result import ComparisonScope
+from clusterspec.drills.comparison.selection import BackupExclusions
+from clusterspec.drills.comparison.servers import READERS_BY_ENGINE
 from clusterspec.drills.model import Dump
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import LocalVantage
@@ -107,10 +107,10 @@ class Pair:
         assert not self.shells[0](f"{dump} >{self.folder}/dump").returncode
         self.ask(since or "select 1")
         whole = dumps.verify_dump(self.shells[1], PLAN, str(self.folder), "dump")
-        databases.load(self.shells[1], PLAN, whole, str(self.folder))
-        servers = tuple(SERVERS[self.engine](shell, "a server") for shell in self.shells)
+        databases.load_dump(self.shells[1], PLAN, whole, str(self.folder))
+        servers = tuple(READERS_BY_ENGINE[self.engine](shell, "a server") for shell in self.shells)
         result = rows.compare_server_rows(
-            sides.original("/", start + 3600 * hours), whole, servers, scope or Scope()
+            sides.original("/", start + 3600 * hours), whole, servers, scope or ComparisonScope()
         )
         assert "secret" not in str(result)
         return result
@@ -161,14 +161,16 @@ def test_a_dump_of_the_schema(pair, since):
 def test_a_table_that_is_left_out_is_red_unless_that_is_declared(pair):
     dump = option(pair, "--ignore-table=shop.tags", "-T 'tags*'")
     assert "tags (2 rows)" in sides.lost(pair.compared(dump, WRITES))
-    declared = pair.compared(dump, WRITES, Scope(selection=Selection(tables=("shop.tags",))))
+    declared = pair.compared(dump, WRITES, ComparisonScope(selection=BackupExclusions(tables=("shop.tags",))))
     assert not declared.losses
     assert "configured to exclude" in str(declared.doubts)
 
 
 def test_characters_that_the_dump_has_lost(pair):
     dump = option(pair, "--default-character-set=utf8mb3", "| sed 's/🫖/?/'")
-    lost = sides.lost(pair.compared(dump, scope=Scope(selection=Selection(dumps=True)), hours=2))
+    lost = sides.lost(
+        pair.compared(dump, scope=ComparisonScope(selection=BackupExclusions(dumps=True)), hours=2)
+    )
     assert "differs from data that predates the backup in 1 of 3 rows of" in lost
 
 
@@ -181,16 +183,16 @@ def test_a_transaction_that_was_open_during_the_dump_is_no_loss(pair):
         for _ in range(3):
             start = sides.next_second()
         late.result()
-    servers = tuple(SERVERS[pair.engine](shell, "a server") for shell in pair.shells)
+    servers = tuple(READERS_BY_ENGINE[pair.engine](shell, "a server") for shell in pair.shells)
     dump = Dump("", "", pair.engine)
-    result = rows.compare_server_rows(sides.original("/", start), dump, servers, Scope())
+    result = rows.compare_server_rows(sides.original("/", start), dump, servers, ComparisonScope())
     assert not result.losses
     assert "1 of 4 rows of" in str(result.doubts)
 
 
 def test_a_table_that_is_dropped_while_it_is_read_hides_no_other(pair, monkeypatch):
     pair.compared("")
-    server = SERVERS[pair.engine](pair.shells[0], "a server")
+    server = READERS_BY_ENGINE[pair.engine](pair.shells[0], "a server")
     columns = server.columns("shop")
     pair.ask("drop table notes")
     monkeypatch.setattr(type(server), "columns", lambda *_: columns)
@@ -286,8 +288,11 @@ def drilled(backed_up, shell, folder, damage):
     copy = Gitea(folder / "data", gitea.command[0])
     assert not shell(f"cp -a {restored} {folder}; cd {copy.folder}; {damage}").returncode
     original, own = sides.original(gitea.folder, start, shell), sides.restored(copy.folder)
-    both, gets = trees.list_trees(original, own, shell, Scope()), (gitea.get, copy.get)
-    results = [files.compare(original, own, shell, Scope()), rows.compare_sqlite_rows(original, both)]
+    both, gets = trees.list_trees(original, own, shell, ComparisonScope()), (gitea.get, copy.get)
+    results = [
+        files.compare(original, own, shell, ComparisonScope()),
+        rows.compare_sqlite_rows(original, both),
+    ]
 
     def application(script, *words, stdin=""):
         return shell(

@@ -9,7 +9,7 @@ import pytest
 
 from clusterspec.drills import databases
 from clusterspec.drills.comparison import servers, sessions, tables
-from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope
 from clusterspec.drills.site import Shell
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -35,7 +35,7 @@ class Session(NamedTuple):
         return result.stdout.strip()
 
     def read_tables(self):
-        by_name = servers.SERVERS[self.engine](self.shell, "a server").tables("shop", 0)
+        by_name = servers.READERS_BY_ENGINE[self.engine](self.shell, "a server").tables("shop", 0)
         return {name.removeprefix("public."): table for name, table in by_name.items()}
 
     def wait_for_sleeping_queries(self, count):
@@ -81,7 +81,7 @@ def session(request, admin):
 @pytest.fixture
 def slow_events(admin, monkeypatch):
     """Make reading the table `events` take an hour."""
-    server = servers.SERVERS[admin.engine]
+    server = servers.READERS_BY_ENGINE[admin.engine]
     slow = admin.choose("where not sleep(3600)", "where pg_sleep(3600) is not null")
     select = server._select
     monkeypatch.setattr(
@@ -144,7 +144,7 @@ def test_expired_batch_reads_no_further_table(session, monkeypatch):
 
 
 def test_no_table_is_sorted(session):
-    server = servers.SERVERS[session.engine](session.shell, "a server")
+    server = servers.READERS_BY_ENGINE[session.engine](session.shell, "a server")
 
     def needs_sort(query):
         return "sort" in str(server._query("shop", f"explain {query}")).lower()
@@ -179,7 +179,11 @@ def test_large_table_without_a_key_is_a_warning_unless_the_backup_is_empty(sessi
 
     def compare_with(restored):
         result = Comparison("rows", "then")
-        tables.compare(tables.Databases("shop", {"events": events}, {"events": restored}, 0), Scope(), result)
+        tables.compare(
+            tables.DatabasePair("shop", {"events": events}, {"events": restored}, 0),
+            ComparisonScope(),
+            result,
+        )
         return result
 
     other_sample = compare_with(replace(events, rows={"other": tables.Row("other")}))

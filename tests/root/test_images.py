@@ -30,11 +30,11 @@ def test_linked_programs_run_in_their_images(
 ) -> None:
     images = {image.name: image for image in definitions.load()}
     wanted = [images["busybox"], images["runtime"], images[name]]
-    plan = staging.plan(wanted, ImageSources(binaries, {}, system))
+    plan = staging.plan_copies(wanted, ImageSources(binaries, {}, system))
     root = tmp_path / "root"
     root.mkdir()
     for image in wanted:
-        staging.stage(image, plan[image.name], root)
+        staging.stage_image(image, plan[image.name], root)
     printed = subprocess.run(
         ["chroot", str(root), *command], capture_output=True, text=True, timeout=30, check=False
     )

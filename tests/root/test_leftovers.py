@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.leftovers import Leftovers, leftovers
+from clusterspec.probes.leftovers import Leftovers, find_leftovers
 
 LAB = f"cs-probes-left-{os.getpid()}"
 CGROUPS = Path("/sys/fs/cgroup")
@@ -30,7 +30,7 @@ def stack() -> Iterator[ExitStack]:
 
 
 def test_of_a_lab_that_never_was_nothing_is_left(state: Path) -> None:
-    found = leftovers("cs-probes-never", state)
+    found = find_leftovers("cs-probes-never", state)
     assert found == Leftovers("cs-probes-never")
     assert found.nothing
     assert str(found) == "nothing is left of cs-probes-never"
@@ -42,7 +42,7 @@ def test_finds_processes_by_their_environment(state: Path, stack: ExitStack) -> 
         stack.callback(process.kill)
         if lab == LAB:
             pid = process.pid
-    found = leftovers(LAB, state)
+    found = find_leftovers(LAB, state)
     assert [str(process) for process in found.processes] == [f"{pid} sleep 60 (by its environment)"]
     assert not found.nothing
 
@@ -58,7 +58,7 @@ def test_finds_cgroups_and_the_processes_in_them(state: Path, stack: ExitStack) 
     stack.callback(process.kill)
     (group / "cgroup.procs").write_text(str(process.pid))
     stack.callback((hierarchy / "cgroup.procs").write_text, str(process.pid))
-    found = leftovers(LAB, state)
+    found = find_leftovers(LAB, state)
     assert found.cgroups == (str(group.parent), str(group))
     assert [(one.pid, one.known_by) for one in found.processes] == [(process.pid, "cgroup")]
 
@@ -78,7 +78,7 @@ def test_finds_namespaces_links_and_mounts(state: Path, stack: ExitStack) -> Non
     elsewhere.mkdir()
     subprocess.run(["mount", "--bind", state / "b", elsewhere], check=True)
     stack.callback(subprocess.run, ["umount", elsewhere], check=True)
-    found = leftovers(LAB, state)
+    found = find_leftovers(LAB, state)
     assert found.namespaces == (f"{LAB}-worker0",)
     assert found.links == (link,)
     assert set(found.mounts) == {str(state / "a"), str(elsewhere)}
@@ -87,10 +87,10 @@ def test_finds_namespaces_links_and_mounts(state: Path, stack: ExitStack) -> Non
 
 def test_finds_files_and_does_not_list_them_without_end(state: Path) -> None:
     state.mkdir(parents=True)
-    assert leftovers(LAB, state).files == (str(state),)  # an empty folder is left, too
+    assert find_leftovers(LAB, state).files == (str(state),)  # an empty folder is left, too
     for number in range(150):
         (state / f"{number:03}").touch()
-    found = leftovers(LAB, state)
+    found = find_leftovers(LAB, state)
     assert (len(found.files), found.more_files) == (100, True)
     assert "files (100 and more)" in str(found)
 
@@ -100,7 +100,7 @@ def test_what_cannot_be_read_is_said_and_is_not_nothing(tmp_path: Path, state: P
     (process / "environ").mkdir(parents=True)  # reading a folder fails even for root
     (tmp_path / "proc" / "self").mkdir()
     (tmp_path / "proc" / "self" / "mountinfo").touch()
-    found = leftovers(LAB, state, proc=tmp_path / "proc")
+    found = find_leftovers(LAB, state, proc=tmp_path / "proc")
     assert found.unreadable == (f"{process / 'environ'}: Is a directory",)
     assert not found.nothing
     assert "unreadable (1)" in str(found)

@@ -15,7 +15,7 @@ from tests.unit.probes.servers import Network
 
 
 def test_reads_interfaces_of_iproute2_as_well(network: Network) -> None:
-    found = {one.name: one for one in node.interfaces(node.shell_host(network.client))}
+    found = {one.name: one for one in node.list_interfaces(node.shell_host(network.client))}
     assert found["eth0"].ipv4 == ("10.99.0.1",)
     assert found["eth0"].up
 
@@ -25,7 +25,7 @@ def test_captures_packets_of_a_real_network(network: Network) -> None:
     notification = dns.message.make_query("example.com", "SOA")
     notification.set_opcode(dns.opcode.NOTIFY)
     with network.server.dial_udp("127.0.0.1", 9, timeout=1):  # the namespace is there
-        capture = notify.capture(network.server, 60)
+        capture = notify.start_capture(network.server, 60)
     sent = list[None]()
 
     def send() -> int:

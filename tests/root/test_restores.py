@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.drills import databases, dumps, scripts
-from clusterspec.drills.access import Access
+from clusterspec.drills.access import StorageAccess
 from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.restic import Repository
 from clusterspec.findings.finding import Found
@@ -49,7 +49,9 @@ class Job:
         script = f"export RESTIC_REPOSITORY={self.store}\n{script}"
         done = local_shell(**self.variables)(script)
         assert not done.returncode, done
-        access = Access("shop", {}, {}, scripts.find_restic_calls(["sh", "-c", script])[0], str(self.claim))
+        access = StorageAccess(
+            "shop", {}, {}, scripts.find_restic_calls(["sh", "-c", script])[0], str(self.claim)
+        )
         return Repository(PLAN, access, local_shell(**self.variables | variables))
 
     def restored(self, repository):
@@ -148,7 +150,9 @@ def test_a_dump_replaces_the_database_and_half_a_dump_is_red(mariadb, tmp_path):
     Path(tmp_path, "half").write_text(dumped[: dumped.index("LOCK TABLES")])
     databases.query(mariadb, "mariadb", "shop", "create table later (a int)")
 
-    databases.load(mariadb, PLAN, dumps.verify_dump(mariadb, PLAN, str(tmp_path), "whole"), str(tmp_path))
+    databases.load_dump(
+        mariadb, PLAN, dumps.verify_dump(mariadb, PLAN, str(tmp_path), "whole"), str(tmp_path)
+    )
     assert databases.query(mariadb, "mariadb", "shop", "select * from t; show tables").stdout == "1\tone\nt\n"
     assert not mariadb(f"mariadb --no-defaults -h127.0.0.1 shop <{tmp_path}/half").returncode
     with pytest.raises(Found, match="DumpTruncated"):

@@ -8,7 +8,7 @@ from pathlib import Path
 from clusterspec.provisioning.lab.artifacts import debian, pins
 from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.lab.images import definitions, layout, plant, seed
+from clusterspec.provisioning.lab.images import definitions, layout, preload_images, seed
 from clusterspec.provisioning.lab.images.staging import ImageSources
 
 # A second containerd, as private as the first. It runs a container on the network of its own namespace.
@@ -53,8 +53,8 @@ def test_an_image_runs_from_a_planted_root(tmp_path: Path, system: Path) -> None
         log=tmp_path / "images.log",
         task=task,
     )
-    seed.prepare(layout.tar(archive), prepared, tmp_path / "containerd.log", task, system)
-    plant(seed.root(prepared), node)
+    seed.import_images(layout.archive_path(archive), prepared, tmp_path / "containerd.log", task, system)
+    preload_images(seed.containerd_root(prepared), node)
 
     reference = images[0].reference(versions)
     alone = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "--mount-proc"]

@@ -16,7 +16,7 @@ from tests.unit.probes.servers import Network
 
 @pytest.fixture
 def group() -> Iterator[Path]:
-    (top,) = (one for one in machine.hierarchies() if (one / "cgroup.controllers").exists())
+    (top,) = (one for one in machine.list_cgroup_hierarchies() if (one / "cgroup.controllers").exists())
     made = top / f"clusterspec-test-{secrets.token_hex(4)}"
     made.mkdir()
     yield made

@@ -35,7 +35,7 @@ def test_no_program_changes_the_system(system: Path, folder: str) -> None:
     assert shell(system, f"test -d {folder} && ! test -w {folder}").returncode == 0
 
 
-@pytest.mark.parametrize("variant", variants.names())
+@pytest.mark.parametrize("variant", variants.list_names())
 def test_it_has_the_files_that_a_variant_takes_from_it(system: Path, variant: str) -> None:
     """A variant with packages of its own has a system of its own, which has these too."""
     pinned = pins.load(variants=[variant])
@@ -73,8 +73,8 @@ def test_a_machine_does_not_boot_in_the_namespace_that_started_it(tmp_path: Path
 def left(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     """The folders of a machine on which a lab has run; this machine's own labs are out of sight."""
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path / "my cache"))
-    monkeypatch.setattr(purge, "HOME", tmp_path / "labs")
-    monkeypatch.setattr(sweep, "labs", tuple)
+    monkeypatch.setattr(purge, "LABS_DIR", tmp_path / "labs")
+    monkeypatch.setattr(sweep, "list_labs", tuple)
     for name in ("labs/persistent/lab/lock", "my cache/clusterspec/source/a/b/c", "kept/file"):
         (tmp_path / name).parent.mkdir(parents=True)
         (tmp_path / name).touch()

@@ -4,7 +4,7 @@ import os
 import secrets
 import subprocess
 
-from clusterspec.probes.leftovers import leftovers
+from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.provisioning.lab import machine
 
 
@@ -15,9 +15,9 @@ def test_a_process_that_has_ended_is_no_leftover(tmp_path):
     with subprocess.Popen(["sleep", "60"]) as child:
         try:
             (group / "cgroup.procs").write_text(str(child.pid))
-            assert [one.pid for one in leftovers(lab, tmp_path / lab).processes] == [child.pid]
+            assert [one.pid for one in find_leftovers(lab, tmp_path / lab).processes] == [child.pid]
         finally:
             child.kill()
             os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOWAIT)
             machine.remove_cgroups(lab)
-        assert leftovers(lab, tmp_path / lab).processes == ()
+        assert find_leftovers(lab, tmp_path / lab).processes == ()

@@ -39,7 +39,7 @@ def test_pins_follow_their_scenarios():
     [("service", True), ("service[Radarr, *]", True), ("service[Sonarr, *]", False), ("gone", False)],
 )
 def test_a_word_selects_the_successor(word, selected):
-    assert suites.selects(word, Name("planned/services", "films", "Radarr")) is selected
+    assert suites.matches_selector(word, Name("planned/services", "films", "Radarr")) is selected
 
 
 def test_the_table_leads_from_ids_that_are_gone_to_present_ones():

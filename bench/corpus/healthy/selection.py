@@ -6,7 +6,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from bench.corpus.recording import Recording
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 
 _KEPT_WHOLE = frozenset({"/api/v1/nodes", "/apis/storage.k8s.io/v1/storageclasses"})
 
@@ -22,9 +22,9 @@ def only(recording: Recording, namespaces: Collection[str]) -> Recording:
             or item["metadata"].get("namespace") in {*namespaces, "kube-node-lease"}
             or (
                 path == "/api/v1/persistentvolumes"
-                and part(item, "spec", "claimRef").get("namespace") in namespaces
+                and get_mapping(item, "spec", "claimRef").get("namespace") in namespaces
             )
-            or part(item, "involvedObject").get("kind") == "Node"
+            or get_mapping(item, "involvedObject").get("kind") == "Node"
         )
 
     def is_own_log(key: str) -> bool:

@@ -13,12 +13,12 @@ from bench.corpus.healthy import image, manifests, selection
 from bench.corpus.healthy.catalogue import Program
 from clusterspec import inventory, paths
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine, network
-from clusterspec.provisioning.lab.lab import MEMORY
+from clusterspec.provisioning.lab.lab import MEMORY_LIMIT
 from clusterspec.provisioning.lab.provider import LabPower, LabProvider
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 
 _TIMEOUTS = Timeouts(within=600, every=5)
 _RAISED_MEMORY_BYTES = 9000 * 2**20
@@ -28,7 +28,7 @@ class Stage:
     """The programs on a lab worker. Raises UserError if the lab is down or has no such worker."""
 
     def __init__(self, programs: Sequence[Program], node: str) -> None:
-        provider = LabProvider(inventory.load(paths.LAB_INVENTORY), Options())
+        provider = LabProvider(inventory.load(paths.LAB_INVENTORY), ProviderOptions())
         provider.attach()
         self._lab = provider.lab()
         workers = [host.name for host in self._lab.topology.with_role("worker")]
@@ -42,7 +42,7 @@ class Stage:
         """Start the programs and their clients, and wait until every program has responded."""
         folder = image.obtain(self._programs)
         versions = image.versions(folder, self._programs)
-        if self._memory_limit() == MEMORY:
+        if self._memory_limit() == MEMORY_LIMIT:
             machine.limit_memory(self._lab.name, _RAISED_MEMORY_BYTES)
         if image.NAME not in self._ctr("images", "list", "--quiet"):
             self._ctr("images", "import", str(folder / image.ARCHIVE))
@@ -93,7 +93,7 @@ class Stage:
         volumes = [
             f"persistentvolume/{volume['metadata']['name']}"
             for volume in self._list("persistentvolumes")
-            if part(volume, "spec", "claimRef").get("namespace") in self._namespaces
+            if get_mapping(volume, "spec", "claimRef").get("namespace") in self._namespaces
         ]
         for volume in volumes:
             self._lab.kubectl(
@@ -109,7 +109,7 @@ class Stage:
         if names := [name for name, _, digest, *_ in rows if digest in digests]:
             self._ctr("images", "remove", "--sync", *names)
         if self._memory_limit() == _RAISED_MEMORY_BYTES:
-            machine.limit_memory(self._lab.name, MEMORY)
+            machine.limit_memory(self._lab.name, MEMORY_LIMIT)
 
     def _memory_limit(self) -> int | None:
         """Return the bytes that the lab's machines may use together; None if its cgroups set no limit."""
@@ -161,7 +161,7 @@ class Stage:
         )
 
     def _list(self, kinds: str, namespaces: Sequence[str] = ()) -> list[JsonObject]:
-        items = parts(
+        items = get_list(
             json.loads(self._lab.kubectl("get", kinds, "--all-namespaces", "--output=json").stdout), "items"
         )
         return [item for item in items if not namespaces or item["metadata"]["namespace"] in namespaces]
@@ -171,8 +171,8 @@ class Stage:
         return [
             pod["metadata"]["name"]
             for pod in self._list("pods", (*self._namespaces, manifests.VISITORS.namespace))
-            for status in parts(pod, "status", "containerStatuses")
-            if not (started := part(status, "state", "running").get("startedAt"))
+            for status in get_list(pod, "status", "containerStatuses")
+            if not (started := get_mapping(status, "state", "running").get("startedAt"))
             or datetime.fromisoformat(started) < since
         ]
 
@@ -212,13 +212,13 @@ def _unready_pods(pods: Iterable[JsonObject]) -> list[str]:
         if "deletionTimestamp" in pod["metadata"]
         or not any(
             condition["type"] == "Ready" and condition["status"] == "True"
-            for condition in parts(pod, "status", "conditions")
+            for condition in get_list(pod, "status", "conditions")
         )
     ]
 
 
 def _is_complete(workload: JsonObject) -> bool:
-    status = part(workload, "status")
+    status = get_mapping(workload, "status")
     counts = {status.get(key) for key in ("replicas", "updatedReplicas", "availableReplicas")}
     is_current = status.get("observedGeneration") == workload["metadata"]["generation"]
     return is_current and counts == {workload["spec"]["replicas"]}

@@ -5,14 +5,14 @@ the login path and the OIDC callback path. `open_to` lists the actions that anon
 expressions locate the OIDC settings in the configuration of the product when an inventory is generated.
 """
 
-from clusterspec.applications.application import Application, SignIn
+from clusterspec.applications.application import Application, SsoDefaults
 from clusterspec.applications.gitea import api, audit, pages
 
 APPLICATION = Application(
     name="Gitea",
     api=api,
     pages=pages,
-    sign_in=SignIn(
+    sign_in=SsoDefaults(
         start="/user/oauth2/{source}",
         back="/user/oauth2/{source}/callback",
         settings={

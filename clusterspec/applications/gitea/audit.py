@@ -16,11 +16,11 @@ from itertools import count
 from typing import Any
 from urllib.parse import urlsplit
 
-from clusterspec.applications.application import Administration
+from clusterspec.applications.application import AdminClient
 from clusterspec.findings.finding import Finding
-from clusterspec.jsonobjects import ANY, JsonObject, Shape, parts
-from clusterspec.probes.oidc.relying_party import basic
-from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.jsonobjects import ANY_SHAPE, JsonObject, JsonShape, get_list
+from clusterspec.probes.oidc.relying_party import basic_auth_header
+from clusterspec.probes.settings.recorded import Settings, flatten_json
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SETUP_OPEN, SIGN_UP_OPEN, Visitor
 
 _CHART_DEFAULT_LOGIN = ("gitea_admin", "r8sA8CPHD9!bt6d")
@@ -42,7 +42,7 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
         ("/api/v1/users/search", "login", "list the users", "Set REQUIRE_SIGNIN_VIEW in [service.explore]"),
     ):
         search_results = visitor.data(f"{path}?limit=5", shape={"data": [{key: str}]})
-        if names := [entry[key] for entry in parts(search_results or {}, "data")]:
+        if names := [entry[key] for entry in get_list(search_results or {}, "data")]:
             remedy = f"{advice}, or set REQUIRE_SIGNIN_VIEW in [service]."
             yield visitor.may(ANONYMOUS_READ, f"{action} ({', '.join(names)})", path, remedy)
 
@@ -54,14 +54,14 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     yield from replace(visitor, password_of=password_of).defaults("/api/v1/user", _CHART_DEFAULT_LOGIN)
 
 
-def settings(administration: Administration) -> Settings:
+def settings(administration: AdminClient) -> Settings:
     """Return Gitea's settings. SSO logins create users, so only administrators and local accounts are included."""
 
-    def get(path: str, shape: Shape) -> Any:
-        headers = basic(administration.access)
+    def get(path: str, shape: JsonShape) -> Any:
+        headers = basic_auth_header(administration.access)
         return administration.call("GET", f"/api/v1{path}", headers=headers, shape=shape)[1]
 
-    def paginate(path: str, shape: Shape) -> Iterator[JsonObject]:
+    def paginate(path: str, shape: JsonShape) -> Iterator[JsonObject]:
         for page in count(1):
             page_path = f"{path}{'&' if '?' in path else '?'}limit={_PAGE_SIZE}&page={page}"
             is_search = path.startswith("/repos/search")
@@ -71,7 +71,7 @@ def settings(administration: Administration) -> Settings:
                 return
 
     settings_by_object: dict[str, object] = {
-        "Gitea setting repository": get("/settings/repository", {str: ANY})
+        "Gitea setting repository": get("/settings/repository", {str: ANY_SHAPE})
     }
     for user in paginate("/admin/users", {"login": str, "is_admin": bool}):
         if user["is_admin"] or not user.get("source_id"):
@@ -95,4 +95,4 @@ def settings(administration: Administration) -> Settings:
         }
     for token in paginate(f"/users/{administration.access.name}/tokens", {"name": str}):
         settings_by_object[f"Gitea token {token['name']}"] = {"scopes": token.get("scopes")}
-    return {name: flat(values) for name, values in settings_by_object.items()}
+    return {name: flatten_json(values) for name, values in settings_by_object.items()}

@@ -22,7 +22,7 @@ from clusterspec.probes.browser.site import (
     Site,
     cookies_for,
     fetch_json,
-    follow,
+    follow_link,
     interpret_access_status,
     report_stuck,
     restore_cookies,
@@ -48,9 +48,9 @@ def begin(page: Page, site: Site) -> Page | Stuck:
     """
     stuck = site.front(page)
     if not stuck and site.shows(page) and urlsplit(page.url).path != _LOGIN_PATH:
-        stuck = follow(page, f"a[href*='{_LOGIN_PATH}']", "to the sign-in")
+        stuck = follow_link(page, f"a[href*='{_LOGIN_PATH}']", "to the sign-in")
     if not stuck and site.shows(page):
-        stuck = follow(page, f"a[href*='{site.login_path}']", "to the identity provider")
+        stuck = follow_link(page, f"a[href*='{site.login_path}']", "to the identity provider")
     return stuck or page
 
 

@@ -14,7 +14,7 @@ from urllib.parse import quote, urlsplit
 from clusterspec.applications.session import NOT_REFUSED, Session
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.web.rules import UNANSWERED
 
 CLONE_URL_WRONG = Rule(
@@ -92,7 +92,7 @@ class HostedRepository:
             message = "a downloaded file or archive has the wrong content"
             yield self.session.finding(WRONG_CONTENT, message)
 
-    def check_access_control(self, other: Walker) -> Iterator[Finding]:
+    def check_access_control(self, other: LoginSession) -> Iterator[Finding]:
         """Yield a finding if an anonymous user or a different user can access the private repository.
 
         `other` is an HTTP client with the session cookies of a user who does not own the repository.

@@ -6,14 +6,14 @@ expressions locate the OIDC settings in the configuration of the product when an
 the expiry dates of API tokens.
 """
 
-from clusterspec.applications.application import Application, SignIn
+from clusterspec.applications.application import Application, SsoDefaults
 from clusterspec.applications.grafana import api, audit, pages
 
 APPLICATION = Application(
     name="Grafana",
     api=api,
     pages=pages,
-    sign_in=SignIn(
+    sign_in=SsoDefaults(
         start="/login/generic_oauth",
         back="/login/generic_oauth",
         # Grafana reads "login" and "username" first, which most providers' tokens lack.

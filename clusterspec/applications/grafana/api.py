@@ -16,66 +16,70 @@ from urllib.parse import quote, urlencode
 
 from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.oidc.relying_party import (
-    CODE,
     NOT_FOUND,
     OK,
-    STATE,
+    REASON_CODE,
+    REASON_STATE,
     Access,
     Account,
     Party,
     Refusal,
     SignedIn,
     Start,
-    basic,
+    basic_auth_header,
     build_admin_error,
     build_response_error,
-    errors,
-    objects_of,
+    extract_error_text,
+    get_string_list,
+    match_reason,
+    parse_json_objects,
     parse_login_start,
     parse_username,
-    reason,
-    texts,
 )
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from clusterspec.applications.application import Administration
+    from clusterspec.applications.application import AdminClient
     from clusterspec.probes.vantage import Vantage
 
-ADMINISTRATOR = "Admin"
+ADMIN_ROLE = "Admin"
 ERRORS: Mapping[str, str] = {
-    "provided state does not match stored state": STATE,
-    "failed to get token from provider": CODE,
+    "provided state does not match stored state": REASON_STATE,
+    "failed to get token from provider": REASON_CODE,
 }
 """Grafana reports every failed code exchange with the same error, regardless of the reason."""
 _LOGIN_ERROR = re.compile(r'"loginError":\s*"([^"]+)"')
 
 
-def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+def begin(walker: LoginSession, party: Party) -> Start | Page | NetworkFailure:
     """Start an OIDC login, and return the authorization request."""
     return parse_login_start(walker.get(party.login_start))
 
 
-def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+def finish(walker: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
     """Complete the login at the callback URL."""
     page = walker.follow(walker.get(url), lambda location: host_of(location) != host_of(url))
     user = session(walker, host_of(url))
     if isinstance(page, NetworkFailure) or isinstance(user, NetworkFailure):
         return page if isinstance(page, NetworkFailure) else cast("NetworkFailure", user)
     error_match = _LOGIN_ERROR.search(page.text)
-    message = error_match.group(1) if error_match else errors(page.json) or extract_text(page.text, "title")
+    message = (
+        error_match.group(1)
+        if error_match
+        else extract_error_text(page.json) or extract_text(page.text, "title")
+    )
     return (
-        Refusal(page.status, message, user, reason(message, ERRORS))
+        Refusal(page.status, message, user, match_reason(message, ERRORS))
         if error_match or not user
         else SignedIn(user)
     )
 
 
-def session(walker: Walker, host: str) -> str | NetworkFailure:
+def session(walker: LoginSession, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "" if there is no session."""
     return parse_username(walker.get(f"https://{host}/api/user"), "login", walker.vantage)
 
@@ -87,7 +91,7 @@ def account(
     subject = f"the account {username} of Grafana"
     if access is None:
         raise build_response_error(subject, vantage, "administrator credentials are required")
-    walker, headers = Walker(vantage, roots), basic(access)
+    walker, headers = LoginSession(vantage, roots), basic_auth_header(access)
     query = urlencode({"loginOrEmail": username})
     page = walker.get(f"https://{host}/api/users/lookup?{query}", headers)
     if isinstance(page, Page) and page.status == NOT_FOUND and page.json is not None:
@@ -99,18 +103,18 @@ def account(
     if user is None or "login" not in user:
         raise build_admin_error(subject, vantage, details)
     orgs = walker.get(f"https://{host}/api/users/{user['id']}/orgs", headers)
-    roles = {str(organization.get("role")) for organization in objects_of(orgs, subject, vantage)}
+    roles = {str(organization.get("role")) for organization in parse_json_objects(orgs, subject, vantage)}
     return Account(
         str(user["login"]),
         str(user.get("email", "")),
-        bool(user.get("isGrafanaAdmin")) or ADMINISTRATOR in roles,
-        ", ".join(texts(user, "authLabels")),
+        bool(user.get("isGrafanaAdmin")) or ADMIN_ROLE in roles,
+        ", ".join(get_string_list(user, "authLabels")),
     )
 
 
-def remove(administration: Administration, username: str) -> None:
+def remove(administration: AdminClient, username: str) -> None:
     """Remove an account. This requires a server administrator's credential."""
-    headers = basic(administration.access)
+    headers = basic_auth_header(administration.access)
     lookup = f"/api/users/lookup?loginOrEmail={quote(username)}"
     status, user = administration.call("GET", lookup, headers=headers, expected=(OK, NOT_FOUND))
     if status == OK:

@@ -14,13 +14,13 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import Any
 
-from clusterspec.applications.application import Administration
+from clusterspec.applications.application import AdminClient
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, Shape
+from clusterspec.jsonobjects import JsonObject, JsonShape
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.oidc.relying_party import basic
-from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.oidc.relying_party import basic_auth_header
+from clusterspec.probes.settings.recorded import Settings, flatten_json
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
 _DEFAULT_LOGINS = (("admin", "admin"), ("admin", "prom-operator"))
@@ -38,16 +38,18 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     yield from visitor.defaults("/api/admin/stats", *_DEFAULT_LOGINS)
 
 
-def _get(administration: Administration, path: str, shape: Shape) -> Any:
-    return administration.call("GET", f"/api{path}", headers=basic(administration.access), shape=shape)[1]
+def _get(administration: AdminClient, path: str, shape: JsonShape) -> Any:
+    return administration.call(
+        "GET", f"/api{path}", headers=basic_auth_header(administration.access), shape=shape
+    )[1]
 
 
-def _list_service_accounts(administration: Administration) -> list[JsonObject]:
+def _list_service_accounts(administration: AdminClient) -> list[JsonObject]:
     shape = {"serviceAccounts": [{"id": int, "name": str}]}
     return _get(administration, "/serviceaccounts/search?perpage=1000", shape)["serviceAccounts"]
 
 
-def settings(administration: Administration) -> Settings:
+def settings(administration: AdminClient) -> Settings:
     """Return Grafana's settings. SSO logins create users, so only server administrators are included."""
     sections: JsonObject = _get(administration, "/admin/settings", {"security": dict})
     settings_by_object: dict[str, object] = {
@@ -67,10 +69,10 @@ def settings(administration: Administration) -> Settings:
         settings_by_object[f"Grafana account {account['name']}"] = {
             key: account.get(key) for key in ("role", "isDisabled", "tokens")
         }
-    return {name: flat(values) for name, values in settings_by_object.items()}
+    return {name: flatten_json(values) for name, values in settings_by_object.items()}
 
 
-def list_token_expiries(administration: Administration) -> Iterator[Expiry]:
+def list_token_expiries(administration: AdminClient) -> Iterator[Expiry]:
     """Yield the expiry dates of the tokens of enabled service accounts."""
     for account in _list_service_accounts(administration):
         for token in _get(administration, f"/serviceaccounts/{account['id']}/tokens", [_TOKEN_SHAPE]):

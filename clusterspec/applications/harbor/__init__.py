@@ -6,14 +6,14 @@ expressions locate the OIDC settings in the configuration of the product when an
 names the fields that an account has, and `ends` lists the expiry dates of robot accounts.
 """
 
-from clusterspec.applications.application import EMAIL, SOURCE, Application, SignIn
+from clusterspec.applications.application import EMAIL, SOURCE, Application, SsoDefaults
 from clusterspec.applications.harbor import api, audit, pages
 
 APPLICATION = Application(
     name="Harbor",
     api=api,
     pages=pages,
-    sign_in=SignIn(
+    sign_in=SsoDefaults(
         start="/c/oidc/login",
         back="/c/oidc/callback",
         settings={

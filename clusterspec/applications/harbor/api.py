@@ -14,34 +14,34 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlencode, urlsplit
 
 from clusterspec.probes.oidc.relying_party import (
-    CODE,
-    STATE,
+    REASON_CODE,
+    REASON_STATE,
     Access,
     Account,
     Party,
     Refusal,
     SignedIn,
     Start,
-    basic,
+    basic_auth_header,
     build_response_error,
-    errors,
-    objects_of,
+    extract_error_text,
+    match_reason,
+    parse_json_objects,
     parse_login_start,
     parse_username,
-    reason,
 )
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-    from clusterspec.applications.application import Administration
+    from clusterspec.applications.application import AdminClient
     from clusterspec.probes.vantage import Vantage
 
 _API = "/api/v2.0"
-ERRORS: Mapping[str, str] = {"state mismatch": STATE, "invalid_grant": CODE}
+ERRORS: Mapping[str, str] = {"state mismatch": REASON_STATE, "invalid_grant": REASON_CODE}
 ONBOARDING_REQUIRED = (
     "Harbor asks the new user to choose a username instead of creating the account, "
     "because automatic onboarding (`oidc_auto_onboard`) is off"
@@ -53,12 +53,12 @@ def is_onboarding_url(url: str) -> bool:
     return urlsplit(url).path == "/oidc-onboard"
 
 
-def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+def begin(walker: LoginSession, party: Party) -> Start | Page | NetworkFailure:
     """Start an OIDC login, and return the authorization request."""
     return parse_login_start(walker.get(party.login_start))
 
 
-def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+def finish(walker: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
     """Complete the login at the callback URL."""
     response = walker.get(url)
     if isinstance(response, NetworkFailure):
@@ -68,11 +68,13 @@ def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
         return user
     if response.location and user:
         return SignedIn(user)
-    message = ONBOARDING_REQUIRED if is_onboarding_url(response.location) else errors(response.json)
-    return Refusal(response.status, message, user, reason(message, ERRORS))
+    message = (
+        ONBOARDING_REQUIRED if is_onboarding_url(response.location) else extract_error_text(response.json)
+    )
+    return Refusal(response.status, message, user, match_reason(message, ERRORS))
 
 
-def session(walker: Walker, host: str) -> str | NetworkFailure:
+def session(walker: LoginSession, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "" if there is no session."""
     return parse_username(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
 
@@ -89,8 +91,10 @@ def account(
     subject = f"the account {username} of Harbor"
     if access is None:
         raise build_response_error(subject, vantage, "administrator credentials are required")
-    page = Walker(vantage, roots).get(f"https://{host}{_build_user_query(username)}", basic(access))
-    for user in objects_of(page, subject, vantage):
+    page = LoginSession(vantage, roots).get(
+        f"https://{host}{_build_user_query(username)}", basic_auth_header(access)
+    )
+    for user in parse_json_objects(page, subject, vantage):
         if user.get("username") == username:
             return Account(
                 str(user["username"]),
@@ -101,9 +105,9 @@ def account(
     return None
 
 
-def remove(administration: Administration, username: str) -> None:
+def remove(administration: AdminClient, username: str) -> None:
     """Remove an account if it exists."""
-    headers = basic(administration.access)
+    headers = basic_auth_header(administration.access)
     shape = [{"username": str, "user_id": int}]
     _, users = administration.call("GET", _build_user_query(username), headers=headers, shape=shape)
     for user in users:

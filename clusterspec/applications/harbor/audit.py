@@ -17,13 +17,13 @@ from itertools import count
 from typing import Any
 from urllib.parse import urlencode
 
-from clusterspec.applications.application import Administration
+from clusterspec.applications.application import AdminClient
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, Shape
+from clusterspec.jsonobjects import JsonObject, JsonShape
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.oidc.relying_party import basic
-from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.oidc.relying_party import basic_auth_header
+from clusterspec.probes.settings.recorded import Settings, flatten_json
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
 _API, _PAGE_SIZE = "/api/v2.0", 100
@@ -55,11 +55,13 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
     yield from visitor.defaults(f"{_API}/users/current", ("admin", "Harbor12345"))
 
 
-def _get(administration: Administration, path: str, shape: Shape) -> Any:
-    return administration.call("GET", f"{_API}{path}", headers=basic(administration.access), shape=shape)[1]
+def _get(administration: AdminClient, path: str, shape: JsonShape) -> Any:
+    return administration.call(
+        "GET", f"{_API}{path}", headers=basic_auth_header(administration.access), shape=shape
+    )[1]
 
 
-def _paginate(administration: Administration, path: str, shape: Shape, **query: str) -> Iterator[JsonObject]:
+def _paginate(administration: AdminClient, path: str, shape: JsonShape, **query: str) -> Iterator[JsonObject]:
     for page in count(1):
         query_string = urlencode({**query, "page": page, "page_size": _PAGE_SIZE})
         items: list[JsonObject] = _get(administration, f"{path}?{query_string}", [shape])
@@ -68,7 +70,7 @@ def _paginate(administration: Administration, path: str, shape: Shape, **query: 
             return
 
 
-def settings(administration: Administration) -> Settings:
+def settings(administration: AdminClient) -> Settings:
     """Return Harbor's configuration, projects, registries, robot accounts and administrators."""
     configured: JsonObject = _get(administration, "/configurations", {str: dict})
     values = {key: setting.get("value", setting) for key, setting in configured.items()}
@@ -89,10 +91,10 @@ def settings(administration: Administration) -> Settings:
         for user in users
         if user.get("sysadmin_flag")
     }
-    return {name: flat(fields, _IGNORED_FIELDS) for name, fields in settings_by_object.items()}
+    return {name: flatten_json(fields, _IGNORED_FIELDS) for name, fields in settings_by_object.items()}
 
 
-def _list_robots(administration: Administration) -> Iterator[JsonObject]:
+def _list_robots(administration: AdminClient) -> Iterator[JsonObject]:
     """Yield all robot accounts. Project-level accounts must be queried separately for each project."""
     yield from _paginate(administration, "/robots", _ROBOT_SHAPE)
     for project in _paginate(administration, "/projects", {"project_id": int}):
@@ -101,7 +103,7 @@ def _list_robots(administration: Administration) -> Iterator[JsonObject]:
         )
 
 
-def list_robot_expiries(administration: Administration) -> Iterator[Expiry]:
+def list_robot_expiries(administration: AdminClient) -> Iterator[Expiry]:
     """Yield the expiry dates of enabled robot accounts. Harbor uses -1 for an account that never expires."""
     for robot in _list_robots(administration):
         if robot.get("expires_at", -1) > 0 and not robot.get("disable"):

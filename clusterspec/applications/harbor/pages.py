@@ -18,7 +18,7 @@ from urllib.parse import urljoin
 from clusterspec.applications.harbor.api import ONBOARDING_REQUIRED, is_onboarding_url
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import SECONDS, strip_query
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, strip_query
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
@@ -53,17 +53,17 @@ def begin(page: Page, site: Site) -> Page | Stuck:
     try:
         if stuck := site.front(page):
             return stuck
-        deadline = time.monotonic() + SECONDS
+        deadline = time.monotonic() + PAGE_TIMEOUT_SECONDS
         while site.shows(page) and len(loaded_urls) <= 1:
             if page.locator(_BUTTON).is_visible():
                 with page.expect_navigation(wait_until="domcontentloaded"):
                     page.locator(_BUTTON).click(no_wait_after=True)
                 break
             if time.monotonic() > deadline:
-                deadlines.record_expiry(SECONDS)
+                deadlines.record_expiry(PAGE_TIMEOUT_SECONDS)
                 return report_stuck(
                     page,
-                    f"Harbor showed no OIDC login button and did not redirect within {SECONDS:g} s; "
+                    f"Harbor showed no OIDC login button and did not redirect within {PAGE_TIMEOUT_SECONDS:g} s; "
                     "both need `auth_mode` to be `oidc_auth`",
                 )
             page.wait_for_timeout(_POLL_MILLISECONDS)

@@ -6,14 +6,14 @@ expressions locate the OIDC settings in the configuration of the product when an
 names the optional account fields that can be read.
 """
 
-from clusterspec.applications.application import Application, SignIn
+from clusterspec.applications.application import Application, SsoDefaults
 from clusterspec.applications.matrix import api, audit, pages
 
 APPLICATION = Application(
     name="Matrix",
     api=api,
     pages=pages,
-    sign_in=SignIn(
+    sign_in=SsoDefaults(
         start="/_matrix/client/v3/login/sso/redirect/oidc-{source}",
         back="/_synapse/client/oidc/callback",
         settings={

@@ -17,14 +17,14 @@ from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
 from clusterspec.applications.session import Login
-from clusterspec.jsonobjects import parts
-from clusterspec.probes.oidc.pages import elements, extract_text
+from clusterspec.jsonobjects import get_list
+from clusterspec.probes.oidc.pages import extract_text, parse_elements
 from clusterspec.probes.oidc.relying_party import (
-    AUDIENCE,
-    CODE,
     NOT_FOUND,
     OK,
-    STATE,
+    REASON_AUDIENCE,
+    REASON_CODE,
+    REASON_STATE,
     Access,
     Account,
     Party,
@@ -32,37 +32,37 @@ from clusterspec.probes.oidc.relying_party import (
     SignedIn,
     Start,
     build_response_error,
-    errors,
+    extract_error_text,
+    match_reason,
     parse_login_start,
     parse_username,
-    reason,
 )
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Mapping
     from pathlib import Path
 
-    from clusterspec.applications.application import Administration
+    from clusterspec.applications.application import AdminClient
     from clusterspec.probes.vantage import Vantage
 
 _CLIENT_API = "/_matrix/client/v3"
 _UNKNOWN_USER_ERRORS = frozenset({"M_NOT_FOUND", "M_UNKNOWN"})
 """Synapse's errors for an unknown user; for an unknown path it is M_UNRECOGNIZED."""
 ERRORS: Mapping[str, str] = {
-    "mismatching_session": STATE,
-    "invalid_grant": CODE,
-    "claim: 'azp'": AUDIENCE,
+    "mismatching_session": REASON_STATE,
+    "invalid_grant": REASON_CODE,
+    "claim: 'azp'": REASON_AUDIENCE,
 }
 """Synapse checks the audience by the claim azp (OpenID Connect Core 3.1.3.7, 4 and 5)."""
-_TOKEN_ERRORS: Mapping[str, str] = {"m_forbidden": CODE}
+_TOKEN_ERRORS: Mapping[str, str] = {"m_forbidden": REASON_CODE}
 """Synapse's error for a used or expired login token. Rate limiting returns a different error."""
 CLIENT_PAGE = "/clusterspec-client"
 """The redirect URL of our client, on the homeserver's host; the page need not exist."""
 
 
-def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
+def begin(walker: LoginSession, party: Party) -> Start | Page | NetworkFailure:
     """Start an SSO login, passing the URL that will receive the login token."""
     redirect_url = f"https://{host_of(party.login_start)}{CLIENT_PAGE}"
     page = walker.get(f"{party.login_start}?{urlencode({'redirectUrl': redirect_url})}")
@@ -72,30 +72,30 @@ def begin(walker: Walker, party: Party) -> Start | Page | NetworkFailure:
     )
 
 
-def finish(walker: Walker, url: str) -> SignedIn | Refusal | NetworkFailure:
+def finish(walker: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
     """Complete the login at the callback URL, and exchange the login token for a session."""
-    token = login_token(walker, url)
+    token = fetch_login_token(walker, url)
     if isinstance(token, NetworkFailure | Refusal):
         return token
-    return exchange(walker, host_of(url), token)
+    return exchange_login_token(walker, host_of(url), token)
 
 
-def exchange(walker: Walker, host: str, token: str) -> SignedIn | Refusal | NetworkFailure:
+def exchange_login_token(walker: LoginSession, host: str, token: str) -> SignedIn | Refusal | NetworkFailure:
     """Exchange a short-lived, single-use login token for a session, and return the signed-in user."""
     outcome = login(walker, host, token)
     return SignedIn(outcome.user) if isinstance(outcome, Login) else outcome
 
 
-def login(walker: Walker, host: str, token: str) -> Login | Refusal | NetworkFailure:
+def login(walker: LoginSession, host: str, token: str) -> Login | Refusal | NetworkFailure:
     """Exchange a login token for a session, and return the user with the session's access token."""
     page = walker.post_json(f"https://{host}{_CLIENT_API}/login", {"type": "m.login.token", "token": token})
     if isinstance(page, NetworkFailure):
         return page
     access_token = (page.json or {}).get("access_token")
     if not access_token:
-        message = errors(page.json)
+        message = extract_error_text(page.json)
         return Refusal(
-            page.status, message, why=reason(message, _TOKEN_ERRORS), retry_after=retry_after(page.json)
+            page.status, message, why=match_reason(message, _TOKEN_ERRORS), retry_after=retry_after(page.json)
         )
     headers = {"Authorization": f"Bearer {access_token}"}
     user = _get_current_user(walker, host, headers)
@@ -114,12 +114,12 @@ def retry_after(error: object) -> float:
     return max(delay_ms / 1000, 1.0) if isinstance(delay_ms, int | float) else 1.0
 
 
-def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
+def fetch_login_token(walker: LoginSession, url: str) -> str | Refusal | NetworkFailure:
     """Open the callback URL, and return the login token from the resulting redirect or link."""
     page = walker.get(url)
     if isinstance(page, NetworkFailure):
         return page
-    links = [page.location, *(element.attributes.get("href", "") for element in elements(page.text))]
+    links = [page.location, *(element.attributes.get("href", "") for element in parse_elements(page.text))]
     for link in links:
         tokens = parse_qs(urlsplit(link).query).get("loginToken")
         if tokens:
@@ -127,27 +127,27 @@ def login_token(walker: Walker, url: str) -> str | Refusal | NetworkFailure:
     description = extract_text(page.text, "errormsg", "header", "h1", "title")
     code = extract_text(page.text, "error_code").removeprefix("Error code").strip()
     message = f"{code}: {description}" if code else description
-    return Refusal(page.status, message, why=reason(message, ERRORS))
+    return Refusal(page.status, message, why=match_reason(message, ERRORS))
 
 
-def session(walker: Walker, host: str) -> str | NetworkFailure:
+def session(walker: LoginSession, host: str) -> str | NetworkFailure:
     """Return the signed-in user, or "". A Matrix session is an access token, not a cookie."""
     return _get_current_user(walker, host, {})
 
 
-def _get_current_user(walker: Walker, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
+def _get_current_user(walker: LoginSession, host: str, headers: Mapping[str, str]) -> str | NetworkFailure:
     return parse_username(
         walker.get(f"https://{host}{_CLIENT_API}/account/whoami", headers), "user_id", walker.vantage
     )
 
 
-def list_sso_providers(walker: Walker, host: str) -> tuple[str, ...] | Page | NetworkFailure:
+def list_sso_providers(walker: LoginSession, host: str) -> tuple[str, ...] | Page | NetworkFailure:
     """Return the ids of the identity providers that clients are offered; empty without single sign-on."""
     page = walker.get(f"https://{host}{_CLIENT_API}/login")
     if isinstance(page, NetworkFailure) or page.status != OK or "flows" not in (page.json or {}):
         return page
-    flows = [flow for flow in parts(page.json or {}, "flows") if flow.get("type") == "m.login.sso"]
-    return tuple(str(provider["id"]) for flow in flows for provider in parts(flow, "identity_providers"))
+    flows = [flow for flow in get_list(page.json or {}, "flows") if flow.get("type") == "m.login.sso"]
+    return tuple(str(provider["id"]) for flow in flows for provider in get_list(flow, "identity_providers"))
 
 
 def account(
@@ -160,7 +160,7 @@ def account(
     """
     subject = f"the account {username} of Matrix"
     user_id = username if username.startswith("@") else f"@{username}:{host.partition('.')[2]}"
-    walker = Walker(vantage, roots)
+    walker = LoginSession(vantage, roots)
     if access is None:
         page = walker.get(f"https://{host}{_CLIENT_API}/profile/{quote(user_id, safe='')}")
     else:
@@ -178,10 +178,10 @@ def account(
         raise build_response_error(subject, vantage, page)
     emails = [
         str(threepid["address"])
-        for threepid in parts(record, "threepids")
+        for threepid in get_list(record, "threepids")
         if threepid.get("medium") == "email"
     ]
-    sources = [str(external_id.get("auth_provider")) for external_id in parts(record, "external_ids")]
+    sources = [str(external_id.get("auth_provider")) for external_id in get_list(record, "external_ids")]
     return Account(user_id, "".join(emails[:1]), bool(record.get("admin")), ", ".join(sources))
 
 
@@ -192,7 +192,7 @@ def build_admin_registration(secret: str, nonce: str, username: str, password: s
     return {"nonce": nonce, "username": username, "password": password, "admin": True, "mac": mac}
 
 
-def remove(administration: Administration, username: str) -> None:
+def remove(administration: AdminClient, username: str) -> None:
     """Deactivate an account. Synapse cannot delete accounts and never reuses their names.
 
     The registration secret is used to create a temporary administrator, which deactivates itself afterwards.
@@ -208,7 +208,7 @@ def remove(administration: Administration, username: str) -> None:
             _deactivate(administration, user, headers)
 
 
-def open_temporary_admin(administration: Administration) -> AbstractContextManager[Mapping[str, str]]:
+def open_temporary_admin(administration: AdminClient) -> AbstractContextManager[Mapping[str, str]]:
     """Register an administrator. The context provides the headers with its token, and deactivates it on exit."""
     register_path = "/_synapse/admin/v1/register"
     _, challenge = administration.call("GET", register_path)
@@ -225,7 +225,7 @@ def open_temporary_admin(administration: Administration) -> AbstractContextManag
 
 @contextmanager
 def _deactivate_on_exit(
-    administration: Administration, user: str, headers: Mapping[str, str]
+    administration: AdminClient, user: str, headers: Mapping[str, str]
 ) -> Generator[Mapping[str, str]]:
     try:
         yield headers
@@ -233,7 +233,7 @@ def _deactivate_on_exit(
         _deactivate(administration, user, headers)
 
 
-def _deactivate(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
+def _deactivate(administration: AdminClient, user: str, headers: Mapping[str, str]) -> None:
     """Deactivate a user, ignoring a missing one: the earlier profile lookup may have been denied or failed."""
     path = f"/_synapse/admin/v1/deactivate/{quote(user)}"
     status, body = administration.call("POST", path, {"erase": True}, headers, expected=(OK, NOT_FOUND))
@@ -241,12 +241,12 @@ def _deactivate(administration: Administration, user: str, headers: Mapping[str,
         raise OSError(f"HTTP {status}: {json.dumps(body)}")
 
 
-def _remove_room_and_files(administration: Administration, user: str, headers: Mapping[str, str]) -> None:
+def _remove_room_and_files(administration: AdminClient, user: str, headers: Mapping[str, str]) -> None:
     """Delete the user's uploads and the room whose alias is the user's name. Deactivation keeps both."""
     admin, name = "/_synapse/admin/v1", user.removeprefix("@")
     # Use a search, because a proxy may reject the percent-encoded alias in a URL path.
     search = f"{admin}/rooms?{urlencode({'search_term': name.partition(':')[0]})}"
-    for room in parts(administration.call("GET", search, headers=headers)[1], "rooms"):
+    for room in get_list(administration.call("GET", search, headers=headers)[1], "rooms"):
         if (room.get("canonical_alias"), room.get("creator")) == (f"#{name}", user):
             administration.call("DELETE", f"{admin}/rooms/{quote(room['room_id'])}", {"purge": True}, headers)
     # A server without a media repository does not know this path.

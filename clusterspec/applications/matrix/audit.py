@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.applications.application import Administration
+from clusterspec.applications.application import AdminClient
 from clusterspec.findings.finding import Finding
-from clusterspec.jsonobjects import parse_json_object, parts
-from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.jsonobjects import get_list, parse_json_object
+from clusterspec.probes.settings.recorded import Settings, flatten_json
 from clusterspec.probes.strangers.visitor import ANONYMOUS_READ, SIGN_UP_OPEN, Visitor
 
 _CLIENT_API = "/_matrix/client/v3"
@@ -32,8 +32,12 @@ def open_to(visitor: Visitor) -> Iterator[Finding]:
         yield visitor.may(ANONYMOUS_READ, "list the rooms", f"{_CLIENT_API}/publicRooms", advice)
 
 
-def settings(administration: Administration) -> Settings:
+def settings(administration: AdminClient) -> Settings:
     """Return the login flows and identity providers that Synapse offers."""
     flows = administration.call("GET", f"{_CLIENT_API}/login", shape={"flows": [{"type": str}]})[1]["flows"]
-    providers = [provider["id"] for flow in flows for provider in parts(flow, "identity_providers")]
-    return {"Matrix setting login": flat({"flows": [flow["type"] for flow in flows], "providers": providers})}
+    providers = [provider["id"] for flow in flows for provider in get_list(flow, "identity_providers")]
+    return {
+        "Matrix setting login": flatten_json(
+            {"flows": [flow["type"] for flow in flows], "providers": providers}
+        )
+    }

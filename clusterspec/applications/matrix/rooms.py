@@ -12,7 +12,7 @@ from urllib.parse import quote
 
 from clusterspec.applications.session import Session
 from clusterspec.findings.finding import Finding
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 _CLIENT_API = "/_matrix/client/v3"
 _LONG_POLL_MILLISECONDS = 5000
@@ -87,10 +87,12 @@ class Client:
     def messages(self, room: Room, since: str) -> list[JsonObject]:
         """Return the messages sent since a sync token. The server waits up to five seconds for new events."""
         path = f"{_CLIENT_API}/sync?since={quote(since)}&timeout={_LONG_POLL_MILLISECONDS}"
-        timeline = part(
+        timeline = get_mapping(
             self.session.request_json("synchronize", "GET", path), "rooms", "join", room.id, "timeline"
         )
-        return [event["content"] for event in parts(timeline, "events") if event["type"] == "m.room.message"]
+        return [
+            event["content"] for event in get_list(timeline, "events") if event["type"] == "m.room.message"
+        ]
 
     def download(self, url: str) -> bytes:
         """Download the file at "mxc://SERVER/ID", using the legacy media path for servers before Matrix 1.11."""

@@ -5,14 +5,14 @@ the login path and the OIDC callback path. `open_to` lists the actions that anon
 names the optional account fields that can be read.
 """
 
-from clusterspec.applications.application import ROLE, SOURCE, Application, SignIn
+from clusterspec.applications.application import ROLE, SOURCE, Application, SsoDefaults
 from clusterspec.applications.vault import api, audit, pages
 
 APPLICATION = Application(
     name="Vault",
     api=api,
     pages=pages,
-    sign_in=SignIn(
+    sign_in=SsoDefaults(
         start="/v1/auth/oidc/oidc/auth_url", back="/ui/vault/auth/oidc/oidc/callback", username_claim="email"
     ),
     credential="vault-root",

@@ -15,9 +15,9 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, cast
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, strip_query
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, BrowserTimedOut, strip_query
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
@@ -110,7 +110,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
             lambda: bool(refusals.count() or _SIGNED_IN_URL.search(page.url)),
             bool,
             expected="the Vault UI loads or rejects the login",
-            timeouts=Timeouts(SECONDS),
+            timeouts=Timeouts(PAGE_TIMEOUT_SECONDS),
         )
     if not _SIGNED_IN_URL.search(page.url):
         message = " ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).strip()
@@ -119,7 +119,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
         return Stuck(strip_query(page.url), page.title(), "the Vault UI did not load after the login")
     status, token_info = _request_with_token(page, held(page, site), _LOOKUP_SELF)
     name = (
-        str(part(cast("JsonObject", token_info), "data").get("display_name", ""))
+        str(get_mapping(cast("JsonObject", token_info), "data").get("display_name", ""))
         if isinstance(token_info, dict)
         else ""
     )

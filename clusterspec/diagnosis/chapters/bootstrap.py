@@ -23,7 +23,7 @@ class Observations:
 
 def _collect_dependencies(context: Context) -> Needs:
     namespaces = {name: service.namespace for name, service in context.inventory.services.items()}
-    return dependencies.needs(context.api(), namespaces)
+    return dependencies.build_graph(context.api(), namespaces)
 
 
 COLLECTORS: Mapping[str, Collector] = {"needs": _collect_dependencies}

@@ -27,7 +27,7 @@ def _find_dependency_cycle(evidence: Evidence) -> list[str]:
     """Return the objects to report for a dependency cycle, preferring Flux Kustomizations."""
     bootstrap, flux = evidence.snapshot(Observations), evidence.snapshot(gitops.Observations)
     dependency_graph = value_or(bootstrap.needs, None) if bootstrap else None
-    flux_cycle = [f"Kustomization {name}" for name in gitops.cycle(flux)] if flux else []
+    flux_cycle = [f"Kustomization {name}" for name in gitops.find_dependency_cycle(flux)] if flux else []
     return [*dict.fromkeys(flux_cycle or (dependency_graph.cycle[:1] if dependency_graph else ()))]
 
 

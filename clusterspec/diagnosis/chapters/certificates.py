@@ -100,7 +100,7 @@ def _read_expected_settings(context: Context) -> Plan:
 
 
 def _probe_websites(context: Context) -> Mapping[str, Website]:
-    hosts = sorted({host for ingress in context.ask(ingresses.ingresses) for host in ingress.tls})
+    hosts = sorted({host for ingress in context.ask(ingresses.list_ingresses) for host in ingress.tls})
     with ThreadPoolExecutor(max_workers=_MAX_CONCURRENT_PROBES) as pool:
         return dict(zip(hosts, pool.map(partial(_probe_website, context), hosts), strict=True))
 
@@ -125,7 +125,7 @@ def _probe_website(context: Context, host: str) -> Website:
 COLLECTORS: Mapping[str, Collector] = {
     "plan": _read_expected_settings,
     "websites": _probe_websites,
-    "issuers": lambda context: context.ask(cert_manager.issuers),
-    "certificates": lambda context: context.ask(cert_manager.certificate_resources),
-    "issuance": lambda context: context.ask(cert_manager.issuance_steps),
+    "issuers": lambda context: context.ask(cert_manager.list_issuers),
+    "certificates": lambda context: context.ask(cert_manager.list_certificates),
+    "issuance": lambda context: context.ask(cert_manager.list_issuance_steps),
 }

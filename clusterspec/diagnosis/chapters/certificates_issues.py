@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from clusterspec.diagnosis.chapters import dns
 from clusterspec.diagnosis.chapters.certificates import Observations
-from clusterspec.diagnosis.issuers import format_issuer, issuer_of
+from clusterspec.diagnosis.issuers import find_host_issuer, format_issuer
 from clusterspec.diagnosis.known_issue import (
     KnownIssue,
     define_issues,
@@ -60,7 +60,7 @@ def _find_wrong_environment_issuers(snapshot: Observations) -> list[str | _Certi
     sites = value_or(snapshot.websites, {}).items()
     if hosts := [host for host, site in sites if site.authorities - {expected.environment}]:
         certificates = value_or(snapshot.certificates, ())
-        return [issuer_of(host, certificates) or _CertificateOf((host,)) for host in hosts]
+        return [find_host_issuer(host, certificates) or _CertificateOf((host,)) for host in hosts]
     acme = [issuer for issuer in value_or(snapshot.issuers, ()) if issuer.directory]
     has_expected_directory = any(issuer.directory == expected.directory for issuer in acme)
     return [] if has_expected_directory else [format_issuer(issuer.namespace, issuer.name) for issuer in acme]

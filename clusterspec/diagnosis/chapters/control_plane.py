@@ -26,7 +26,7 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 
-COMPONENTS = ("kube-scheduler", "kube-controller-manager")
+LEADER_ELECTED_COMPONENTS = ("kube-scheduler", "kube-controller-manager")
 T = TypeVar("T")
 
 
@@ -92,7 +92,7 @@ def _probe_etcd_members(context: Context) -> Mapping[str, Connected | NetworkFai
 
 
 def _read_leaders(context: Context) -> Mapping[str, Leadership | None]:
-    return {name: leadership.get_leadership(context.api(), name) for name in COMPONENTS}
+    return {name: leadership.get_leadership(context.api(), name) for name in LEADER_ELECTED_COMPONENTS}
 
 
 COLLECTORS: Mapping[str, Collector] = {

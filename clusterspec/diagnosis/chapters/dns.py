@@ -28,7 +28,7 @@ from clusterspec.probes.nameservers import corefile, dns, powerdns, serials, tra
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.powerdns import Pod, Service
 from clusterspec.probes.nameservers.serials import Soa
-from clusterspec.probes.nameservers.transfer import Transfer, Transferred
+from clusterspec.probes.nameservers.transfer import TransferOutcome, Transferred
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.together import map_concurrently
@@ -36,7 +36,7 @@ from clusterspec.probes.vantage import Limited, Vantage
 
 PRIMARY, VPS, PARENT = "primary", "VPS", "parent"
 WORKSTATION, INTERNET = "workstation", "the public internet"
-NOTIFYING = frozenset({"Master", "Primary"})
+NOTIFYING_ZONE_KINDS = frozenset({"Master", "Primary"})
 """The kinds of zone for which PowerDNS sends NOTIFY."""
 _STALL_SECONDS = 4.0
 """Seconds of silence after which a transfer is stalled."""
@@ -95,7 +95,7 @@ class Observations:
     soas: Mapping[str, Answer | NetworkFailure] | Unavailable
     name_servers: Mapping[str, Answer | NetworkFailure] | Unavailable
     addresses: Mapping[str, Answer | NetworkFailure] | Unavailable
-    transfers: Mapping[str, Transfer] | Unavailable
+    transfers: Mapping[str, TransferOutcome] | Unavailable
     settings: Mapping[str, str] | Unavailable
     pod: Pod | Unavailable
     probing: str | Unavailable
@@ -117,7 +117,7 @@ class Observations:
     def soa(self, server: str) -> Soa | None:
         """Return the SOA of a name server; None without one."""
         answer = value_or(self.soas, {}).get(server)
-        return None if answer is None else serials.soa(answer)
+        return None if answer is None else serials.extract_soa(answer)
 
     @property
     def frozen(self) -> bool:
@@ -125,7 +125,7 @@ class Observations:
         can_transfer = (
             isinstance(value_or(self.transfers, {}).get(VPS), Transferred) and self.soa(VPS) is not None
         )
-        return can_transfer and value_or(self.kind_at_vps, "") in {"Native", *NOTIFYING}
+        return can_transfer and value_or(self.kind_at_vps, "") in {"Native", *NOTIFYING_ZONE_KINDS}
 
 
 def _read_expected_settings(context: Context) -> Plan:
@@ -172,7 +172,7 @@ def _list_soa_queries(context: Context) -> Mapping[str, tuple[str, str, bool]]:
     return {name: query for name, query in queries.items() if query[0] in context.vantages}
 
 
-def soa(context: Context, which: str) -> Answer | NetworkFailure:
+def query_soa(context: Context, which: str) -> Answer | NetworkFailure:
     """Send only the SOA query named `which` in `_list_soa_queries`.
 
     No additional TCP connection is opened, because that would refresh the ARP entry for the server.
@@ -189,7 +189,7 @@ def soa(context: Context, which: str) -> Answer | NetworkFailure:
 
 
 def _query_soas(context: Context) -> Mapping[str, Answer | NetworkFailure]:
-    return map_concurrently(partial(soa, context), _list_soa_queries(context))
+    return map_concurrently(partial(query_soa, context), _list_soa_queries(context))
 
 
 def _query_name_servers(context: Context) -> Mapping[str, Answer | NetworkFailure]:
@@ -226,14 +226,14 @@ def _query_dnssec_chain(context: Context) -> Mapping[str, Answer | NetworkFailur
     }
 
 
-def _request_transfers(context: Context) -> Mapping[str, Transfer]:
+def _request_transfers(context: Context) -> Mapping[str, TransferOutcome]:
     requests = {
         VPS: ("vps", _get_dns_vip(context)),
         WORKSTATION: ("workstation", _get_dns_vip(context)),
         INTERNET: ("internet", _get_vps_address(context)),
     }
 
-    def request_transfer(name: str) -> Transfer:
+    def request_transfer(name: str) -> TransferOutcome:
         vantage_name, server = requests[name]
         return transfer.fetch(
             context.vantages[vantage_name],
@@ -250,9 +250,9 @@ def _request_transfers(context: Context) -> Mapping[str, Transfer]:
     )
 
 
-def pod(context: Context) -> Pod:
+def find_powerdns_pod(context: Context) -> Pod:
     """Return PowerDNS' pod. Raises CannotObserve."""
-    return powerdns.pod(context.api(), _get_namespace(context), _get_dns_vip(context))
+    return powerdns.find_ready_pod(context.api(), _get_namespace(context), _get_dns_vip(context))
 
 
 def _get_namespace(context: Context) -> str:
@@ -260,25 +260,25 @@ def _get_namespace(context: Context) -> str:
 
 
 def _get_pod_vantage(context: Context) -> Vantage:
-    powerdns_pod = pod(context)
+    powerdns_pod = find_powerdns_pod(context)
     return Limited(context.in_pod(powerdns_pod.namespace, powerdns_pod.name), NODE_TIMEOUT_SECONDS)
 
 
-def settings(context: Context) -> Mapping[str, str]:
+def read_powerdns_settings(context: Context) -> Mapping[str, str]:
     """Return PowerDNS' settings by name. Raises CannotObserve."""
-    return powerdns.settings(_get_pod_vantage(context))
+    return powerdns.read_settings(_get_pod_vantage(context))
 
 
 def read_mtu_probing(context: Context) -> str:
     """Return the sysctl tcp_mtu_probing of PowerDNS' pod. Raises CannotObserve."""
-    return powerdns.sysctl(_get_pod_vantage(context), powerdns.MTU_PROBING_SYSCTL)
+    return powerdns.read_sysctl(_get_pod_vantage(context), powerdns.MTU_PROBING_SYSCTL)
 
 
 def _read_tsig_digests(context: Context) -> Mapping[str, Mapping[str, str]]:
     namespace, acme = context.inventory.services["cert-manager"].namespace, context.inventory.acme
     return {
-        "PowerDNS": powerdns.update_keys(_get_pod_vantage(context)),
-        "cert-manager": cert_manager.update_keys(context.api(), namespace, acme.issuer if acme else ""),
+        "PowerDNS": powerdns.read_tsig_key_digests(_get_pod_vantage(context)),
+        "cert-manager": cert_manager.read_tsig_digests(context.api(), namespace, acme.issuer if acme else ""),
     }
 
 
@@ -288,10 +288,10 @@ COLLECTORS: Mapping[str, Collector] = {
     "name_servers": _query_name_servers,
     "addresses": _query_server_addresses,
     "transfers": _request_transfers,
-    "settings": settings,
-    "pod": pod,
+    "settings": read_powerdns_settings,
+    "pod": find_powerdns_pod,
     "probing": read_mtu_probing,
-    "services": lambda context: powerdns.services(context.api(), _get_namespace(context)),
+    "services": lambda context: powerdns.list_services(context.api(), _get_namespace(context)),
     "kind": lambda context: powerdns.zone_kind(_get_pod_vantage(context), _get_zone(context)),
     "kind_at_vps": lambda context: powerdns.zone_kind(
         Limited(context.vantages["vps"], NODE_TIMEOUT_SECONDS), _get_zone(context)

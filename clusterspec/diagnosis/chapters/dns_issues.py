@@ -61,7 +61,7 @@ KNOWN_ISSUES = define_issues(
         ),
         cause="Large packets are dropped because ICMP fragmentation-needed messages are lost.",
         remediation=issue_rules.PATH_MTU_BLACK_HOLE.remediation,
-        matches=symptoms.packets_too_large,
+        matches=symptoms.may_drop_large_packets,
         object="Tunnel vps",
         about=(
             "decision-axfr-requirements",
@@ -79,7 +79,7 @@ KNOWN_ISSUES = define_issues(
             "Run the name server on the host network, configure the zone as a secondary of the DNS VIP, and "
             "retrieve the zone."
         ),
-        matches=match_snapshot(Observations, symptoms.frozen_with_planned_refresh),
+        matches=match_snapshot(Observations, symptoms.is_frozen_despite_correct_refresh),
         object="NameServer vps",
         about=(
             "ingress-hosts-public",
@@ -93,7 +93,9 @@ KNOWN_ISSUES = define_issues(
         symptom="The DNS VIP responds to the workstation, but queries from the VPS time out.",
         cause="The Service with the DNS VIP has externalTrafficPolicy Local; the platform requires Cluster.",
         remediation="Set externalTrafficPolicy to Cluster.",
-        matches=match_any(match_violation("policy"), match_snapshot(Observations, symptoms.vip_is_local)),
+        matches=match_any(
+            match_violation("policy"), match_snapshot(Observations, symptoms.has_local_traffic_policy)
+        ),
         object="VIP {vips.dns}",
         about=("decision-axfr-requirements", "powerdns-answers-at-vip"),
         reproduce="clusterspec lab run --profile conformance --fault dns_vip_kept_local",
@@ -128,7 +130,7 @@ KNOWN_ISSUES = define_issues(
         remediation="Replace the old IP addresses in the live configuration, and define each address in only one "
         "place.",
         inspection="Run `{describe}`.",
-        matches=match_snapshot(Observations, symptoms.forwards_elsewhere),
+        matches=match_snapshot(Observations, symptoms.forwards_to_wrong_address),
         object="ConfigMap {services.coredns.namespace}/coredns",
         about=("networking/routes", "decision-documents-real-addresses", "route-covers-vips"),
         reproduce="clusterspec lab run --profile conformance --fault forward_to_retired_vip",
@@ -179,7 +181,7 @@ KNOWN_ISSUES = define_issues(
         symptom="The PowerDNS API port (8081) is open at a load balancer address.",
         cause="The Service exposes the PowerDNS API port at an external address.",
         remediation="Change the type of the API's Service to ClusterIP.",
-        finds=find_in_snapshot(Observations, symptoms.api_exposed),
+        finds=find_in_snapshot(Observations, symptoms.list_services_exposing_api),
         object="Service {services.powerdns.namespace}/*",
         reproduce="clusterspec lab run --profile conformance --fault powerdns_api_exposed",
     ),
@@ -194,7 +196,7 @@ KNOWN_ISSUES = define_issues(
         ),
         matches=symptoms.is_secondary_unreachable,
         object="NameServer vps",
-        confirms=match_snapshot(public_path.Observations, public_path.reaches_the_vps),
+        confirms=match_snapshot(public_path.Observations, public_path.is_vps_reachable),
         reproduce="clusterspec lab run --profile conformance --fault secondary_stopped",
     ),
     KnownIssue(
@@ -204,7 +206,7 @@ KNOWN_ISSUES = define_issues(
         cause="The zone was created with the default value of default-soa-content in PowerDNS.",
         describes=messages.describe_soa_primary,
         remediation="Set default-soa-content, and correct the zone's SOA.",
-        matches=match_snapshot(Observations, symptoms.wrong_mname),
+        matches=match_snapshot(Observations, symptoms.has_wrong_mname),
         reproduce="clusterspec lab run --profile conformance --fault soa_mname_unknown",
     ),
     KnownIssue(
@@ -213,7 +215,7 @@ KNOWN_ISSUES = define_issues(
         cause="The SOA refresh interval is longer than the inventory specifies.",
         describes=messages.describe_soa_refresh,
         remediation="Shorten the SOA refresh interval, or wait: a delay of up to refresh plus retry is normal.",
-        matches=match_snapshot(Observations, symptoms.long_refresh),
+        matches=match_snapshot(Observations, symptoms.has_long_soa_refresh),
         about=(
             "ingress-hosts-public",
             "secondary-within-refresh",
@@ -245,7 +247,7 @@ KNOWN_ISSUES = define_issues(
         observation="The VPS allowed a zone transfer from the public internet.",
         cause="The allow-axfr-ips setting on the VPS is too broad.",
         remediation="Clear allow-axfr-ips on the VPS, which has no secondaries.",
-        matches=match_snapshot(Observations, symptoms.public_transfer),
+        matches=match_snapshot(Observations, symptoms.allows_public_transfer),
         object="NameServer vps",
         reproduce="clusterspec lab run --profile conformance --fault secondary_open",
     ),
@@ -263,7 +265,7 @@ KNOWN_ISSUES = define_issues(
         cause="The SOA expire value is shorter, or its minimum value is longer, than the inventory specifies.",
         describes=messages.describe_soa_expiry,
         remediation="In the SOA record, set `expire` to at least one week and `minimum` to at most one hour.",
-        matches=match_snapshot(Observations, symptoms.short_expire),
+        matches=match_snapshot(Observations, symptoms.has_wrong_expire_or_minimum),
         reproduce="clusterspec lab run --profile conformance --fault soa_expires_soon",
     ),
     KnownIssue(

@@ -13,7 +13,7 @@ from __future__ import annotations
 from clusterspec.diagnosis.chapters import public_path
 from clusterspec.diagnosis.chapters.dns import (
     INTERNET,
-    NOTIFYING,
+    NOTIFYING_ZONE_KINDS,
     PARENT,
     PRIMARY,
     VPS,
@@ -35,7 +35,7 @@ _UPDATE_ACCEPTED_RCODES = {"NOERROR", "NXDOMAIN"}
 """Response codes that show that a server accepts unsigned updates."""
 
 
-def frozen_with_planned_refresh(snapshot: Observations) -> bool:
+def is_frozen_despite_correct_refresh(snapshot: Observations) -> bool:
     """Return whether the VPS is not a secondary of the zone, while the refresh interval matches the inventory."""
     soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return snapshot.frozen and soa is not None and expected is not None and soa.refresh == expected.refresh
@@ -53,7 +53,7 @@ def is_transfer_intercepted(snapshot: Observations) -> bool:
     return lacks_proxy_exemption or (is_interrupted and value_or(snapshot.probing, "") == "1")
 
 
-def packets_too_large(evidence: Evidence) -> bool:
+def may_drop_large_packets(evidence: Evidence) -> bool:
     """Return whether the tailnet MTU on the VPS exceeds 1280 bytes, or the PowerDNS pod has MTU probing disabled."""
     snapshot, vps_snapshot = evidence.snapshot(Observations), evidence.snapshot(public_path.Observations)
     route = value_or(vps_snapshot.route, None) if vps_snapshot else None
@@ -66,7 +66,7 @@ def packets_too_large(evidence: Evidence) -> bool:
     return is_probing_disabled or (in_tailnet and isinstance(route, NetworkPath) and route.mtu > TAILNET_MTU)
 
 
-def vip_is_local(snapshot: Observations) -> bool:
+def has_local_traffic_policy(snapshot: Observations) -> bool:
     """A Service with the DNS VIP has externalTrafficPolicy Local."""
     expected = value_or(snapshot.plan, None)
     vip_services = (
@@ -77,7 +77,7 @@ def vip_is_local(snapshot: Observations) -> bool:
     return any(service.traffic_policy == "Local" for service in vip_services)
 
 
-def forwards_elsewhere(snapshot: Observations) -> bool:
+def forwards_to_wrong_address(snapshot: Observations) -> bool:
     """Return whether the cluster DNS forwards the domain to an address other than the DNS VIP."""
     forward_address, expected = value_or(snapshot.forwarded, ""), value_or(snapshot.plan, None)
     return bool(forward_address) and expected is not None and forward_address != expected.vip
@@ -106,7 +106,7 @@ def lacks_server_addresses(snapshot: Observations) -> bool:
 def is_notify_enabled(snapshot: Observations) -> bool:
     """The zone's kind or PowerDNS' settings turn NOTIFY on."""
     settings = value_or(snapshot.settings, {})
-    return value_or(snapshot.kind, "") in NOTIFYING or any(
+    return value_or(snapshot.kind, "") in NOTIFYING_ZONE_KINDS or any(
         settings.get(setting) == "yes" for setting in ("primary", "master")
     )
 
@@ -124,10 +124,12 @@ def name_servers_differ(snapshot: Observations) -> bool:
 def transfer_clients_differ(snapshot: Observations) -> bool:
     """Return whether allow-axfr-ips differs from the networks in the inventory."""
     expected, allowed = value_or(snapshot.plan, None), value_or(snapshot.settings, {}).get("allow-axfr-ips")
-    return expected is not None and allowed is not None and powerdns.networks(allowed) != expected.clients
+    return (
+        expected is not None and allowed is not None and powerdns.parse_networks(allowed) != expected.clients
+    )
 
 
-def api_exposed(snapshot: Observations) -> list[str]:
+def list_services_exposing_api(snapshot: Observations) -> list[str]:
     """Return the Services that expose the PowerDNS API port at an external address."""
     api, services = f"{powerdns.API_PORT}/TCP", value_or(snapshot.services, ())
     return [service.name for service in services if service.external_addresses and api in service.ports]
@@ -139,13 +141,13 @@ def is_secondary_unreachable(evidence: Evidence) -> bool:
     return vps_snapshot is not None and public_path.is_port_closed(vps_snapshot, public_path.NAME_SERVER)
 
 
-def wrong_mname(snapshot: Observations) -> bool:
+def has_wrong_mname(snapshot: Observations) -> bool:
     """Return whether the SOA MNAME is not one of the name servers in the inventory."""
     soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and expected is not None and soa.mname.rstrip(".") not in expected.nameservers
 
 
-def long_refresh(snapshot: Observations) -> bool:
+def has_long_soa_refresh(snapshot: Observations) -> bool:
     """Return whether the SOA refresh interval is longer than the inventory specifies."""
     soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return soa is not None and expected is not None and soa.refresh > expected.refresh
@@ -159,10 +161,10 @@ def is_vip_unannounced(snapshot: Observations) -> bool:
     is_unresponsive = (
         bool(value_or(snapshot.soas, {})) and snapshot.soa(PRIMARY) is None and snapshot.soa(VPS) is not None
     )
-    return is_running and is_unresponsive and not vip_is_local(snapshot)
+    return is_running and is_unresponsive and not has_local_traffic_policy(snapshot)
 
 
-def public_transfer(snapshot: Observations) -> bool:
+def allows_public_transfer(snapshot: Observations) -> bool:
     """The VPS accepts a zone transfer from the public internet."""
     return isinstance(value_or(snapshot.transfers, {}).get(INTERNET), Transferred)
 
@@ -173,7 +175,7 @@ def open_to_updates(evidence: Evidence) -> bool:
     return any(response.rcode in _UPDATE_ACCEPTED_RCODES for response in updates)
 
 
-def short_expire(snapshot: Observations) -> bool:
+def has_wrong_expire_or_minimum(snapshot: Observations) -> bool:
     """Return whether the SOA expire value is shorter, or its minimum value longer, than the inventory specifies."""
     soa, expected = snapshot.soa(PRIMARY), value_or(snapshot.plan, None)
     return (

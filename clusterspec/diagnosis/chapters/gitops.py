@@ -40,10 +40,10 @@ def _require_gitops(context: Context) -> Gitops:
 
 COLLECTORS: Mapping[str, Collector] = {
     "planned": _require_gitops,
-    "sources": lambda context: _require_gitops(context) and context.ask(flux.sources),
-    "kustomizations": lambda context: _require_gitops(context) and context.ask(flux.kustomizations),
-    "releases": lambda context: _require_gitops(context) and context.ask(flux.helm_releases),
-    "alerts": lambda context: _require_gitops(context) and context.ask(flux.alerts),
+    "sources": lambda context: _require_gitops(context) and context.ask(flux.list_sources),
+    "kustomizations": lambda context: _require_gitops(context) and context.ask(flux.list_kustomizations),
+    "releases": lambda context: _require_gitops(context) and context.ask(flux.list_helm_releases),
+    "alerts": lambda context: _require_gitops(context) and context.ask(flux.list_alerts),
     "workloads": lambda context: _require_gitops(context) and context.ask(kubernetes.workloads),
 }
 
@@ -56,7 +56,7 @@ def match_failure_reasons(*kinds: str) -> Callable[[Observations], bool]:
     )
 
 
-def cycle(snapshot: Observations) -> tuple[str, ...]:
+def find_dependency_cycle(snapshot: Observations) -> tuple[str, ...]:
     """Return the Kustomizations that form a dependency cycle."""
     return Needs(
         {
@@ -87,9 +87,9 @@ def find_premature_timeouts(snapshot: Observations) -> list[Kustomization]:
 # These functions are kept for compatibility with earlier releases.
 def has_cycle(snapshot: Observations) -> bool:
     """Return whether the Kustomizations have a dependency cycle."""
-    return bool(cycle(snapshot))
+    return bool(find_dependency_cycle(snapshot))
 
 
-def was_hasty(snapshot: Observations) -> bool:
+def timed_out_too_early(snapshot: Observations) -> bool:
     """Return whether a Kustomization timed out before its workloads became ready."""
     return bool(find_premature_timeouts(snapshot))

@@ -4,7 +4,7 @@ The snapshot is collected after a scenario fails, so that known issues can be ma
 each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
 
 A relying party (`party`) is an application that uses SSO. A vantage is a machine from which probes are sent, such as
-the operator's workstation. A `Walker` is an HTTP client with a cookie jar.
+the operator's workstation. A `LoginSession` is an HTTP client with a cookie jar.
 """
 
 from __future__ import annotations
@@ -26,13 +26,13 @@ from clusterspec.diagnosis.snapshot import (
     try_observe,
 )
 from clusterspec.inventory import Identity
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.oidc import codes, discovery, tokens
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.signin import Callback, Denied, LoginPage
 from clusterspec.probes.oidc.tokens import Client, RefusedExchange, Tokens
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
@@ -227,7 +227,7 @@ def fetch_discovery_documents(
 
     def fetch_document(issuer: str) -> Described | Response | NetworkFailure:
         # The request has no secret, so the certificate need not be trusted.
-        address, vantage = discovery.address_of(issuer), _get_external_vantage(context)
+        address, vantage = discovery.document_url(issuer), _get_external_vantage(context)
         response = http.get(vantage, address, verify=False, timeout=_PAGE_TIMEOUT_SECONDS)
         if isinstance(response, NetworkFailure) or response.status != _OK:
             return response
@@ -242,7 +242,7 @@ def _start_logins(context: Context) -> Mapping[str, Login]:
     kind, parties = _require_identity(context).kind, context.inventory.relying_parties
 
     def start_login(name: str) -> Login:
-        walker = Walker(
+        walker = LoginSession(
             _get_external_vantage(context), context.inventory.public_roots, timeout=_PAGE_TIMEOUT_SECONDS
         )
         start = try_observe(lambda: APPLICATIONS[name].api.begin(walker, parties[name]))
@@ -281,7 +281,9 @@ def _exchange_invalid_codes(
         if urlsplit(endpoint)[:2] != issuer_url[:2]:
             raise LookupError(f"the token endpoint is not at {issuer_url.netloc}: {document}")
         client = Client(party.client_id, _read_client_secret(context, name), party.redirect_uri)
-        return tokens.exchange(vantage, endpoint, client, "no-code", ca_bundle, timeout=_PAGE_TIMEOUT_SECONDS)
+        return tokens.redeem_code(
+            vantage, endpoint, client, "no-code", ca_bundle, timeout=_PAGE_TIMEOUT_SECONDS
+        )
 
     return _probe_concurrently(exchange_code, parties)
 
@@ -294,7 +296,7 @@ def _read_client_secret(context: Context, name: str) -> _ClientSecret:
             f"the inventory has no [credentials.{name}-client] that refers to a Kubernetes Secret"
         )
     path = f"/api/v1/namespaces/{secret_ref.namespace}/secrets/{secret_ref.name}"
-    value = part(context.api().get(path, path, optional=True) or {}, "data").get(secret_ref.key)
+    value = get_mapping(context.api().get(path, path, optional=True) or {}, "data").get(secret_ref.key)
     if not value:
         raise LookupError(
             f"there is no {secret_ref.key} in the Secret {secret_ref.namespace}/{secret_ref.name}"
@@ -317,7 +319,7 @@ def _read_realm(context: Context) -> Realm:
         scope for scope in _query_admin_api(context, "/client-scopes") if scope["name"] in requested_scopes
     ]
     mappers = [
-        part(mapper, "config")
+        get_mapping(mapper, "config")
         for owner in (*scopes, *clients.values())
         for mapper in _list_protocol_mappers(owner)
     ]
@@ -344,7 +346,7 @@ def _query_admin_api(context: Context, path: str) -> Any:
 
 
 def _list_protocol_mappers(owner: JsonObject) -> list[JsonObject]:
-    return parts(owner, "protocolMappers")
+    return get_list(owner, "protocolMappers")
 
 
 def _parse_step(execution: JsonObject) -> Step:
@@ -356,12 +358,12 @@ def _parse_client(client: JsonObject) -> Registered:
     return Registered(
         redirect_uris=tuple(map(str, client.get("redirectUris") or ())),
         public=bool(client.get("publicClient")),
-        signature=part(client, "attributes").get("id.token.signed.response.alg") or "",
+        signature=get_mapping(client, "attributes").get("id.token.signed.response.alg") or "",
     )
 
 
 def _measure_clock_offset(context: Context) -> float:
-    time = part(_query_admin_api(context, "/admin/serverinfo"), "systemInfo").get("serverTime", "")
+    time = get_mapping(_query_admin_api(context, "/admin/serverinfo"), "systemInfo").get("serverTime", "")
     server_time = datetime.strptime(time, _SERVER_TIME_FORMAT).replace(tzinfo=UTC)
     return round((server_time - datetime.now(tz=UTC)).total_seconds())
 
@@ -372,7 +374,7 @@ def _read_gitea_admin_groups(context: Context) -> tuple[str, ...]:
 
 def list_waiting_pods(context: Context) -> tuple[Waiting, ...]:
     """Return the waiting pods, without those in namespaces of scenarios."""
-    pods = context.ask(restarts.waiting)
+    pods = context.ask(restarts.list_waiting)
     return tuple(pod for pod in pods if not pod.namespace.startswith(_SCRATCH_PREFIX))
 
 

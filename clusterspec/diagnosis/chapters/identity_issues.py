@@ -26,8 +26,8 @@ from clusterspec.diagnosis.chapters.identity import (
 )
 from clusterspec.diagnosis.known_issue import (
     Evidence,
-    Finds,
     KnownIssue,
+    ObjectFinder,
     define_issues,
     find_in_snapshot,
     has_violation,
@@ -35,7 +35,7 @@ from clusterspec.diagnosis.known_issue import (
 )
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Start
-from clusterspec.probes.oidc.signin import REDIRECT_URI, Denied
+from clusterspec.probes.oidc.signin import REASON_REDIRECT_URI, Denied
 from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.pki.tls import Handshake
@@ -56,7 +56,7 @@ def _list_logins(snapshot: Observations) -> list[Login]:
     return list(value_or(snapshot.logins, {}).values())
 
 
-def _make_client_finder(is_misconfigured: Callable[[Registered], bool]) -> Finds:
+def _make_client_finder(is_misconfigured: Callable[[Registered], bool]) -> ObjectFinder:
     def find_clients(snapshot: Observations) -> list[str]:
         realm = value_or(snapshot.realm, None)
         return [party for party, client in realm.clients.items() if is_misconfigured(client)] if realm else []
@@ -117,10 +117,10 @@ def _find_rejected_redirect_uris(evidence: Evidence) -> list[str]:
     rejected_parties = [
         name
         for name, login in logins
-        if isinstance(login.arrived, Denied) and login.arrived.why == REDIRECT_URI
+        if isinstance(login.arrived, Denied) and login.arrived.why == REASON_REDIRECT_URI
     ]
     scenario_saw_rejection = evidence.scenario.id != _ALTERED_URI_SCENARIO and any(
-        denial.why == REDIRECT_URI for denial in evidence.facts(Denied)
+        denial.why == REASON_REDIRECT_URI for denial in evidence.facts(Denied)
     )
     return rejected_parties or [evidence.scenario.row.lower()] * scenario_saw_rejection
 

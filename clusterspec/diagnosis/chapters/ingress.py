@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from clusterspec.diagnosis.snapshot import UNRECORDED, Collector, Unavailable
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.web import ingresses
 from clusterspec.probes.web.ingresses import Ingress, IngressClass
@@ -33,11 +33,11 @@ class Observations:
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "classes": lambda context: context.ask(ingresses.classes),
-    "ingresses": lambda context: context.ask(ingresses.ingresses),
+    "classes": lambda context: context.ask(ingresses.list_classes),
+    "ingresses": lambda context: context.ask(ingresses.list_ingresses),
     "controllers": lambda context: context.workloads("ingress"),
     # Skip the Ingresses that scenarios create, because their certificates may not be issued yet.
     "without_secret": lambda context: ingresses.find_missing_tls_secrets(
-        context.api(), ingresses.ingresses(context.api(), selector=NOT_OURS)
+        context.api(), ingresses.list_ingresses(context.api(), selector=NON_TEST_SELECTOR)
     ),
 }

@@ -10,17 +10,17 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 
-from clusterspec.diagnosis.chapters.nodes import on_each_node
+from clusterspec.diagnosis.chapters.nodes import probe_each_node
 from clusterspec.diagnosis.snapshot import NODE_TIMEOUT_SECONDS, Collector, Context, Unavailable
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.network import metallb, routes
 from clusterspec.probes.network.metallb import AddressPool, Advertisement
-from clusterspec.probes.network.pod_ranges import pod_ranges
+from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.network.routes import Hop, NoRoute
 
-SPEAKERS = ("speaker", "metallb-speaker")
-DNS = frozenset({"coredns", "kube-dns"})
-CNI = frozenset({"calico", "calico-node", "cilium", "flannel", "kube-flannel", "kube-flannel-ds"})
+METALLB_SPEAKER_NAMES = ("speaker", "metallb-speaker")
+CLUSTER_DNS_NAMES = frozenset({"coredns", "kube-dns"})
+CNI_NAMES = frozenset({"calico", "calico-node", "cilium", "flannel", "kube-flannel", "kube-flannel-ds"})
 """Names of CNI agents, which run as workloads or as node services."""
 
 
@@ -78,13 +78,15 @@ def _read_plan(context: Context) -> Plan:
 
 
 def _probe_pod_routes(context: Context) -> Mapping[str, Mapping[str, Hop | NoRoute]]:
-    ranges = context.ask(pod_ranges)
+    ranges = context.ask(read_pod_cidrs)
     node_by_address = {
         str(IPv4Network(cidrs[0], strict=False)[1]): name for name, cidrs in ranges.items() if cidrs
     }
-    hops = on_each_node(
+    hops = probe_each_node(
         context,
-        lambda name: routes.hops(context.on_node(name), node_by_address, timeout=NODE_TIMEOUT_SECONDS),
+        lambda name: routes.get_first_hops(
+            context.on_node(name), node_by_address, timeout=NODE_TIMEOUT_SECONDS
+        ),
     )
     return {
         name: {
@@ -101,5 +103,7 @@ COLLECTORS: Mapping[str, Collector] = {
     "pools": lambda context: context.ask(metallb.address_pools),
     "advertisements": lambda context: context.ask(metallb.advertisements),
     "hops": _probe_pod_routes,
-    "workloads": lambda context: context.workloads_called(*SPEAKERS, *DNS, *CNI),
+    "workloads": lambda context: context.workloads_called(
+        *METALLB_SPEAKER_NAMES, *CLUSTER_DNS_NAMES, *CNI_NAMES
+    ),
 }

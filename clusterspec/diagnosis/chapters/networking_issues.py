@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import dns, nodes
-from clusterspec.diagnosis.chapters.networking import DNS, SPEAKERS, Observations
+from clusterspec.diagnosis.chapters.networking import CLUSTER_DNS_NAMES, METALLB_SPEAKER_NAMES, Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
     KnownIssue,
@@ -26,7 +26,7 @@ from clusterspec.probes.network.routes import Hop, NoRoute
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import TimedOut
 
-PROXY = "kube-proxy"
+KUBE_PROXY = "kube-proxy"
 _has_dns_loop = match_snapshot(dns.Observations, lambda snapshot: value_or(snapshot.loops, otherwise=False))
 
 
@@ -71,20 +71,24 @@ def _list_node_services(evidence: Evidence) -> list[NodeService]:
 def _is_kube_proxy_down(evidence: Evidence) -> bool:
     """Return whether kube-proxy is down on some node."""
     return any(
-        service.name == PROXY and service.state is not ServiceState.RUNNING
+        service.name == KUBE_PROXY and service.state is not ServiceState.RUNNING
         for service in _list_node_services(evidence)
     )
 
 
 def _is_dns_down(snapshot: Observations) -> bool:
     """Return whether the Deployment of cluster DNS has no ready pod."""
-    return any(workload.name in DNS and workload.ready == 0 for workload in value_or(snapshot.workloads, ()))
+    return any(
+        workload.name in CLUSTER_DNS_NAMES and workload.ready == 0
+        for workload in value_or(snapshot.workloads, ())
+    )
 
 
 def _are_speakers_down(snapshot: Observations) -> bool:
     """Return whether the MetalLB speaker workload has no ready pod."""
     return any(
-        workload.name in SPEAKERS and workload.ready == 0 for workload in value_or(snapshot.workloads, ())
+        workload.name in METALLB_SPEAKER_NAMES and workload.ready == 0
+        for workload in value_or(snapshot.workloads, ())
     )
 
 
@@ -145,7 +149,7 @@ def _find_wrong_auto_assign(snapshot: Observations) -> list[str]:
 def _find_wrong_pod_cidrs(snapshot: nodes.Observations) -> list[str]:
     """Return the nodes whose pod CIDR is outside the pod network."""
     plan, cluster_nodes = value_or(snapshot.plan, None), value_or(snapshot.nodes, ())
-    ranges = {node.name: nodes.pod_range(node) for node in cluster_nodes}
+    ranges = {node.name: nodes.get_pod_cidr(node) for node in cluster_nodes}
     return [name for name, cidr in ranges.items() if plan and cidr and not cidr.subnet_of(plan.pod_network)]
 
 

@@ -41,7 +41,7 @@ from clusterspec.probes.web.http import Response
 READY = "True"
 UNKNOWN = "Unknown"
 T = TypeVar("T")
-Kubelet = Response | Connected | NetworkFailure
+KubeletProbeResult = Response | Connected | NetworkFailure
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,14 +136,14 @@ def get_ready_status(cluster_node: Node) -> str:
     )
 
 
-def pod_range(cluster_node: Node) -> IPv4Network | None:
+def get_pod_cidr(cluster_node: Node) -> IPv4Network | None:
     """Return the IPv4 pod CIDR of a node; None without one."""
     with contextlib.suppress(ValueError):
         return IPv4Network(cluster_node.pod_cidr)
     return None
 
 
-def on_each_node(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
+def probe_each_node(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
     """Call a probe concurrently for every inventory node. Nodes that do not respond are omitted."""
 
     def try_probe(name: str) -> tuple[T, ...]:
@@ -169,11 +169,11 @@ def _read_plan(context: Context) -> Plan:
     )
 
 
-def _probe_kubelets(context: Context) -> Mapping[str, Kubelet]:
+def _probe_kubelets(context: Context) -> Mapping[str, KubeletProbeResult]:
     workstation = context.vantages["workstation"]
     addresses = {planned_node.name: str(planned_node.address) for planned_node in context.inventory.nodes}
 
-    def probe_kubelet(name: str) -> Kubelet:
+    def probe_kubelet(name: str) -> KubeletProbeResult:
         address = addresses[name]
         reply = anonymous.get(
             workstation, f"https://{address}:{KUBELET_PORT}/pods", timeout=REQUEST_TIMEOUT_SECONDS
@@ -193,14 +193,14 @@ def _collect_node_services(context: Context) -> Mapping[str, tuple[NodeService, 
     configuration = context.inventory.credentials.get("talosconfig")
     file = configuration.file if configuration else None
     if configuration and configuration.command:
-        file = printed.file("talosconfig", configuration.command)
+        file = printed.capture_to_file("talosconfig", configuration.command)
     if file is None:
         raise LookupError("the inventory has no file for the credential talosconfig")
     host = node.shell_host(context.vantages["workstation"], timeout=NODE_TIMEOUT_SECONDS)
 
     def read_services(name: str) -> tuple[NodeService, ...]:
         with contextlib.suppress(CannotObserve):
-            return node.services(host, "talos", node=planned[name], talosconfig=file)
+            return node.list_services(host, "talos", node=planned[name], talosconfig=file)
         return ()
 
     return {name: services for name, services in map_concurrently(read_services, planned).items() if services}
@@ -218,10 +218,12 @@ COLLECTORS: Mapping[str, Collector] = {
     "nodes": lambda context: context.ask(kubernetes.nodes),
     "kubelets": _probe_kubelets,
     "programs": _collect_node_services,
-    "interfaces": lambda context: on_each_node(
+    "interfaces": lambda context: probe_each_node(
         context,
-        lambda name: node.interfaces(node.shell_host(context.on_node(name), timeout=NODE_TIMEOUT_SECONDS)),
+        lambda name: node.list_interfaces(
+            node.shell_host(context.on_node(name), timeout=NODE_TIMEOUT_SECONDS)
+        ),
     ),
-    "clocks": lambda context: on_each_node(context, partial(node.estimate_clock_offset, context.api())),
+    "clocks": lambda context: probe_each_node(context, partial(node.estimate_clock_offset, context.api())),
     "optional": _find_optional_nodes,
 }

@@ -29,13 +29,13 @@ from clusterspec.probes.outcomes import Refused
 from clusterspec.probes.web.http import Response
 
 UNAUTHORIZED = 401
-ROLE = "control-plane"
+CONTROL_PLANE_ROLE = "control-plane"
 TRANSIENT_TAINTS = frozenset(
     f"node.kubernetes.io/{reason}=:NoSchedule"
     for reason in ("unschedulable", "disk-pressure", "memory-pressure", "pid-pressure")
 )
 """Temporary taints that Kubernetes manages itself, for example on cordoned nodes."""
-FORBIDDEN = "SysctlForbidden"
+SYSCTL_FORBIDDEN = "SysctlForbidden"
 MINUTE = 60
 
 
@@ -142,7 +142,7 @@ def _find_role_mismatches(snapshot: Observations) -> list[str]:
     return [
         node.name
         for node, is_control_plane in nodes
-        if {ROLE in node.roles, bool({*node.taints} - TRANSIENT_TAINTS)} != {is_control_plane}
+        if {CONTROL_PLANE_ROLE in node.roles, bool({*node.taints} - TRANSIENT_TAINTS)} != {is_control_plane}
     ]
 
 
@@ -179,7 +179,7 @@ def _find_rejected_sysctls(evidence: Evidence) -> list[str]:
     """Return the nodes that rejected a pod with SysctlForbidden although the inventory allows its sysctls."""
     snapshot = evidence.snapshot(Observations)
     plan = value_or(snapshot.plan, None) if snapshot else None
-    refused = (pod for pod in evidence.facts(Pod) if pod.sysctls and pod.reason == FORBIDDEN)
+    refused = (pod for pod in evidence.facts(Pod) if pod.sysctls and pod.reason == SYSCTL_FORBIDDEN)
     return [pod.node for pod in refused if plan and {*pod.sysctls} <= plan.sysctls]
 
 

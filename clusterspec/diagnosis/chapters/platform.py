@@ -54,7 +54,7 @@ def _get_mirrored_registries(context: Context) -> tuple[str, ...]:
 def _collect_mirrors(context: Context) -> Mapping[str, tuple[Mirror, ...] | Unavailable]:
     def read_node_mirrors(node: str) -> tuple[Mirror, ...] | Unavailable:
         try:
-            return mirrors.mirrors(context.on_node(node), timeout=NODE_TIMEOUT_SECONDS)
+            return mirrors.read_registry_mirrors(context.on_node(node), timeout=NODE_TIMEOUT_SECONDS)
         except (CannotObserve, LookupError) as error:  # one node that is off does not hide the others
             return Unavailable(str(error))
 
@@ -68,7 +68,7 @@ def _list_pods(context: Context) -> tuple[Pod, ...]:
 def _read_backup_cron_jobs(context: Context) -> Mapping[str, CronJob | None]:
     backup_config = context.inventory.backups
     return map_concurrently(
-        lambda store: backups.cron_job(context.api(), *backup_config.job(store)), _BACKED_UP_STORES
+        lambda store: backups.get_cron_job(context.api(), *backup_config.job(store)), _BACKED_UP_STORES
     )
 
 

@@ -68,7 +68,7 @@ def _probe_vps_ports(context: Context) -> Mapping[str, Connected | NetworkFailur
     }
 
 
-def unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
+def probe_unknown_sni(context: Context) -> Mapping[str, Handshake | NetworkFailure]:
     """Perform a TLS handshake with an unknown SNI at the VPS and at the ingress VIP."""
     workstation, internet = context.vantages["workstation"], context.vantages["internet"]
     vip = str(context.inventory.vips.ingress)
@@ -95,13 +95,13 @@ def is_port_closed(snapshot: Observations, service: str) -> bool:
     return connection is not None and not isinstance(connection, Connected)
 
 
-def reaches_the_vps(snapshot: Observations) -> bool:
+def is_vps_reachable(snapshot: Observations) -> bool:
     """Return whether the VPS responds on any port. If not, a closed port does not show that a service is down."""
     return any(isinstance(outcome, Connected | Refused) for outcome in value_or(snapshot.ports, {}).values())
 
 
 def _probe_plain_http(context: Context) -> Response | NetworkFailure:
-    hosts = sorted(host for ingress in context.ask(ingresses.ingresses) for host in ingress.tls)
+    hosts = sorted(host for ingress in context.ask(ingresses.list_ingresses) for host in ingress.tls)
     if not hosts:
         raise LookupError("no Ingress has a TLS host")
     url, headers = f"http://{_get_vps_address(context)}/", {"Host": hosts[0]}
@@ -109,7 +109,7 @@ def _probe_plain_http(context: Context) -> Response | NetworkFailure:
 
 
 def _probe_api_route(context: Context) -> NetworkPath | NoRoute:
-    return routes.path_to(context.vantages["vps"], str(context.inventory.vips.api))
+    return routes.get_route(context.vantages["vps"], str(context.inventory.vips.api))
 
 
 def _probe_api_health(context: Context) -> ApiHealth:
@@ -134,7 +134,7 @@ def _probe_vips_from_internet(context: Context) -> Mapping[str, Connected | Netw
 
 COLLECTORS: Mapping[str, Collector] = {
     "ports": _probe_vps_ports,
-    "unknown_sni": unknown_sni,
+    "unknown_sni": probe_unknown_sni,
     "plain_http": _probe_plain_http,
     "tailnet": lambda context: str(context.inventory.vantages["vps"].tailnet_address),
     "route": _probe_api_route,

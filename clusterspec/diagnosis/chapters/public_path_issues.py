@@ -18,7 +18,7 @@ from clusterspec.diagnosis.chapters.public_path import (
     Observations,
     is_forwarded_to_ingress,
     is_port_closed,
-    reaches_the_vps,
+    is_vps_reachable,
 )
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -182,7 +182,7 @@ KNOWN_ISSUES = define_issues(
             "Check that the VPS {vantages.vps.address} is running and reachable, and run `ss -lnt` on it."
         ),
         matches=match_snapshot(Observations, lambda snapshot: is_port_closed(snapshot, PROXY)),
-        confirms=match_snapshot(Observations, reaches_the_vps),
+        confirms=match_snapshot(Observations, is_vps_reachable),
         reproduce="clusterspec lab run --profile conformance --fault vps_proxy_stopped",
     ),
     KnownIssue(

@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from clusterspec.diagnosis.snapshot import UNRECORDED, Collector, Context, Unavailable
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.kubeobjects import Workload
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates
@@ -59,15 +59,17 @@ class Observations:
 def _read_seal_statuses(context: Context) -> Mapping[str, SealStatus | NetworkFailure]:
     vault_config, namespace = context.inventory.vault, context.inventory.services["vault"].namespace
     names = (f"{vault_config.workload}-{number}" for number in range(vault_config.servers))
-    return map_concurrently(partial(seal.status, context.api(), namespace), names)
+    return map_concurrently(partial(seal.read_status, context.api(), namespace), names)
 
 
 def _list_sealing_keys(context: Context) -> tuple[Key, ...]:
-    return sealed_secrets.keys(context.api(), context.inventory.services["sealed-secrets"].namespace)
+    return sealed_secrets.list_key_pairs(
+        context.api(), context.inventory.services["sealed-secrets"].namespace
+    )
 
 
 def _read_sealing_pair(context: Context) -> Pair:
-    return certificates.pair(
+    return certificates.read_key_pair(
         _get_credential_file(context, "sealing_certificate"), _get_credential_file(context, "sealing_key")
     )
 
@@ -75,7 +77,7 @@ def _read_sealing_pair(context: Context) -> Pair:
 def _get_credential_file(context: Context, credential: str) -> Path:
     reference = context.inventory.credentials.get(credential)
     if reference and reference.command:
-        return printed.file(credential, reference.command)
+        return printed.capture_to_file(credential, reference.command)
     if reference is None or reference.file is None:
         raise LookupError(f"the inventory has no file for the credential {credential}")
     return reference.file
@@ -83,9 +85,11 @@ def _get_credential_file(context: Context, credential: str) -> Path:
 
 COLLECTORS: Mapping[str, Collector] = {
     "servers": _read_seal_statuses,
-    "stores": lambda context: context.ask(external_secrets.stores),
-    "external_secrets": lambda context: external_secrets.external_secrets(context.api(), selector=NOT_OURS),
-    "sealed": lambda context: sealed_secrets.sealed_secrets(context.api(), selector=NOT_OURS),
+    "stores": lambda context: context.ask(external_secrets.list_stores),
+    "external_secrets": lambda context: external_secrets.list_external_secrets(
+        context.api(), selector=NON_TEST_SELECTOR
+    ),
+    "sealed": lambda context: sealed_secrets.list_sealed_secrets(context.api(), selector=NON_TEST_SELECTOR),
     "keys": _list_sealing_keys,
     "pair": _read_sealing_pair,
     "operators": lambda context: context.workloads_called(EXTERNAL_SECRETS, RELOADER, SEALED_SECRETS),

@@ -40,10 +40,10 @@ def _list_pending_pods(context: Context) -> tuple[Pod, ...]:
 
 
 COLLECTORS: Mapping[str, Collector] = {
-    "classes": lambda context: context.ask(storage.classes),
-    "volumes": lambda context: context.ask(storage.volumes),
-    "claims": lambda context: context.ask(storage.claims),
-    "deployments": lambda context: context.ask(storage.deployments),
+    "classes": lambda context: context.ask(storage.list_storage_classes),
+    "volumes": lambda context: context.ask(storage.list_pvs),
+    "claims": lambda context: context.ask(storage.list_pvcs),
+    "deployments": lambda context: context.ask(storage.list_deployments),
     "provisioners": lambda context: context.workloads("storage"),
     "pending": _list_pending_pods,
 }

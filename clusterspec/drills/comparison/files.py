@@ -12,10 +12,10 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 
 from clusterspec.drills.comparison import rules, sqlite, trees
-from clusterspec.drills.comparison.originals import Original
-from clusterspec.drills.comparison.result import Comparison, Scope, format_count_with_verb
-from clusterspec.drills.comparison.trees import Tree, Trees
-from clusterspec.drills.model import Files
+from clusterspec.drills.comparison.originals import ProductionContainer
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope, format_count_with_verb
+from clusterspec.drills.comparison.trees import FileTree, FileTreePair
+from clusterspec.drills.model import RestoredFiles
 from clusterspec.drills.site import Shell
 from clusterspec.text import join_with_and, pluralize
 
@@ -24,7 +24,9 @@ _MAX_CHECKSUM_BYTES = 2**30
 _CHECKSUM = 'md5sum "$@" 2>/dev/null'
 
 
-def compare(original: Original, copy: Files, reader: Shell, scope: Scope) -> Comparison:
+def compare(
+    original: ProductionContainer, copy: RestoredFiles, reader: Shell, scope: ComparisonScope
+) -> Comparison:
     """Compare the production and restored files. Raises the same errors as `trees.list_trees`.
 
     Args:
@@ -93,7 +95,7 @@ _DESCRIPTIONS = {
 }
 
 
-def _classify_file(tree_pair: Trees, path: str, databases: Collection[str]) -> str:
+def _classify_file(tree_pair: FileTreePair, path: str, databases: Collection[str]) -> str:
     """Classify a missing or different file as a key of `_DESCRIPTIONS`, or as "later".
 
     "later" means changed after the backup, "passing" means temporary, and "excepted" means that the scenario lists
@@ -114,7 +116,7 @@ def _classify_file(tree_pair: Trees, path: str, databases: Collection[str]) -> s
     return "undated" if not is_old else "missing" if is_missing else "different"
 
 
-def _find_differences(tree_pair: Trees, paths: Iterable[str]) -> tuple[set[str], int]:
+def _find_differences(tree_pair: FileTreePair, paths: Iterable[str]) -> tuple[set[str], int]:
     """Return the files whose content differs, and the number of files that were not read."""
     original_entries, restored_entries = tree_pair.original.entries, tree_pair.copy.entries
     files = [path for path in paths if original_entries[path].is_file]
@@ -146,13 +148,13 @@ def _find_differences(tree_pair: Trees, paths: Iterable[str]) -> tuple[set[str],
     }, len(same_size) - len(checksummed_paths)
 
 
-def _compute_checksums(tree: Tree, paths: Collection[str]) -> dict[str, str]:
+def _compute_checksums(tree: FileTree, paths: Collection[str]) -> dict[str, str]:
     lines = (line.partition("  ") for line in tree.run_on_files(_CHECKSUM, paths).split("\n"))
     checksums = {tree.in_claim(name): checksum for checksum, _, name in lines}
     return {path: checksums[path] for path in paths if path in checksums}
 
 
-def _format_paths(tree_pair: Trees, paths: Iterable[str]) -> str:
+def _format_paths(tree_pair: FileTreePair, paths: Iterable[str]) -> str:
     """Format paths for a message, collapsing the files of a missing directory into one entry."""
     groups = Counter(
         next(

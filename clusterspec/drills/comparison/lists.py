@@ -14,8 +14,8 @@ from typing import Any, cast
 from urllib.parse import urlsplit
 
 from clusterspec.drills.comparison import rules, tables
-from clusterspec.drills.comparison.originals import Original
-from clusterspec.drills.comparison.repositories import Get
+from clusterspec.drills.comparison.originals import ProductionContainer
+from clusterspec.drills.comparison.repositories import HttpGet
 from clusterspec.drills.comparison.result import Comparison, format_count_with_verb
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import first_line, join_with_and
@@ -24,7 +24,9 @@ _MAX_PAGES = 200
 _NEXT_PAGE_LINK = re.compile(r'<([^>]+)>\s*;\s*rel="?next')
 
 
-def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, date: str) -> Comparison:
+def compare(
+    original: ProductionContainer, gets: tuple[HttpGet, HttpGet], path: str, name: str, date: str
+) -> Comparison:
     """Fetch the list from both applications and compare the items. Raises CannotObserve.
 
     Args:
@@ -70,7 +72,7 @@ def compare(original: Original, gets: tuple[Get, Get], path: str, name: str, dat
     return result
 
 
-def _fetch_items(get: Get, path: str, name: str, date: str) -> dict[str, float | None] | str:
+def _fetch_items(get: HttpGet, path: str, name: str, date: str) -> dict[str, float | None] | str:
     """Return each item's date, following Link pagination headers, or a description of an invalid response."""
     dates: dict[str, float | None] = {}
     for _ in range(_MAX_PAGES):

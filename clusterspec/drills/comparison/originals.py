@@ -1,7 +1,7 @@
 """Reads production data through a running container, because a restore test never mounts the production PVC.
 
-"The copy" is the data restored from a backup, and "the original" is the production data. A `Drill` is one restore
-test, and a `Place` is a pod and container name.
+"The copy" is the data restored from a backup, and "the original" is the production data. A `RestoreTest` is one restore
+test, and a `ContainerRef` is a pod and container name.
 """
 
 from __future__ import annotations
@@ -13,12 +13,12 @@ from pathlib import PurePosixPath
 from typing import TypeVar
 
 from clusterspec.drills.comparison import starts
-from clusterspec.drills.comparison.starts import Start
-from clusterspec.drills.drill import Drill
-from clusterspec.drills.model import CannotDrill, Copy, Place
-from clusterspec.drills.site import NO_PROGRAM, Shell, Site, is_running
+from clusterspec.drills.comparison.starts import BackupStart
+from clusterspec.drills.drill import RestoreTest
+from clusterspec.drills.model import CannotDrill, ContainerRef, RestoredBackup
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace, Shell, is_running
 from clusterspec.health.fields import is_ready
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 T = TypeVar("T")
@@ -42,20 +42,22 @@ class Mount:
 
 
 @dataclass(frozen=True, slots=True)
-class Original:
+class ProductionContainer:
     """A container with the production data. `start` is the backup's start time on this container's clock."""
 
     namespace: str
     pod: str
     mounts: tuple[Mount, ...]
-    start: Start
+    start: BackupStart
     shell: Shell = field(repr=False)
 
     def __str__(self) -> str:
         return f"the pod {self.namespace}/{self.pod}"
 
 
-def read(drill: Drill, compare: Callable[[Original], T], container: str = "") -> T:
+def compare_with_production(
+    drill: RestoreTest, compare: Callable[[ProductionContainer], T], container: str = ""
+) -> T:
     """Find the production container for the last restored backup, and call `compare` with it.
 
     The call is retried once, in case the pod was replaced. If several containers mount the data, the one named
@@ -77,14 +79,18 @@ def read(drill: Drill, compare: Callable[[Original], T], container: str = "") ->
         return compare(_find_original(drill.site, drill.copy, container))
 
 
-def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
+def _find_original(site: RestoreNamespace, copy: RestoredBackup, preferred: str) -> ProductionContainer:
     data, start = copy.origin.data, starts.find_backup_start(copy)
     namespace = data.ref.namespace
 
-    def list_candidates() -> list[tuple[Place, tuple[Mount, ...], bool]]:
+    def list_candidates() -> list[tuple[ContainerRef, tuple[Mount, ...], bool]]:
         pods = site.api.list(f"the pods that mount {data.ref}", f"/api/v1/namespaces/{namespace}/pods")
         return [
-            (Place(pod["metadata"]["name"], container), mounts, is_ready(pod) and is_running(container)(pod))
+            (
+                ContainerRef(pod["metadata"]["name"], container),
+                mounts,
+                is_ready(pod) and is_running(container)(pod),
+            )
             for pod in filter(_is_application_pod, pods)
             for container, mounts in _find_mounting_containers(pod, copy)
         ]
@@ -106,14 +112,16 @@ def _find_original(site: Site, copy: Copy, preferred: str) -> Original:
     for place, mounts, ready in candidates:
         shell, now = site.for_namespace(namespace).shell(place), int(time.time())
         if ready and (container_time := _read_clock(shell)):
-            return Original(namespace, place.pod, mounts, start.earlier(now - container_time), shell)
+            return ProductionContainer(
+                namespace, place.pod, mounts, start.earlier(now - container_time), shell
+            )
     reason = "no container that mounts the PVC has a shell and `date`" if candidates else "no pod mounts it"
     raise CannotDrill(f"{data.ref} cannot be compared with its copy: {reason}")
 
 
-def _has_desired_replicas(copy: Copy) -> bool:
+def _has_desired_replicas(copy: RestoredBackup) -> bool:
     workload_specs = (
-        part(copy.origin.snapshot.get(workload), "spec") for workload in copy.origin.applications
+        get_mapping(copy.origin.snapshot.get(workload), "spec") for workload in copy.origin.applications
     )
     return any(spec.get("replicas", 1) for spec in workload_specs)
 
@@ -125,7 +133,11 @@ def _read_clock(shell: Shell) -> int:
         if _NO_SHELL in error.because:
             return 0
         raise
-    return int(process.stdout) if process.returncode != NO_PROGRAM and process.stdout.strip().isdigit() else 0
+    return (
+        int(process.stdout)
+        if process.returncode != EXIT_PROGRAM_MISSING and process.stdout.strip().isdigit()
+        else 0
+    )
 
 
 def _is_application_pod(pod: JsonObject) -> bool:
@@ -135,24 +147,26 @@ def _is_application_pod(pod: JsonObject) -> bool:
     """
     return (
         "deletionTimestamp" not in pod["metadata"]
-        and part(pod, "status").get("phase") not in {"Succeeded", "Failed"}
-        and all(owner.get("kind") != "Job" for owner in parts(pod, "metadata", "ownerReferences"))
+        and get_mapping(pod, "status").get("phase") not in {"Succeeded", "Failed"}
+        and all(owner.get("kind") != "Job" for owner in get_list(pod, "metadata", "ownerReferences"))
     )
 
 
-def _find_mounting_containers(pod: JsonObject, copy: Copy) -> Iterator[tuple[str, tuple[Mount, ...]]]:
+def _find_mounting_containers(
+    pod: JsonObject, copy: RestoredBackup
+) -> Iterator[tuple[str, tuple[Mount, ...]]]:
     data = copy.origin.data
-    primary = part(copy.origin.snapshot.get(data.ref), "status").get("currentPrimary")
+    primary = get_mapping(copy.origin.snapshot.get(data.ref), "status").get("currentPrimary")
     if primary not in {None, pod["metadata"]["name"]}:
         return
     claims = {claim.name for claim in data.claims}
     volumes = {
         volume["name"]
-        for volume in parts(pod, "spec", "volumes")
-        if part(volume, "persistentVolumeClaim").get("claimName") in claims
+        for volume in get_list(pod, "spec", "volumes")
+        if get_mapping(volume, "persistentVolumeClaim").get("claimName") in claims
     }
-    for container in parts(pod, "spec", "containers"):
-        volume_mounts = parts(container, "volumeMounts")
+    for container in get_list(pod, "spec", "containers"):
+        volume_mounts = get_list(container, "volumeMounts")
         paths = [PurePosixPath(mount["mountPath"]) for mount in volume_mounts]
         pvc_mounts = [
             Mount(

@@ -1,8 +1,8 @@
 """The entry points through which scenario steps compare restored data with production data.
 
-"The copy" is the data restored from a backup, and "the original" is the production data. A `Drill` is the running
-restore test, and a `Scope` lists the data that may be missing from the copy. Each comparison raises the same errors
-as `originals.read`, or ValueError if the step does not apply to the backup.
+"The copy" is the data restored from a backup, and "the original" is the production data. A `RestoreTest` is the running
+restore test, and a `ComparisonScope` lists the data that may be missing from the copy. Each comparison raises the
+same errors as `originals.read`, or ValueError if the step does not apply to the backup.
 """
 
 from __future__ import annotations
@@ -12,17 +12,17 @@ from dataclasses import replace
 from http import HTTPStatus
 
 from clusterspec.drills import questions
-from clusterspec.drills.applications import Application
+from clusterspec.drills.applications import RestoredApplication
 from clusterspec.drills.comparison import files as of_files
 from clusterspec.drills.comparison import lists, originals, selection, trees
 from clusterspec.drills.comparison import repositories as of_repositories
 from clusterspec.drills.comparison import rows as of_rows
-from clusterspec.drills.comparison.originals import Original
-from clusterspec.drills.comparison.repositories import Get
-from clusterspec.drills.comparison.result import Comparison, Scope
-from clusterspec.drills.comparison.servers import SERVERS
-from clusterspec.drills.drill import Drill
-from clusterspec.drills.model import Files, Place, Server
+from clusterspec.drills.comparison.originals import ProductionContainer
+from clusterspec.drills.comparison.repositories import HttpGet
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope
+from clusterspec.drills.comparison.servers import READERS_BY_ENGINE
+from clusterspec.drills.drill import RestoreTest
+from clusterspec.drills.model import ContainerRef, RestoredFiles, RestoredServer
 from clusterspec.drills.site import Shell
 from clusterspec.probes import refusals
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -31,7 +31,9 @@ from clusterspec.probes.web import http
 _REQUEST_SECONDS = 60.0
 
 
-def _get_restored_files(drill: Drill, *, require_unmodified: bool = False) -> tuple[Files, Shell]:
+def _get_restored_files(
+    drill: RestoreTest, *, require_unmodified: bool = False
+) -> tuple[RestoredFiles, Shell]:
     copy = drill.copy
     if copy.files is None or copy.dump:
         raise ValueError(
@@ -44,27 +46,31 @@ def _get_restored_files(drill: Drill, *, require_unmodified: bool = False) -> tu
     return copy.files, drill.site.shell(copy.files.reader)
 
 
-def _is_application_started(drill: Drill) -> bool:
+def _is_application_started(drill: RestoreTest) -> bool:
     restored = drill.copy.files
     return restored is not None and any(
         restored_app.pod == restored.reader.pod for restored_app in drill.applications
     )
 
 
-def _with_backup_exclusions(drill: Drill, scope: Scope) -> Scope:
+def _with_backup_exclusions(drill: RestoreTest, scope: ComparisonScope) -> ComparisonScope:
     return replace(scope, selection=selection.read_exclusions(drill.site, drill.copy))
 
 
-def compare_files(drill: Drill, scope: Scope) -> Comparison:
+def compare_files(drill: RestoreTest, scope: ComparisonScope) -> Comparison:
     """Compare the files of the most recently restored backup with the production files."""
     files_and_shell, scope = (
         _get_restored_files(drill, require_unmodified=True),
         _with_backup_exclusions(drill, scope),
     )
-    return originals.read(drill, lambda original: of_files.compare(original, *files_and_shell, scope))
+    return originals.compare_with_production(
+        drill, lambda original: of_files.compare(original, *files_and_shell, scope)
+    )
 
 
-def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "") -> Comparison:
+def compare_rows(
+    drill: RestoreTest, scope: ComparisonScope, database: str = "", sqlite: str = ""
+) -> Comparison:
     """Compare the tables of the most recently restored backup with the production tables.
 
     The restored database server is used if there is one, and SQLite files otherwise. `database` selects one database
@@ -78,7 +84,7 @@ def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "
                 f"no server has the database {database}: start its application on the restored data first"
             )
         files_and_shell = _get_restored_files(drill, require_unmodified=True)
-        return originals.read(
+        return originals.compare_with_production(
             drill,
             lambda original: of_rows.compare_sqlite_rows(
                 original, trees.list_trees(original, *files_and_shell, scope), sqlite
@@ -88,9 +94,9 @@ def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "
         raise ValueError(
             "a running application changes the restored rows: move this step before the application is started"
         )
-    server_class = SERVERS[server.engine]
-    restored = server_class(drill.site.shell(Place(server.pod, server.container)), "the copy")
-    return originals.read(
+    server_class = READERS_BY_ENGINE[server.engine]
+    restored = server_class(drill.site.shell(ContainerRef(server.pod, server.container)), "the copy")
+    return originals.compare_with_production(
         drill,
         lambda original: of_rows.compare_server_rows(
             original, copy.dump, (server_class(original.shell, str(original)), restored), scope, database
@@ -99,11 +105,15 @@ def compare_rows(drill: Drill, scope: Scope, database: str = "", sqlite: str = "
     )
 
 
-def _started_server(drill: Drill) -> Server | None:
-    return questions.started_server(drill, drill.applications[-1]) if _is_application_started(drill) else None
+def _started_server(drill: RestoreTest) -> RestoredServer | None:
+    return (
+        questions.await_database_server(drill, drill.applications[-1])
+        if _is_application_started(drill)
+        else None
+    )
 
 
-def _get_last_application(drill: Drill) -> Application:
+def _get_last_application(drill: RestoreTest) -> RestoredApplication:
     if not drill.applications:
         raise ValueError(
             "no application is running: first add the step `When its application is started on the copy`"
@@ -113,12 +123,14 @@ def _get_last_application(drill: Drill) -> Application:
     return drill.applications[-1]
 
 
-def _build_getters(drill: Drill, original: Original, headers: Mapping[str, str]) -> tuple[Get, Get]:
+def _build_getters(
+    drill: RestoreTest, original: ProductionContainer, headers: Mapping[str, str]
+) -> tuple[HttpGet, HttpGet]:
     """Return GET functions for the original and the copy. Both connect through the API server."""
     site, restored_app = drill.site, _get_last_application(drill)
 
     def get(namespace: str, pod: str, path: str) -> http.Response:
-        vantage = questions.OnePort(site.api, namespace, pod, port=restored_app.port)
+        vantage = questions.FixedPortForward(site.api, namespace, pod, port=restored_app.port)
         response = site.wait(
             lambda: http.get(vantage, f"http://{pod}{path}", headers=headers, timeout=_REQUEST_SECONDS),
             lambda response: (
@@ -139,7 +151,9 @@ def _build_getters(drill: Drill, original: Original, headers: Mapping[str, str])
     return lambda path: get(original.namespace, original.pod, path), get_from_copy
 
 
-def compare_repositories(drill: Drill, scope: Scope, headers: Mapping[str, str]) -> Comparison:
+def compare_repositories(
+    drill: RestoreTest, scope: ComparisonScope, headers: Mapping[str, str]
+) -> Comparison:
     """Compare the Git repositories of the last started application.
 
     `headers` are the HTTP headers that authenticate an administrator.
@@ -149,8 +163,8 @@ def compare_repositories(drill: Drill, scope: Scope, headers: Mapping[str, str])
         _get_restored_files(drill),
         _with_backup_exclusions(drill, scope),
     )
-    application = drill.site.shell(Place(restored_app.pod, restored_app.container))
-    return originals.read(
+    application = drill.site.shell(ContainerRef(restored_app.pod, restored_app.container))
+    return originals.compare_with_production(
         drill,
         lambda original: of_repositories.compare(
             original,
@@ -162,7 +176,9 @@ def compare_repositories(drill: Drill, scope: Scope, headers: Mapping[str, str])
     )
 
 
-def compare_items(drill: Drill, path: str, name: str, date: str, headers: Mapping[str, str]) -> Comparison:
+def compare_items(
+    drill: RestoreTest, path: str, name: str, date: str, headers: Mapping[str, str]
+) -> Comparison:
     """Compare the items listed by an endpoint of the last started application; see `lists.compare`."""
     restored_app = _get_last_application(drill)
     if not path.startswith("/"):
@@ -171,7 +187,7 @@ def compare_items(drill: Drill, path: str, name: str, date: str, headers: Mappin
         raise ValueError(
             f"{restored_app.workload} does not mount {drill.copy.origin.data.ref}, which was restored most recently"
         )
-    return originals.read(
+    return originals.compare_with_production(
         drill,
         lambda original: lists.compare(original, _build_getters(drill, original, headers), path, name, date),
         restored_app.container,

@@ -18,14 +18,14 @@ from pathlib import PurePosixPath
 from urllib.parse import quote
 
 from clusterspec.drills.comparison import rules, trees
-from clusterspec.drills.comparison.originals import Original
+from clusterspec.drills.comparison.originals import ProductionContainer
 from clusterspec.drills.comparison.result import Comparison
-from clusterspec.drills.comparison.trees import Tree, Trees
-from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.drills.comparison.trees import FileTree, FileTreePair
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, Shell
 from clusterspec.probes.web.http import Response
 from clusterspec.text import join_with_and
 
-Get = Callable[[str], Response]
+HttpGet = Callable[[str], Response]
 """A function that sends a GET request for a URL path to an application."""
 _REF = r"refs/(?:heads|tags)/[^\s^\x00]+"
 _REF_FILE_LINE = re.compile(
@@ -44,7 +44,9 @@ _BATCH_SIZE = 200
 _REFUSED = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
 
 
-def compare(original: Original, tree_pair: Trees, application: Shell, gets: tuple[Get, Get]) -> Comparison:
+def compare(
+    original: ProductionContainer, tree_pair: FileTreePair, application: Shell, gets: tuple[HttpGet, HttpGet]
+) -> Comparison:
     """Compare the restored Git repositories with the production repositories.
 
     Args:
@@ -112,11 +114,11 @@ _DESCRIPTIONS = {
 }
 
 
-def _get_repository_name(tree_pair: Trees, folder: str) -> str:
+def _get_repository_name(tree_pair: FileTreePair, folder: str) -> str:
     return "/".join(PurePosixPath(tree_pair.shown(folder)).parts[-2:]).removesuffix(".git")
 
 
-def _read_refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tuple[str, str]]]:
+def _read_refs(tree: FileTree, folders: Iterable[str]) -> Mapping[str, dict[str, tuple[str, str]]]:
     """Return the commit and the file of each branch and tag, by repository."""
     repository_folders = set(folders)
     files = [
@@ -138,7 +140,9 @@ def _read_refs(tree: Tree, folders: Iterable[str]) -> Mapping[str, dict[str, tup
     return refs
 
 
-def _check_served_refs(name: str, expected_refs: Mapping[str, str], gets: tuple[Get, Get]) -> tuple[str, str]:
+def _check_served_refs(
+    name: str, expected_refs: Mapping[str, str], gets: tuple[HttpGet, HttpGet]
+) -> tuple[str, str]:
     """Return a key of `_DESCRIPTIONS` and the repository name. The key is "" if the copy serves all expected refs."""
     path = f"/{quote(name)}.git/info/refs?service=git-upload-pack"
     response = gets[1](path)
@@ -170,7 +174,7 @@ def _parse_advertised_refs(response: Response) -> dict[str, str] | None:
 
 
 def _find_broken_repositories(
-    tree_pair: Trees, application: Shell, served: Mapping[str, Iterable[str]], result: Comparison
+    tree_pair: FileTreePair, application: Shell, served: Mapping[str, Iterable[str]], result: Comparison
 ) -> list[str]:
     """Return the repositories that lack objects only in the copy.
 
@@ -185,7 +189,7 @@ def _find_broken_repositories(
                 f"{number} {' '.join(served[folder])}\n" for number, folder in enumerate(batch, 1)
             )
             process = shell(_CHECK_OBJECTS_SCRIPT, *map(tree_pair.shown, batch), stdin=lines)
-            if process.returncode == NO_PROGRAM:
+            if process.returncode == EXIT_PROGRAM_MISSING:
                 return None
             failed_folders += (batch[int(number) - 1] for number in process.stdout.split())
         return failed_folders

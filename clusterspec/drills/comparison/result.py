@@ -1,6 +1,6 @@
 """The scope and result of comparing restored data (the copy) with production data (the original).
 
-Results contain counts and names, never the data itself. A `Drill` is the restore test that runs the comparison.
+Results contain counts and names, never the data itself. A `RestoreTest` is the restore test that runs the comparison.
 """
 
 from __future__ import annotations
@@ -10,16 +10,16 @@ from dataclasses import dataclass, field
 
 from clusterspec.drills import watch
 from clusterspec.drills.comparison import rules
-from clusterspec.drills.comparison.selection import Selection
-from clusterspec.drills.drill import Drill
+from clusterspec.drills.comparison.selection import BackupExclusions
+from clusterspec.drills.drill import RestoreTest
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.text import clean, pluralize
+from clusterspec.text import pluralize, sanitize_text
 
 
 @dataclass(frozen=True, slots=True)
-class Scope:
+class ComparisonScope:
     """The data that may be absent from the copy.
 
     Attributes:
@@ -31,7 +31,7 @@ class Scope:
 
     excepted: tuple[str, ...] = ()
     is_strict: bool = False
-    selection: Selection = field(default_factory=Selection)
+    selection: BackupExclusions = field(default_factory=BackupExclusions)
 
 
 @dataclass(slots=True)
@@ -64,11 +64,11 @@ class Comparison:
             f"{self.noun} of the original: {self.same:,} in the copy, {self.later:,} newer than the backup"
         )
         losses = (description for _, description in self.losses)
-        return clean(
+        return sanitize_text(
             "; ".join((counts, f"the backup began {self.start}", *losses, *self.doubts, *self.notes))
         )
 
-    def findings(self, drill: Drill) -> list[Finding]:
+    def findings(self, drill: RestoreTest) -> list[Finding]:
         """Convert the result to findings about the backup. Raises CannotObserve if nothing could be verified.
 
         Data loss marks the restore test as failed (`is_refuted`). If the copy was stopped because a disk was nearly
@@ -82,7 +82,9 @@ class Comparison:
                 return [*watchdog_error.findings]
         elif self.doubts and not self.same:
             raise CannotObserve(
-                f"the {self.noun} of {copy_description}", "the restore test", clean("; ".join(self.doubts))
+                f"the {self.noun} of {copy_description}",
+                "the restore test",
+                sanitize_text("; ".join(self.doubts)),
             )
         by_rule = defaultdict[Rule, list[str]](list)
         for rule, description in self.losses:
@@ -93,7 +95,7 @@ class Comparison:
             Finding.of(
                 rule,
                 backup_ref,
-                clean(f"{source}, {'; '.join(description)}"),
+                sanitize_text(f"{source}, {'; '.join(description)}"),
                 evidence,
                 remediation=self.advice.get(rule),
             )
@@ -102,7 +104,9 @@ class Comparison:
         if self.doubts:
             findings.append(
                 Finding.of(
-                    rules.NOT_COMPARED, backup_ref, clean(f"in {copy_description}, {'; '.join(self.doubts)}")
+                    rules.NOT_COMPARED,
+                    backup_ref,
+                    sanitize_text(f"in {copy_description}, {'; '.join(self.doubts)}"),
                 )
             )
         elif not (self.same or self.losses):

@@ -12,16 +12,16 @@ from dataclasses import replace
 from pathlib import PurePosixPath
 
 from clusterspec.drills.comparison import sqlite, starts, tables
-from clusterspec.drills.comparison.originals import Original
-from clusterspec.drills.comparison.result import Comparison, Scope
-from clusterspec.drills.comparison.servers import Server
-from clusterspec.drills.comparison.tables import Databases
-from clusterspec.drills.comparison.trees import Trees
+from clusterspec.drills.comparison.originals import ProductionContainer
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope
+from clusterspec.drills.comparison.servers import DatabaseReader
+from clusterspec.drills.comparison.tables import DatabasePair
+from clusterspec.drills.comparison.trees import FileTreePair
 from clusterspec.drills.model import Dump
 from clusterspec.text import join_with_and
 
 
-def compare_sqlite_rows(original: Original, tree_pair: Trees, file: str = "") -> Comparison:
+def compare_sqlite_rows(original: ProductionContainer, tree_pair: FileTreePair, file: str = "") -> Comparison:
     """Compare all SQLite files, or one file given by its container path or relative to the PVC root."""
     result, entries = Comparison("rows", original.start.words), tree_pair.original.entries
     if file:
@@ -48,7 +48,11 @@ def compare_sqlite_rows(original: Original, tree_pair: Trees, file: str = "") ->
 
 
 def compare_server_rows(
-    original: Original, dump: Dump | None, servers: tuple[Server, Server], scope: Scope, database: str = ""
+    original: ProductionContainer,
+    dump: Dump | None,
+    servers: tuple[DatabaseReader, DatabaseReader],
+    scope: ComparisonScope,
+    database: str = "",
 ) -> Comparison:
     """Compare the rows of a production database server with the rows of the restored server.
 
@@ -85,7 +89,7 @@ def compare_server_rows(
             for key, table in original_server.tables(name, start.seconds, scope.excepted).items()
         }
         hint = "the backup run stored an outdated dump, created before the run started" if stale_since else ""
-        database_pair = Databases(
+        database_pair = DatabasePair(
             f"the database {name}", original_tables, restored_tables, start.seconds, stale_since, hint=hint
         )
         tables.compare(database_pair, scope, result)
@@ -102,8 +106,8 @@ def compare_server_rows(
 
 
 def _pair_databases(
-    original_server: Server,
-    restored_server: Server,
+    original_server: DatabaseReader,
+    restored_server: DatabaseReader,
     database_names: list[str],
     dump: Dump | None,
     requested_name: str,

@@ -1,7 +1,7 @@
 """Extracts file and table exclusions from a backup's command.
 
-A restore test uses the exclusions to tell data that was left out on purpose from data that was lost. `Copy` is a
-restored backup, `Access` is the backup tool's pod configuration, and `site` gives access to the cluster.
+A restore test uses the exclusions to tell data that was left out on purpose from data that was lost. `RestoredBackup`
+is a restored backup, `StorageAccess` is the backup tool's pod configuration, and `site` gives access to the cluster.
 """
 
 from __future__ import annotations
@@ -14,12 +14,12 @@ from pathlib import PurePosixPath
 
 from clusterspec.drills import access as accesses
 from clusterspec.drills import k8up, scripts
-from clusterspec.drills.access import Access
-from clusterspec.drills.model import Copy, Origin
-from clusterspec.drills.site import Site
+from clusterspec.drills.access import StorageAccess
+from clusterspec.drills.model import RestoredBackup, RestoreSource
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers, template
-from clusterspec.jsonobjects import part, parts
+from clusterspec.health.fields import get_containers, get_pod_template
+from clusterspec.jsonobjects import get_list, get_mapping
 
 _DUMP_COMMAND = re.compile(r"\b(?:mysqldump|mariadb-dump|pg_dump|pg_dumpall)\b")
 _TABLE_EXCLUSION = re.compile(r"(?:--(?:ignore|exclude)-table[a-z-]*[= ]|\s-T\s*)[\"']?([\w.*?-]+)")
@@ -29,7 +29,7 @@ _ANYTHING = "*"
 
 
 @dataclass(frozen=True, slots=True)
-class Selection:
+class BackupExclusions:
     """A backup's configured exclusions.
 
     Attributes:
@@ -48,11 +48,11 @@ class Selection:
     dumps: bool = False
 
 
-def read_exclusions(site: Site, copy: Copy) -> Selection:
+def read_exclusions(site: RestoreNamespace, copy: RestoredBackup) -> BackupExclusions:
     """Return the current exclusions of the backup that a copy came from. Raises CannotObserve."""
     origin = copy.origin
     if origin.backup.tool not in {"CronJob", "K8up"}:
-        return Selection(copy.excluded)
+        return BackupExclusions(copy.excluded)
     access, command = (k8up.read_backup_selection if origin.backup.tool == "K8up" else _read_cron_job)(
         site, origin
     )
@@ -64,7 +64,7 @@ def read_exclusions(site: Site, copy: Copy) -> Selection:
         for pattern in _expand_patterns(site, access, name, value)
         for pvc_pattern in _to_pvc_patterns(access, pattern)
     )
-    return Selection(
+    return BackupExclusions(
         (*copy.excluded, *patterns),
         tuple(value.partition(":")[0] for name, value in options if name == "--exclude-if-present"),
         max((_parse_size(value) for name, value in options if name == "--exclude-larger-than"), default=0),
@@ -73,24 +73,24 @@ def read_exclusions(site: Site, copy: Copy) -> Selection:
     )
 
 
-def _read_cron_job(site: Site, origin: Origin) -> tuple[Access, str]:
+def _read_cron_job(site: RestoreNamespace, origin: RestoreSource) -> tuple[StorageAccess, str]:
     """Return a CronJob's storage access and the text of its commands and scripts."""
-    pod = template(site.live(origin.backup.plan, origin.snapshot))
+    pod = get_pod_template(site.live(origin.backup.plan, origin.snapshot))
     access = accesses.derive_cron_job_access(site, origin)
     command = " ".join(
         word
-        for container in containers(pod)
+        for container in get_containers(pod)
         for word in (*container.get("command", ()), *container.get("args", ()))
     )
-    mounted = (part(volume, "configMap").get("name") for volume in parts(pod, "spec", "volumes"))
+    mounted = (get_mapping(volume, "configMap").get("name") for volume in get_list(pod, "spec", "volumes"))
     texts = (_read_config_map(site, access, name) for name in filter(None, mounted))
     return access, " ".join(
         (command, *(text for data in texts for key, text in data.items() if key in command))
     )
 
 
-def _read_config_map(site: Site, access: Access, name: str) -> dict[str, str]:
-    return part(site.get(Ref("ConfigMap", access.namespace, name)) or {}, "data")
+def _read_config_map(site: RestoreNamespace, access: StorageAccess, name: str) -> dict[str, str]:
+    return get_mapping(site.get(Ref("ConfigMap", access.namespace, name)) or {}, "data")
 
 
 def _parse_size(size: str) -> int:
@@ -99,7 +99,7 @@ def _parse_size(size: str) -> int:
     return int(match[1]) * 1024 ** "bkmgt".index(match[2]) if match else 1
 
 
-def _expand_patterns(site: Site, access: Access, option: str, value: str) -> Iterator[str]:
+def _expand_patterns(site: RestoreNamespace, access: StorageAccess, option: str, value: str) -> Iterator[str]:
     if option.endswith(("-file", "-from")):
         lines = (line.strip() for line in _read_exclusion_file(site, access, value).splitlines())
         patterns = [
@@ -116,20 +116,22 @@ def _expand_patterns(site: Site, access: Access, option: str, value: str) -> Ite
         )
 
 
-def _read_exclusion_file(site: Site, access: Access, file: str) -> str:
+def _read_exclusion_file(site: RestoreNamespace, access: StorageAccess, file: str) -> str:
     """Read an exclusion file from its ConfigMap. A file from any other source is assumed to exclude everything."""
-    volumes = {volume["name"]: part(volume, "configMap") for volume in parts(access.spec, "volumes")}
-    for mount in parts(access.container, "volumeMounts"):
+    volumes = {
+        volume["name"]: get_mapping(volume, "configMap") for volume in get_list(access.spec, "volumes")
+    }
+    for mount in get_list(access.container, "volumeMounts"):
         if (source := volumes.get(mount["name"])) and PurePosixPath(file).is_relative_to(mount["mountPath"]):
             path = str(
                 PurePosixPath(mount.get("subPath", ""), PurePosixPath(file).relative_to(mount["mountPath"]))
             )
-            key = next((item["key"] for item in parts(source, "items") if item["path"] == path), path)
+            key = next((item["key"] for item in get_list(source, "items") if item["path"] == path), path)
             return _read_config_map(site, access, source["name"]).get(key, _ANYTHING)
     return _ANYTHING
 
 
-def _to_pvc_patterns(access: Access, pattern: str) -> Iterator[str]:
+def _to_pvc_patterns(access: StorageAccess, pattern: str) -> Iterator[str]:
     """Convert a pattern, which may include parents of the mount path, to patterns within the PVC."""
     if not pattern.startswith("/") or "**" in pattern:
         yield pattern

@@ -22,8 +22,8 @@ from clusterspec.drills.comparison.tables import (
     Row,
     Table,
 )
-from clusterspec.drills.model import CannotDrill, Engine
-from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.drills.model import CannotDrill, DatabaseEngine
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, Shell
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import first_line
 
@@ -76,12 +76,12 @@ def _parse_int(word: str) -> int | None:
 
 
 @dataclass(frozen=True)
-class Server(ABC):
+class DatabaseReader(ABC):
     """A database server, reached through a shell in its container. `whose` is its name in error messages."""
 
     shell: Shell = field(repr=False)
     whose: str
-    engine: ClassVar[Engine]
+    engine: ClassVar[DatabaseEngine]
     _SESSION: ClassVar[str]
     _DATABASES: ClassVar[str]
     _COLUMNS: ClassVar[str]
@@ -96,7 +96,7 @@ class Server(ABC):
             f"{statements};\nselect 'end';\n",
             may_fail=may_fail,
         )
-        if process.returncode == NO_PROGRAM:
+        if process.returncode == EXIT_PROGRAM_MISSING:
             raise CannotDrill(f"the image of {self.whose} has no client for its database")
         lines = process.stdout.splitlines()
         if lines[-1:] != ["end"]:
@@ -173,7 +173,7 @@ class Server(ABC):
     def _select(self, number: int, table: str, columns: Sequence[Column]) -> str:
         """Return a query that needs no sort, because not every user or engine can limit temporary files."""
         key = [column for column in columns if column.is_key]
-        date_column_name = tables.date_column(column.name for column in columns) if key else ""
+        date_column_name = tables.find_date_column(column.name for column in columns) if key else ""
         values = (
             self._checksum(key or columns),
             self._checksum(columns),
@@ -185,7 +185,7 @@ class Server(ABC):
         hint, order = (self._INDEX_HINT, f"order by {index_columns}") if index_columns else ("", "")
         source = self._source(table)
         # Every batch reads at least its first table.
-        has_time = sessions.BATCH_HAS_TIME[self.engine] if number else "true"
+        has_time = sessions.BEFORE_DEADLINE_SQL[self.engine] if number else "true"
         count = f"case when {has_time} then concat(count(*)) else '{_DEFERRED}' end"
         return (
             f"(select {number}, {', '.join(values)} from {source} t {hint} where {has_time} {order} "
@@ -233,7 +233,7 @@ def _parse_rows(lines: Sequence[Sequence[str]]) -> _SelectedRows:
     return _SelectedRows(rows, count, {key: int(writer) for key, *_, writer in lines if writer})
 
 
-class MariaDB(Server):
+class MariaDB(DatabaseReader):
     """Reads MariaDB and MySQL. The session disables MySQL's one-day cache of table timestamps."""
 
     engine = "mariadb"
@@ -312,7 +312,7 @@ where c.relkind = 'r' and c.relpersistence <> 't' and n.nspname not in ('pg_cata
 """Selects user tables. Extension tables are skipped because the extension populates them."""
 
 
-class PostgreSQL(Server):
+class PostgreSQL(DatabaseReader):
     """Reads PostgreSQL, and dates rows by their transaction IDs (`xmin`), which increase over time."""
 
     engine = "postgresql"
@@ -426,4 +426,7 @@ def _parse_checkpoint(records: Mapping[str, Sequence[str]], start: float) -> tup
     return 0, 0
 
 
-SERVERS: Mapping[Engine, type[MariaDB | PostgreSQL]] = {"mariadb": MariaDB, "postgresql": PostgreSQL}
+READERS_BY_ENGINE: Mapping[DatabaseEngine, type[MariaDB | PostgreSQL]] = {
+    "mariadb": MariaDB,
+    "postgresql": PostgreSQL,
+}

@@ -13,7 +13,7 @@ import threading
 from collections.abc import Mapping
 
 from clusterspec.drills import databases
-from clusterspec.drills.model import Engine
+from clusterspec.drills.model import DatabaseEngine
 from clusterspec.drills.site import Shell
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
@@ -24,13 +24,13 @@ BATCH_SECONDS = 10
 _TEMP_BYTES = 64 * 2**20
 _CANCEL_SECONDS = 20
 
-BATCH_HAS_TIME: Mapping[Engine, str] = {
+BEFORE_DEADLINE_SQL: Mapping[DatabaseEngine, str] = {
     "mariadb": "unix_timestamp() < @clusterspec_deadline",
     "postgresql": "extract(epoch from now()) < current_setting('clusterspec.deadline')::float8",
 }
 """An SQL condition that is true until `BATCH_SECONDS` have passed. The server evaluates it once per statement."""
 # Only MariaDB executes /*M! */, and only MySQL executes /*!50708 */.
-_SET_LIMITS_SQL: Mapping[Engine, str] = {
+_SET_LIMITS_SQL: Mapping[DatabaseEngine, str] = {
     "mariadb": """
 set @clusterspec_deadline = unix_timestamp() + {batch_seconds}
   /*M!100102 , max_statement_time = least(if(@@max_statement_time > 0, @@max_statement_time, {seconds}), {seconds}) */
@@ -53,18 +53,18 @@ do $$ begin
   end;
 end $$;""",
 }
-_TAG_SESSION_SQL: Mapping[Engine, str] = {
+_TAG_SESSION_SQL: Mapping[DatabaseEngine, str] = {
     "mariadb": "do get_lock('{}', 0);",
     "postgresql": "set application_name = '{}';",
 }
-_CANCEL_SESSION_SQL: Mapping[Engine, str] = {
+_CANCEL_SESSION_SQL: Mapping[DatabaseEngine, str] = {
     "mariadb": "set @session_id = is_used_lock('{}'); kill @session_id",
     "postgresql": "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '{}'",
 }
 
 
 def run_limited(
-    shell: Shell, engine: Engine, database: str, settings: str, statements: str, *, may_fail: bool
+    shell: Shell, engine: DatabaseEngine, database: str, settings: str, statements: str, *, may_fail: bool
 ) -> Completed:
     """Run statements in a new session with limits. Raises CannotObserve.
 
@@ -92,6 +92,6 @@ def run_limited(
     return result
 
 
-def _cancel_session(shell: Shell, engine: Engine, database: str, tag: str) -> None:
+def _cancel_session(shell: Shell, engine: DatabaseEngine, database: str, tag: str) -> None:
     with contextlib.suppress(CannotObserve):
         databases.query(shell, engine, database, _CANCEL_SESSION_SQL[engine].format(tag))

@@ -18,10 +18,10 @@ from dataclasses import dataclass, field, replace
 
 from clusterspec.drills.comparison import rules, tables
 from clusterspec.drills.comparison.result import Comparison
-from clusterspec.drills.comparison.tables import Databases, Row, Table
-from clusterspec.drills.comparison.trees import Tree, Trees
-from clusterspec.drills.site import NO_PROGRAM
-from clusterspec.text import size
+from clusterspec.drills.comparison.tables import DatabasePair, Row, Table
+from clusterspec.drills.comparison.trees import FileTree, FileTreePair
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING
+from clusterspec.text import format_size
 
 _MAX_BYTES = 256 * 2**20
 _SMALLEST_PAGE = 512
@@ -67,7 +67,7 @@ class _FetchedDatabase:
     is_amid_write: bool
 
 
-def find_databases(tree: Tree, paths: Iterable[str]) -> set[str]:
+def find_databases(tree: FileTree, paths: Iterable[str]) -> set[str]:
     """Return the paths that are SQLite databases."""
     page_aligned_paths = (
         path for path in paths if tree.entries[path].size and not tree.entries[path].size % _SMALLEST_PAGE
@@ -79,7 +79,7 @@ def find_databases(tree: Tree, paths: Iterable[str]) -> set[str]:
     )
 
 
-def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
+def compare(tree_pair: FileTreePair, path: str, result: Comparison) -> None:
     """Compare the rows of the SQLite file at `path` in both file trees, and add the outcome to `result`."""
     name = tree_pair.shown(path)
     if path not in tree_pair.copy.entries:
@@ -123,7 +123,7 @@ def compare(tree_pair: Trees, path: str, result: Comparison) -> None:
         if is_stale
         else ""
     )
-    databases = Databases(
+    databases = DatabasePair(
         name, original, copy, tree_pair.start, last_write_time * is_stale, has_one_writer=True, hint=hint
     )
     tables.compare(databases, tree_pair.scope, result)
@@ -137,15 +137,15 @@ def _decompress(text: str) -> bytes:
     return zlib.decompress(base64.b64decode(text), wbits=31)
 
 
-def _fetch(tree: Tree, path: str) -> _FetchedDatabase:
+def _fetch(tree: FileTree, path: str) -> _FetchedDatabase:
     if (
         sum(tree.entries[file_path].size for file_path in (path, f"{path}-wal") if file_path in tree.entries)
         > _MAX_BYTES
     ):
-        raise _NotComparable(f"the file is larger than {size(_MAX_BYTES)}")
+        raise _NotComparable(f"the file is larger than {format_size(_MAX_BYTES)}")
     for _ in range(_ATTEMPTS):
         process = tree.shell(_FETCH_SCRIPT, tree.to_container_path(path))
-        if process.returncode == NO_PROGRAM:
+        if process.returncode == EXIT_PROGRAM_MISSING:
             raise _NotComparable("the container image lacks `gzip`, `base64` or `md5sum`")
         if process.returncode:
             continue
@@ -249,7 +249,7 @@ def _read_table(database: sqlite3.Connection, name: str, definition: str) -> Tab
     is_auto_increment = len(key) == 1 and table_info[key[0]][1].lower() == "integer"
     # Without AUTOINCREMENT, IDs are reused and are often assigned by the application.
     is_auto_increment = is_auto_increment and "autoincrement" in definition.lower()
-    date_column_name = tables.date_column(names) if key else ""
+    date_column_name = tables.find_date_column(names) if key else ""
     # Infer references from column names such as `user_id`: many applications, such as Gitea, declare no foreign keys.
     references = {
         index: column.removesuffix("_id") for index, column in enumerate(names) if column.endswith("_id")

@@ -1,8 +1,8 @@
 """Determines when a backup started, so that a restore test knows which data the backup must contain.
 
-Backup storage records only the time of the upload (`Copy.taken`), which follows the dump or volume snapshot. The
-start is therefore looked up in the backup's runs, such as its Jobs. A `Copy` is a restored backup. A backup's `plan`
-is the Kubernetes object that defines it, such as a CronJob.
+Backup storage records only the time of the upload (`RestoredBackup.taken`), which follows the dump or volume
+snapshot. The start is therefore looked up in the backup's runs, such as its Jobs. A `RestoredBackup` is a restored
+backup. A backup's `plan` is the Kubernetes object that defines it, such as a CronJob.
 """
 
 from __future__ import annotations
@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from clusterspec.drills.model import CannotDrill, Copy
+from clusterspec.drills.model import CannotDrill, RestoredBackup
 from clusterspec.health.backups.objects import time_at
-from clusterspec.text import moment
+from clusterspec.text import parse_utc_time
 
 MARGIN_SECONDS = 5
 """Allowed clock skew within a cluster."""
@@ -22,7 +22,7 @@ _ASSUMED_HOURS = 6
 
 
 @dataclass(frozen=True, slots=True)
-class Start:
+class BackupStart:
     """A backup's start time.
 
     Attributes:
@@ -34,13 +34,13 @@ class Start:
     seconds: float
     words: str
 
-    def earlier(self, seconds: float) -> Start:
+    def earlier(self, seconds: float) -> BackupStart:
         """Return the start time on a clock that is behind by this many seconds."""
-        return Start(self.seconds - max(seconds, 0), self.words)
+        return BackupStart(self.seconds - max(seconds, 0), self.words)
 
 
 def _parse_timestamp(stamp: str | None) -> float:
-    parsed_time = moment(stamp or "")
+    parsed_time = parse_utc_time(stamp or "")
     return parsed_time.timestamp() if parsed_time else 0
 
 
@@ -48,18 +48,18 @@ def _format_timestamp(seconds: float) -> str:
     return f"{datetime.fromtimestamp(seconds, UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
-def from_timestamp(seconds: float, note: str = "") -> Start:
+def from_timestamp(seconds: float, note: str = "") -> BackupStart:
     """Return a known start time, less the allowed clock skew."""
-    return Start(seconds - MARGIN_SECONDS, f"at {_format_timestamp(seconds)}{note}")
+    return BackupStart(seconds - MARGIN_SECONDS, f"at {_format_timestamp(seconds)}{note}")
 
 
-def estimate_start(written: float) -> Start:
+def estimate_start(written: float) -> BackupStart:
     """Estimate a backup's start from the time it was written."""
     words = f"before {_format_timestamp(written)} (no start time is recorded, so {_ASSUMED_HOURS} hours are assumed)"
-    return Start(written - _ASSUMED_HOURS * 3600, words)
+    return BackupStart(written - _ASSUMED_HOURS * 3600, words)
 
 
-def _list_successful_runs(copy: Copy) -> Iterator[tuple[float, float]]:
+def _list_successful_runs(copy: RestoredBackup) -> Iterator[tuple[float, float]]:
     """Yield the start and the end of each run that is known to have succeeded."""
     origin, backup = copy.origin, copy.origin.backup
     for data_backup in backup.copied:
@@ -72,7 +72,7 @@ def _list_successful_runs(copy: Copy) -> Iterator[tuple[float, float]]:
         yield scheduled, _parse_timestamp(backup.last_success)
 
 
-def find_backup_start(copy: Copy) -> Start:
+def find_backup_start(copy: RestoredBackup) -> BackupStart:
     """Return the start of the backup run from which `copy` was restored. Raises CannotDrill if it is unknown."""
     if copy.began:
         return from_timestamp(_parse_timestamp(copy.began))

@@ -26,7 +26,7 @@ from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 from clusterspec.drills.comparison import rules
-from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope
 from clusterspec.text import join_with_and, pluralize
 
 MAX_COMPARED_ROWS = 50_000
@@ -96,7 +96,7 @@ class Table:
 
 
 @dataclass(frozen=True, slots=True)
-class Databases:
+class DatabasePair:
     """The tables of an original database and its copy, by name.
 
     Attributes:
@@ -117,7 +117,7 @@ class Databases:
     hint: str = ""
 
 
-def date_column(columns: Iterable[str]) -> str:
+def find_date_column(columns: Iterable[str]) -> str:
     """Return the column with a row's creation time, or else its modification time; "" if there is neither."""
     names = [*columns]
     return next((name for pattern in _DATE_COLUMN_PATTERNS for name in names if pattern.fullmatch(name)), "")
@@ -171,7 +171,7 @@ class _Verdict:
     is_lost: bool = False
 
 
-def compare(databases: Databases, scope: Scope, result: Comparison) -> None:
+def compare(databases: DatabasePair, scope: ComparisonScope, result: Comparison) -> None:
     """Compare all tables of a database with their restored versions, and add the outcome to `result`."""
     names_by_kind: dict[str, list[str]] = {}
     for name, table in sorted(
@@ -220,7 +220,9 @@ _DESCRIPTIONS = {
 }
 
 
-def _describe_verdict(name: str, table: Table, verdict: _Verdict, scope: Scope) -> Iterable[tuple[str, str]]:
+def _describe_verdict(
+    name: str, table: Table, verdict: _Verdict, scope: ComparisonScope
+) -> Iterable[tuple[str, str]]:
     total = table.count or 0
     row_count = f"{'at least ' if total == MAX_COUNTED_ROWS else ''}{pluralize(total, 'row')}"
     if total > len(table.rows) >= MAX_COMPARED_ROWS and not table.is_sample:
@@ -251,7 +253,7 @@ def _is_dated_before(row: Row, seconds: float) -> bool:
     return row.date is not None and row.date < seconds
 
 
-def _is_stale(databases: Databases, missing: Sequence[Row]) -> bool:
+def _is_stale(databases: DatabasePair, missing: Sequence[Row]) -> bool:
     """Return whether the rows are missing because the backup stored an outdated file or dump.
 
     If a missing row is dated well before the copy's last write, the dates are not insertion times and prove nothing.
@@ -260,7 +262,7 @@ def _is_stale(databases: Databases, missing: Sequence[Row]) -> bool:
     return bool(databases.stale_since) and not any(_is_dated_before(row, before) for row in missing)
 
 
-def _classify_missing_table(databases: Databases, table: Table) -> _Verdict:
+def _classify_missing_table(databases: DatabasePair, table: Table) -> _Verdict:
     rows, total = [*table.rows.values()], table.count or 0
     if any(
         other.columns == table.columns
@@ -283,7 +285,7 @@ def _classify_missing_table(databases: Databases, table: Table) -> _Verdict:
     return _Verdict(later=later, undecided=len(rows) - later)
 
 
-def _compare_rows(databases: Databases, table: Table, restored_table: Table) -> _Verdict:
+def _compare_rows(databases: DatabasePair, table: Table, restored_table: Table) -> _Verdict:
     verdict, highest_restored_id = _Verdict(), _get_highest_id(restored_table)
     is_truncated = (restored_table.count or 0) > len(restored_table.rows) >= MAX_COMPARED_ROWS
     missing: list[Row] = []
@@ -312,7 +314,7 @@ def _get_highest_id(table: Table) -> int:
 
 
 def _classify_missing_rows(
-    databases: Databases, table: Table, restored_table: Table, missing: Sequence[Row], verdict: _Verdict
+    databases: DatabasePair, table: Table, restored_table: Table, missing: Sequence[Row], verdict: _Verdict
 ) -> None:
     if table.counter < restored_table.counter:  # the counter was reset, as after TRUNCATE
         missing = [row._replace(number=None) for row in missing]
@@ -359,7 +361,7 @@ def _classify_missing_rows(
     verdict.undecided += len(undecided) - newer
 
 
-def _count_children_of_new_rows(databases: Databases, rows: Sequence[Row]) -> int:
+def _count_children_of_new_rows(databases: DatabasePair, rows: Sequence[Row]) -> int:
     """Count the undated rows that reference a row whose ID and date are both newer than the backup."""
     new_parents = {
         (name, parent.number)

@@ -18,10 +18,10 @@ from functools import cached_property
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
-from clusterspec.drills.comparison.originals import Mount, Original
-from clusterspec.drills.comparison.result import Scope
-from clusterspec.drills.model import CannotDrill, Files
-from clusterspec.drills.site import NO_PROGRAM, Shell
+from clusterspec.drills.comparison.originals import Mount, ProductionContainer
+from clusterspec.drills.comparison.result import ComparisonScope
+from clusterspec.drills.model import CannotDrill, RestoredFiles
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, Shell
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.text import first_line
 
@@ -40,7 +40,7 @@ _MIN_TRUSTED_MTIME = 10**9
 _CACHE_MARK = "CACHEDIR.TAG"
 
 
-class Entry(NamedTuple):
+class FileStat(NamedTuple):
     """A file's `stat` result, with Unix timestamps."""
 
     ctime: int
@@ -60,12 +60,12 @@ class Entry(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Tree:
+class FileTree:
     """A PVC's files as seen from a container. `unread` counts the directories that could not be listed."""
 
     shell: Shell = field(repr=False)
     mounts: tuple[Mount, ...]
-    entries: Mapping[str, Entry] = field(repr=False)
+    entries: Mapping[str, FileStat] = field(repr=False)
     unread: int = 0
 
     def to_container_path(self, path: str) -> str:
@@ -94,19 +94,19 @@ def _is_below(name: str, folder: str) -> bool:
     return name == folder or name.startswith(f"{folder}/")
 
 
-def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
+def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> FileTree:
     """List a PVC's files. Raises CannotObserve, or CannotDrill if `find` or `stat` is missing.
 
     `whose` is the name of the pod to use in error messages.
     """
     process = shell(_LIST_FILES_SCRIPT, *(mount.path for mount in mounts))
-    if process.returncode == NO_PROGRAM:
+    if process.returncode == EXIT_PROGRAM_MISSING:
         raise CannotDrill(f"the image of {whose} lacks `find` or `stat`, so its files cannot be compared")
-    named_entries: list[tuple[str, Entry]] = []
+    named_entries: list[tuple[str, FileStat]] = []
     for line in process.stdout.removesuffix("end\n").split("\n")[:-1]:
         if match := _ENTRY.fullmatch(line):
             named_entries.append(
-                (match[5], Entry(int(match[1]), int(match[2]), int(match[3]), int(match[4], 16)))
+                (match[5], FileStat(int(match[1]), int(match[2]), int(match[3]), int(match[4], 16)))
             )
         elif named_entries:  # a name with a line break
             named_entries[-1] = (f"{named_entries[-1][0]}\n{line}", named_entries[-1][1])
@@ -116,7 +116,9 @@ def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> Tree:
         )
     entries = {path: entry for name, entry in named_entries if (path := _to_pvc_path(mounts, name))}
     errors = [line for line in process.stderr.splitlines() if not _FILE_DELETED_ERROR.search(line)]
-    return Tree(shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors))
+    return FileTree(
+        shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors)
+    )
 
 
 def matches_path(path: str, patterns: Iterable[str]) -> bool:
@@ -136,7 +138,7 @@ def list_parents(path: str) -> Iterator[str]:
 
 
 @dataclass(frozen=True)
-class Trees:
+class FileTreePair:
     """The file listings of the production PVC and the restored PVC.
 
     Attributes:
@@ -145,10 +147,10 @@ class Trees:
 
     """
 
-    original: Tree
-    copy: Tree
+    original: FileTree
+    copy: FileTree
     start: float
-    scope: Scope = field(default_factory=Scope)
+    scope: ComparisonScope = field(default_factory=ComparisonScope)
 
     def shown(self, path: str) -> str:
         """Return a path as the application sees it."""
@@ -261,16 +263,18 @@ class Trees:
         )
 
     @cached_property
-    def _files_only_in_copy(self) -> Mapping[str, list[Entry]]:
+    def _files_only_in_copy(self) -> Mapping[str, list[FileStat]]:
         """The files that exist only in the copy, by base name."""
-        entries_by_name: dict[str, list[Entry]] = {}
+        entries_by_name: dict[str, list[FileStat]] = {}
         for path, entry in self.copy.entries.items():
             if not entry.is_folder and path not in self.original.entries:
                 entries_by_name.setdefault(posixpath.basename(path), []).append(entry)
         return entries_by_name
 
 
-def list_trees(original: Original, files: Files, reader: Shell, scope: Scope) -> Trees:
+def list_trees(
+    original: ProductionContainer, files: RestoredFiles, reader: Shell, scope: ComparisonScope
+) -> FileTreePair:
     """List the production files and the restored files.
 
     `reader` is a shell with access to the restored files. Raises the same errors as `list_files`.
@@ -283,4 +287,4 @@ def list_trees(original: Original, files: Files, reader: Shell, scope: Scope) ->
             "the restored files", "the restore test's pod", "some restored directories cannot be listed"
         )
     original_tree = list_files(original.shell, original.mounts, str(original))
-    return Trees(original_tree, restored_tree, original.start.seconds, scope)
+    return FileTreePair(original_tree, restored_tree, original.start.seconds, scope)

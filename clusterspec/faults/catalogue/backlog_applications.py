@@ -20,7 +20,7 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds.kubernetes import ObjectChanged
-from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _VARIANT = "backlog"
@@ -49,7 +49,7 @@ def _patch_pod_spec(namespace: str, name: str, spec: Mapping[str, Any]) -> Objec
 
 
 def _change_arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
-    return _patch_pod_spec(namespace, name, {"containers": {EACH: {"args": arguments}}})
+    return _patch_pod_spec(namespace, name, {"containers": {EACH_ELEMENT: {"args": arguments}}})
 
 
 def _remove_login(namespace: str, name: str) -> ObjectChanged:
@@ -71,7 +71,7 @@ def _bypass_tunnel(network: str) -> tuple[str, str]:
 
 
 def _edit_drive_backup(pattern: str, replacement: str) -> ObjectChanged:
-    pod = {"containers": {EACH: {"command": TextReplaced(((pattern, replacement),))}}}
+    pod = {"containers": {EACH_ELEMENT: {"command": TextReplaced(((pattern, replacement),))}}}
     path = "/apis/batch/v1/namespaces/drive-backup/cronjobs/drive-backup"
     return ObjectChanged(path, {"spec": {"jobTemplate": {"spec": {"template": {"spec": pod}}}}})
 

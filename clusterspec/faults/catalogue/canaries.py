@@ -11,7 +11,7 @@ from clusterspec.faults.kinds.canaries import (
     VaultSecretDeleted,
 )
 from clusterspec.faults.kinds.kubernetes import ObjectChanged, collection_path, workload_path
-from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _CAUSE = "CanaryCheckFailed"
@@ -28,7 +28,7 @@ def _extend_configured_path(service: str, deployment: str, file: str, setting: s
 
 
 def _move_data_argument(scenario: str, namespace: str, deployment: str) -> Together:
-    containers = {EACH: {"args": TextReplaced((("=/data$", "=/data/moved"),))}}
+    containers = {EACH_ELEMENT: {"args": TextReplaced((("=/data$", "=/data/moved"),))}}
     patch = {"spec": {"template": {"spec": {"containers": containers}}}}
     path = f"/apis/apps/v1/namespaces/{namespace}/deployments/{deployment}"
     return Together((CanaryRequired(scenario), ObjectChanged(path, patch, settles=True)))

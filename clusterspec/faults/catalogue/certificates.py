@@ -14,7 +14,7 @@ The VPS is the public server in front of the cluster. Names in braces are placeh
 from __future__ import annotations
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES, NEW_WEBSITE
+from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES, NEW_WEBSITE_SCENARIO
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, kubernetes, process, zones
 from clusterspec.faults.kinds.together import Together
@@ -37,7 +37,7 @@ STAGING_IN_PRODUCTION = Fault(
         "staging-never-as-production",
         "staging-root-trusted-inside-only",
         "issuer-asks-environment",
-        NEW_WEBSITE,
+        NEW_WEBSITE_SCENARIO,
         _WEBSITES_ANSWER_VISITOR_SCENARIO,
     ),
     may_fail=DNS_DEPENDENT_FEATURES,
@@ -70,7 +70,7 @@ TLS_SECRET_MISSING = Fault(
         {
             # With the annotation, cert-manager would create the Secret.
             "metadata": {"annotations": {"cert-manager.io/cluster-issuer": None}},
-            "spec": {"tls": {kubernetes.EACH: {"secretName": "does-not-exist"}}},
+            "spec": {"tls": {kubernetes.EACH_ELEMENT: {"secretName": "does-not-exist"}}},
         },
     ),
     says="the Ingress of a website names a TLS Secret that does not exist",
@@ -130,14 +130,14 @@ PROVEN_BY_HTTP = Fault(
 )
 DNS01_RECORD_LATE = Fault(
     slug="dns01_record_late",
-    kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
+    kind=zones.ZoneChanged(zones.ZONE_KIND, ("native",), server=zones.VPS),
     says="the TXT records of DNS-01 challenges do not reach the VPS",
     cause="dns01-record-late",
     object="NameServer vps",
     must_fail=(
         "wildcard-certificate-issued",
         "due-certificate-renewed",
-        NEW_WEBSITE,
+        NEW_WEBSITE_SCENARIO,
     ),
     may_fail=DNS_DEPENDENT_FEATURES,
 )

@@ -69,7 +69,7 @@ CILIUM_AGENT_MISSING = Fault(
     object="Node {name of last worker}",
     must_fail=("cilium-agents-healthy", "cilium-replaces-kube-proxy"),
     may_fail=_POD_CREATING_SCENARIOS,
-    shows=cilium.no_agent(),
+    shows=cilium.detect_missing_agent(),
     alone=True,
     variant="cilium",
 )

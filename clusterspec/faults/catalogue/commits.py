@@ -62,7 +62,7 @@ def _detect_applied_objects(name: str, object_count: int) -> Gate[Target]:
     return Gate(
         lambda target: [
             len(kustomization.objects)
-            for kustomization in flux.kustomizations(target_access.api(target))
+            for kustomization in flux.list_kustomizations(target_access.connect_api(target))
             if kustomization.name == name and kustomization.ready
         ],
         f"the Kustomization {name} has applied {object_count} objects",
@@ -115,5 +115,5 @@ VARIABLE_UNSET = Fault(
     object="Kustomization {gitops.namespace}/clusterspec-unset",
     must_fail=("flux-ready[Kustomization]",),
     may_fail=("bootstrap/second_run",),
-    shows=symptoms.detect_flux_failure("Kustomization", "clusterspec-unset", flux_troubles.BUILD),
+    shows=symptoms.detect_flux_failure("Kustomization", "clusterspec-unset", flux_troubles.BUILD_FAILED),
 )

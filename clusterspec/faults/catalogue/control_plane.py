@@ -72,7 +72,7 @@ QUORUM_LOST = Fault(
     # The remaining member still lists all three members, which matches the inventory.
     must_fail=(*_SCENARIOS_NEEDING_API, "etcd-client-certificate", "nodes/high_availability"),
     may_fail=("vps-route-over-tailnet", "storage/restore", "platform/canaries"),
-    shows=symptoms.API_SILENT,
+    shows=symptoms.API_UNREACHABLE,
     alone=True,
 )
 API_SERVER_STOPPED = Fault(
@@ -113,7 +113,7 @@ API_VIP_UNHELD = Fault(
         "anonymous-request-refused[the API at every control-plane node, its own health]",
         "platform/canaries",
     ),
-    shows=symptoms.API_SILENT,
+    shows=symptoms.API_UNREACHABLE,
     alone=True,
 )
 SCHEDULERS_STOPPED = Fault(

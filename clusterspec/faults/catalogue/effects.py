@@ -28,7 +28,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
 from clusterspec.probes.observability import dispatch, flows, logs, notifications, series
-from clusterspec.probes.observability.history import Past
+from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import Backend
 from clusterspec.provisioning.target import Target
 
@@ -57,24 +57,26 @@ def _prepend_route(route: str) -> tuple[str, str]:
     return r"^  routes:$", rf"\g<0>\n    - {route}"
 
 
-def _make_empty_history() -> Past:
-    return Past(lambda update: update({}))
+def _make_empty_history() -> HistoryCache:
+    return HistoryCache(lambda update: update({}))
 
 
 def _find_unsent_alerts(target: Target) -> Iterator[Finding]:
     return dispatch.find_unsent_critical(
-        monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
+        monitoring.connect_prometheus(target), monitoring.connect_alertmanager(target), time.time()
     )
 
 
 def _find_missing_node_series(target: Target) -> Iterator[Finding]:
     nodes = {node.name: str(node.address) for node in target.inventory.nodes}
-    return series.check_node_series(monitoring.prometheus(target), nodes, ["node-exporter"])
+    return series.check_node_series(monitoring.connect_prometheus(target), nodes, ["node-exporter"])
 
 
 def _check_log_rates(target: Target) -> Iterator[Finding]:
     settings = Planned.of(target.inventory).logs
-    store = logs.store(settings.kind, Backend(target_access.api(target), settings.service, settings.port)())
+    store = logs.make_log_store(
+        settings.kind, Backend(target_access.connect_api(target), settings.service, settings.port)()
+    )
     return flows.check_log_lines(store, settings.namespace_label, _make_empty_history(), (), time.time())
 
 
@@ -104,7 +106,7 @@ ALERT_METRIC_DROPPED = Fault(
     must_fail=("rules-have-series",),
     may_fail=(_BOOTSTRAP_RERUN_FEATURE,),
     shows=detect_finding(
-        "SeriesDropped", lambda target: series.find_unreadable_series(monitoring.prometheus(target))
+        "SeriesDropped", lambda target: series.find_unreadable_series(monitoring.connect_prometheus(target))
     ),
     watched=False,
 )
@@ -171,7 +173,7 @@ WARNINGS_INHIBITED = Fault(
     shows=detect_finding(
         "Inhibited",
         lambda target: dispatch.find_muted_warnings(
-            monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
+            monitoring.connect_prometheus(target), monitoring.connect_alertmanager(target), time.time()
         ),
     ),
     watched=False,
@@ -191,7 +193,7 @@ OWNER_RECEIVER_MOVED = Fault(
     shows=detect_finding(
         "NotDelivered",
         lambda target: notifications.find_failing_integrations(
-            monitoring.prometheus(target), _ALERTMANAGER, time.time()
+            monitoring.connect_prometheus(target), _ALERTMANAGER, time.time()
         ),
     ),
     watched=False,
@@ -217,7 +219,7 @@ NOTIFICATIONS_REPEATED = Fault(
     shows=detect_finding(
         "FlowRunsAway",
         lambda target: flows.check_notifications(
-            monitoring.prometheus(target), _ALERTMANAGER, _make_empty_history(), time.time()
+            monitoring.connect_prometheus(target), _ALERTMANAGER, _make_empty_history(), time.time()
         ),
     ),
     watched=False,

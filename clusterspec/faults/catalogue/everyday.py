@@ -19,7 +19,7 @@ from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.files import FileChanged
 from clusterspec.faults.kinds.kubernetes import ObjectChanged
 from clusterspec.faults.kinds.network import NetworkChanged
-from clusterspec.faults.kinds.patches import EACH, Also
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also
 from clusterspec.faults.kinds.products import VaultPolicyExtended
 from clusterspec.faults.kinds.together import Together
 from clusterspec.faults.kinds.zones import ZoneChanged
@@ -34,7 +34,9 @@ ENCODED_HASH_REFUSED = Fault(
         kubernetes.workload_path("ingress"),
         {
             "spec": {
-                "template": {"spec": {"containers": {EACH: {"args": Also((_REJECT_ENCODED_HASH_FLAG,))}}}}
+                "template": {
+                    "spec": {"containers": {EACH_ELEMENT: {"args": Also((_REJECT_ENCODED_HASH_FLAG,))}}}
+                }
             }
         },
         settles=True,

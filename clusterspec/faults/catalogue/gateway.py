@@ -26,7 +26,7 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import monitoring
 from clusterspec.faults.kinds.hosted_zone import RecordChanged
 from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
-from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced
 from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.observability import dispatch, series
@@ -71,7 +71,7 @@ def _build_middleware_filter(name: str) -> Mapping[str, Any]:
 
 
 def _change_arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
-    patch = {"spec": {"template": {"spec": {"containers": {EACH: {"args": arguments}}}}}}
+    patch = {"spec": {"template": {"spec": {"containers": {EACH_ELEMENT: {"args": arguments}}}}}}
     return ObjectChanged(_build_api_path("apps/v1", "deployments", namespace, name), patch, settles=True)
 
 
@@ -123,7 +123,7 @@ IPV6_RECORD_OUTDATED = Fault(
 )
 ROUTE_TO_ABSENT_LISTENER = Fault(
     slug="route_to_absent_listener",
-    kind=_patch_route("home", "homepage", parentRefs={EACH: {"sectionName": "websecure"}}),
+    kind=_patch_route("home", "homepage", parentRefs={EACH_ELEMENT: {"sectionName": "websecure"}}),
     says="a route names a listener that its Gateway does not have",
     cause="NoMatchingParent",
     object="HTTPRoute home/homepage",
@@ -176,7 +176,9 @@ HOST_BELOW_WILDCARD = Fault(
 )
 ROUTE_TO_ABSENT_PORT = Fault(
     slug="route_to_absent_port",
-    kind=_patch_route("members", "photos", rules={EACH: {"backendRefs": {EACH: {"port": 4180}}}}),
+    kind=_patch_route(
+        "members", "photos", rules={EACH_ELEMENT: {"backendRefs": {EACH_ELEMENT: {"port": 4180}}}}
+    ),
     says="a route points to the container port, which its Service does not expose",
     cause="ServicePortNotFound",
     object="HTTPRoute members/photos",
@@ -188,7 +190,8 @@ ROUTE_TO_ABSENT_PORT = Fault(
 PASSTHROUGH_TO_CLOSED_PORT = Fault(
     slug="passthrough_to_closed_port",
     kind=ObjectChanged(
-        _build_api_path("v1", "services", "home", "nas"), {"spec": {"ports": {EACH: {"targetPort": 8443}}}}
+        _build_api_path("v1", "services", "home", "nas"),
+        {"spec": {"ports": {EACH_ELEMENT: {"targetPort": 8443}}}},
     ),
     says="the Service behind a TLSRoute has a target port at which its pod does not listen",
     cause="TargetPortNotFound",
@@ -219,7 +222,7 @@ MIDDLEWARE_LIMITS_UPLOADS = Fault(
                 _TRAEFIK, "Middleware", "home", "buffered", buffering={"maxRequestBodyBytes": 1_000_000}
             ),
             _patch_route(
-                "home", "homepage", rules={EACH: {"filters": [_build_middleware_filter("buffered")]}}
+                "home", "homepage", rules={EACH_ELEMENT: {"filters": [_build_middleware_filter("buffered")]}}
             ),
         )
     ),
@@ -316,7 +319,7 @@ MACHINE_METRICS_DROPPED = Fault(
     object="ScrapeJob machines",
     must_fail=("node-series-stored", "rules-have-series"),
     shows=monitoring.detect_finding(
-        "SeriesDropped", lambda target: series.find_unreadable_series(monitoring.prometheus(target))
+        "SeriesDropped", lambda target: series.find_unreadable_series(monitoring.connect_prometheus(target))
     ),
     variant="gateway",
 )
@@ -337,7 +340,7 @@ PHONE_MUTED_ALL_WEEK = Fault(
     shows=monitoring.detect_finding(
         "Muted",
         lambda target: dispatch.find_unsent_critical(
-            monitoring.prometheus(target), monitoring.alertmanager(target), time.time()
+            monitoring.connect_prometheus(target), monitoring.connect_alertmanager(target), time.time()
         ),
     ),
     variant="gateway",

@@ -112,7 +112,7 @@ GIT_SERVER_UNKNOWN = Fault(
 )
 DEPLOY_KEY_REVOKED = Fault(
     slug="deploy_key_revoked",
-    kind=SecretOverwritten(_DEPLOY_KEY_SECRET, "identity", git.unknown_key),
+    kind=SecretOverwritten(_DEPLOY_KEY_SECRET, "identity", git.generate_ssh_key),
     says="the Git server rejects Flux's deploy key",
     cause="git-login-refused",
     object="GitRepository {gitops.namespace}/{gitops.source}",
@@ -124,11 +124,11 @@ DEPLOY_KEY_REVOKED = Fault(
         *_TEST_COMMIT_FEATURES,
         _BOOTSTRAP_RERUN_FEATURE,
     ),
-    shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.REFUSED),
+    shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.AUTH_FAILED),
 )
 GIT_HOST_KEY_CHANGED = Fault(
     slug="git_host_key_changed",
-    kind=SecretOverwritten(_DEPLOY_KEY_SECRET, "known_hosts", git.other_host),
+    kind=SecretOverwritten(_DEPLOY_KEY_SECRET, "known_hosts", git.generate_wrong_known_hosts),
     says="Flux does not know the host key of the Git server",
     cause="git-host-key-changed",
     object="GitRepository {gitops.namespace}/{gitops.source}",
@@ -139,7 +139,7 @@ GIT_HOST_KEY_CHANGED = Fault(
         *_TEST_COMMIT_FEATURES,
         _BOOTSTRAP_RERUN_FEATURE,
     ),
-    shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.HOST_KEY),
+    shows=symptoms.detect_flux_failure("GitRepository", "{gitops.source}", troubles.HOST_KEY_MISMATCH),
 )
 BRANCH_WRONG = Fault(
     slug="branch_wrong",
@@ -186,7 +186,7 @@ DEPENDENCY_ENDLESS = Fault(
     object="Kustomization {gitops.namespace}/*-of-two",
     must_fail=(_KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
     may_fail=("dependencies-acyclic",),
-    shows=symptoms.detect_flux_failure("Kustomization", "second-of-two", troubles.DEPENDENCY),
+    shows=symptoms.detect_flux_failure("Kustomization", "second-of-two", troubles.DEPENDENCY_NOT_READY),
 )
 KUSTOMIZATION_SUSPENDED = Fault(
     slug="kustomization_suspended",
@@ -200,7 +200,7 @@ KUSTOMIZATION_SUSPENDED = Fault(
     cause="kustomization-suspended",
     object="Kustomization {gitops.namespace}/forgotten",
     must_fail=(_KUSTOMIZATIONS_READY_SCENARIO, _LATEST_COMMIT_APPLIED_SCENARIO),
-    shows=symptoms.detect_flux_failure("Kustomization", "after-forgotten", troubles.DEPENDENCY),
+    shows=symptoms.detect_flux_failure("Kustomization", "after-forgotten", troubles.DEPENDENCY_NOT_READY),
 )
 _SHORT_TIMEOUT_NAME = "clusterspec-hasty"
 TIMEOUT_TOO_SHORT = Fault(
@@ -247,7 +247,7 @@ spec:
     object="Kustomization {gitops.namespace}/clusterspec-hasty",
     must_fail=(_KUSTOMIZATIONS_READY_SCENARIO,),
     may_fail=("workloads-have-pods", _BOOTSTRAP_RERUN_FEATURE),
-    shows=symptoms.both(
+    shows=symptoms.detect_both(
         symptoms.detect_flux_failure("Kustomization", _SHORT_TIMEOUT_NAME, troubles.UNHEALTHY),
         symptoms.detect_ready_pods("Deployment", "{gitops.namespace}", _SHORT_TIMEOUT_NAME, 1),
     ),

@@ -18,7 +18,7 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, identity, kubernetes
-from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _KEYCLOAK = kubernetes.workload_path("identity")
@@ -226,7 +226,7 @@ SYNAPSE_ROUTE_404 = Fault(
     slug="synapse_route_404",
     kind=kubernetes.ObjectChanged(
         kubernetes.collection_path("matrix", "networking.k8s.io/v1 ingresses/*"),
-        {"spec": {"rules": {EACH: {"http": {"paths": {EACH: {"path": "/somewhere-else"}}}}}}},
+        {"spec": {"rules": {EACH_ELEMENT: {"http": {"paths": {EACH_ELEMENT: {"path": "/somewhere-else"}}}}}}},
     ),
     says="the Ingress has no path to Synapse's API",
     cause="synapse-route-404",

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import backups, kubernetes
-from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _GITEA = f"{kubernetes.collection_path('gitea', 'batch/v1 cronjobs')}/gitea-backup"
@@ -41,7 +41,7 @@ BACKUP_SCHEDULE_STOPPED = Fault(
 _WITHOUT_DATA = {
     "initContainers": None,
     "containers": {
-        EACH: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))},
+        EACH_ELEMENT: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))},
     },
     "volumes": Also(({"name": "data", "emptyDir": {}},)),
 }
@@ -63,7 +63,8 @@ REPOSITORY_PASSWORD_CHANGED = Fault(
         (
             backups.RepositoryKept(_GITEA),
             backups.BackupRun(
-                _GITEA, {"containers": {EACH: {"command": ["/bin/sh", "-c", _CHANGE_RESTIC_KEY_COMMAND]}}}
+                _GITEA,
+                {"containers": {EACH_ELEMENT: {"command": ["/bin/sh", "-c", _CHANGE_RESTIC_KEY_COMMAND]}}},
             ),
         )
     ),
@@ -87,7 +88,7 @@ DUMP_CUT_SHORT = Fault(
     kind=Together(
         (
             backups.RepositoryKept(_POWERDNS),
-            backups.BackupRun(_POWERDNS, {"initContainers": {EACH: {"command": _TRUNCATE_DUMP}}}),
+            backups.BackupRun(_POWERDNS, {"initContainers": {EACH_ELEMENT: {"command": _TRUNCATE_DUMP}}}),
         )
     ),
     says="the last PowerDNS database dump is truncated after 100 lines, but its Job succeeded",

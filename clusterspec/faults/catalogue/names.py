@@ -18,22 +18,22 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, interception, kubernetes, network, process, zones
-from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _POWERDNS = kubernetes.workload_path("powerdns")
 _PROXY_PORT = 5353
 # The IDs of the scenarios that DNS faults affect.
-AXFR = "axfr-complete"
-AXFR_GROWN_ZONE = "axfr-grown-zone"
-AXFR_LARGE_ZONE = "axfr-large-zone"
+AXFR_SCENARIO = "axfr-complete"
+AXFR_GROWN_ZONE_SCENARIO = "axfr-grown-zone"
+AXFR_LARGE_ZONE_SCENARIO = "axfr-large-zone"
 SECONDARY_IN_SYNC_SCENARIO = "secondary-within-refresh"
-NEW_NAME = "new-name-public"
+NEW_HOSTNAME_SCENARIO = "new-name-public"
 SECONDARY_RECORDS_SCENARIO = "secondary-serves-every-record"
-NEW_INGRESS = "new-ingress-name-at-primary"
-NO_NOTIFY = "no-notify-reaches-vps"
-ZONEMASTER = "zonemaster-clean"
-NEW_WEBSITE = "new-website-public"
+NEW_INGRESS_SCENARIO = "new-ingress-name-at-primary"
+NO_NOTIFY_SCENARIO = "no-notify-reaches-vps"
+ZONEMASTER_SCENARIO = "zonemaster-clean"
+NEW_WEBSITE_SCENARIO = "new-website-public"
 POD_RESOLUTION_SCENARIO = "pods-resolve-by-primary"
 _ORPHANED_OWNER_RECORD = (
     '"heritage=external-dns,external-dns/owner=%s,external-dns/resource=ingress/nowhere/gone"'
@@ -41,7 +41,7 @@ _ORPHANED_OWNER_RECORD = (
 _WEBSITE_FEATURES = ("networking/ingress", "networking/public_path", "networking/vps_proxy")
 DNS_DEPENDENT_FEATURES = ("dns/*", "certificates/*", *_WEBSITE_FEATURES, "bootstrap/*")
 """Features with scenarios that need DNS, for instance for a website."""
-VAULT_UI = "vault-page-public"
+VAULT_UI_SCENARIO = "vault-page-public"
 PUBLIC_HOST_FEATURES = (
     *DNS_DEPENDENT_FEATURES,
     "identity/*",
@@ -49,7 +49,7 @@ PUBLIC_HOST_FEATURES = (
     "platform/git_server",
     "platform/image_push",
     *(f"{name}-canary" for name in ("gitea", "identity-provider", "matrix", "registry")),
-    VAULT_UI,
+    VAULT_UI_SCENARIO,
 )
 """Features that need DNS or that use an application through its public hostname."""
 
@@ -74,9 +74,9 @@ PRIMARY_ABSENT = Fault(
         "pods-resolve-owner-names",
         POD_RESOLUTION_SCENARIO,
         "unsigned-update-refused",
-        AXFR,
+        AXFR_SCENARIO,
         SECONDARY_RECORDS_SCENARIO,
-        NEW_NAME,
+        NEW_HOSTNAME_SCENARIO,
     ),
     may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods", "powerdns-canary"),
     shows=symptoms.detect_no_pods("powerdns"),
@@ -109,10 +109,10 @@ DNS_VIP_UNANNOUNCED = Fault(
         "powerdns-answers-at-vip[the VPS, UDP]",
         "powerdns-answers-at-vip[the VPS, TCP]",
         "axfr-complete[the VPS]",
-        NEW_NAME,
+        NEW_HOSTNAME_SCENARIO,
     ),
     may_fail=(*PUBLIC_HOST_FEATURES, "networking/metallb"),
-    shows=symptoms.dns_vip_unreachable(),
+    shows=symptoms.detect_unreachable_dns_vip(),
     alone=True,
 )
 PACKETS_BLACKHOLED = Fault(
@@ -129,7 +129,7 @@ PACKETS_BLACKHOLED = Fault(
     says="ICMP fragmentation-needed is dropped, and PowerDNS' pod has TCP MTU probing off",
     cause="axfr-pmtud-blackhole",
     object="Tunnel vps",
-    must_fail=("powerdns-mtu-probing", AXFR_GROWN_ZONE, AXFR_LARGE_ZONE),
+    must_fail=("powerdns-mtu-probing", AXFR_GROWN_ZONE_SCENARIO, AXFR_LARGE_ZONE_SCENARIO),
     may_fail=DNS_DEPENDENT_FEATURES,
     shows=symptoms.detect_mtu_probing_disabled(),
 )
@@ -155,9 +155,9 @@ TRANSFERS_INTERCEPTED = Fault(
     must_fail=(
         "powerdns-not-intercepted",
         "axfr-complete[the VPS]",
-        AXFR_GROWN_ZONE,
-        AXFR_LARGE_ZONE,
-        NEW_NAME,
+        AXFR_GROWN_ZONE_SCENARIO,
+        AXFR_LARGE_ZONE_SCENARIO,
+        NEW_HOSTNAME_SCENARIO,
     ),
     may_fail=DNS_DEPENDENT_FEATURES,
     shows=symptoms.detect_missing_proxy_exemption(),
@@ -170,9 +170,9 @@ TRANSFERS_REFUSED = Fault(
     object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
     must_fail=(
         "axfr-allowed-networks",
-        AXFR,
-        AXFR_GROWN_ZONE,
-        NEW_NAME,
+        AXFR_SCENARIO,
+        AXFR_GROWN_ZONE_SCENARIO,
+        NEW_HOSTNAME_SCENARIO,
     ),
     may_fail=DNS_DEPENDENT_FEATURES,
     shows=symptoms.detect_powerdns_setting("allow-axfr-ips", "127.0.0.0/8"),
@@ -208,7 +208,7 @@ NOTIFY_SENT = Fault(
     kind=Together(
         (
             _edit_powerdns_config(r"\Alaunch=", "primary=yes\nlaunch="),
-            zones.ZoneChanged(zones.KIND, ("primary",), restarts="{vps.name_server}"),
+            zones.ZoneChanged(zones.ZONE_KIND, ("primary",), restarts="{vps.name_server}"),
         )
     ),
     says="PowerDNS sends NOTIFY to the VPS, from the address of its node",
@@ -216,7 +216,7 @@ NOTIFY_SENT = Fault(
     object="Zone {cluster.domain}",
     must_fail=(
         "notify-off-in-powerdns",
-        NO_NOTIFY,
+        NO_NOTIFY_SCENARIO,
         "vps-counts-no-notify",
     ),
     may_fail=DNS_DEPENDENT_FEATURES,
@@ -251,7 +251,7 @@ SECONDARY_STOPPED = Fault(
     must_fail=(
         SECONDARY_IN_SYNC_SCENARIO,
         SECONDARY_RECORDS_SCENARIO,
-        NEW_NAME,
+        NEW_HOSTNAME_SCENARIO,
         "name-servers-authoritative",
         "answer-fits-size",
         "test-website-resolves-from-root",
@@ -261,11 +261,11 @@ SECONDARY_STOPPED = Fault(
 )
 SECONDARY_FROZEN = Fault(
     slug="secondary_frozen",
-    kind=zones.ZoneChanged(zones.KIND, ("native",), server=zones.VPS),
+    kind=zones.ZoneChanged(zones.ZONE_KIND, ("native",), server=zones.VPS),
     says="the name server on the VPS still serves the zone but no longer transfers it",
     cause="axfr-vps-bridge-network",
     object="NameServer vps",
-    must_fail=(NEW_NAME, AXFR_GROWN_ZONE),
+    must_fail=(NEW_HOSTNAME_SCENARIO, AXFR_GROWN_ZONE_SCENARIO),
     may_fail=DNS_DEPENDENT_FEATURES,
 )
 SECONDARY_OPEN = Fault(
@@ -304,7 +304,7 @@ GLUE_MISSING = Fault(
     must_fail=(
         "parent-delegates",
         "test-website-resolves-from-root",
-        ZONEMASTER,
+        ZONEMASTER_SCENARIO,
     ),
     may_fail=PUBLIC_HOST_FEATURES,
 )
@@ -319,7 +319,7 @@ DS_LEFT_AT_PARENT = Fault(
     says="the parent zone has a DS record for the cluster's zone, which is not signed",
     cause="ds-left-at-parent",
     object="Delegation {cluster.domain}",
-    must_fail=(ZONEMASTER,),
+    must_fail=(ZONEMASTER_SCENARIO,),
     may_fail=DNS_DEPENDENT_FEATURES,
 )
 NAME_SERVER_WITHOUT_ADDRESS = Fault(
@@ -371,13 +371,13 @@ EXTERNAL_DNS_ABSENT = Fault(
     cause="external-dns-down",
     object="Deployment {services.external-dns.namespace}/{services.external-dns.workload}",
     must_fail=(
-        NEW_INGRESS,
+        NEW_INGRESS_SCENARIO,
         "removed-ingress-name-gone",
         "ingress-hosts-have-records",
         "ingress-hosts-public",
         "no-orphan-records",
         "foreign-name-untouched",
-        NEW_WEBSITE,
+        NEW_WEBSITE_SCENARIO,
         "removed-website-gone",
     ),
     may_fail=(*DNS_DEPENDENT_FEATURES, "workloads-have-pods"),
@@ -406,18 +406,27 @@ SERIAL_BACKWARDS = Fault(
     says="the zone serial is lower on the primary than on the VPS",
     cause="serial-backwards",
     object="Zone {cluster.domain}",
-    must_fail=(SECONDARY_IN_SYNC_SCENARIO, NEW_NAME, AXFR_GROWN_ZONE, NEW_WEBSITE),
+    must_fail=(
+        SECONDARY_IN_SYNC_SCENARIO,
+        NEW_HOSTNAME_SCENARIO,
+        AXFR_GROWN_ZONE_SCENARIO,
+        NEW_WEBSITE_SCENARIO,
+    ),
     may_fail=DNS_DEPENDENT_FEATURES,
 )
 TSIG_KEY_RENAMED = Fault(
     slug="tsig_key_renamed",
     kind=kubernetes.ObjectChanged(
         "/apis/cert-manager.io/v1/clusterissuers/{acme.issuer}",
-        {"spec": {"acme": {"solvers": {EACH: {"dns01": {"rfc2136": {"tsigKeyName": "an-earlier-key"}}}}}}},
+        {
+            "spec": {
+                "acme": {"solvers": {EACH_ELEMENT: {"dns01": {"rfc2136": {"tsigKeyName": "an-earlier-key"}}}}}
+            }
+        },
     ),
     says="cert-manager signs its updates with a TSIG key that PowerDNS does not have",
     cause="tsig-key-differs",
     object="ClusterIssuer {acme.issuer}",
-    must_fail=("wildcard-certificate-issued", "due-certificate-renewed", NEW_WEBSITE),
+    must_fail=("wildcard-certificate-issued", "due-certificate-renewed", NEW_WEBSITE_SCENARIO),
     may_fail=DNS_DEPENDENT_FEATURES,
 )

@@ -68,7 +68,7 @@ def _write_older_kubelet(target: Target, file: Path) -> None:
     """Write a copy of the kubelet that reports the previous patch version."""
     version = target.inventory.cluster.kubernetes_version
     older_version = f"{version[:-1]}{(int(version[-1]) - 1) % 10}"  # the length must not change in the binary
-    content = (target_access.lab(target).artifacts.bin / file.name).read_bytes()
+    content = (target_access.require_lab(target).artifacts.bin / file.name).read_bytes()
     file.write_bytes(content.replace(version.encode(), older_version.encode()))
     file.chmod(0o755)
 
@@ -87,7 +87,7 @@ WORKER_POWERED_OFF = Fault(
         *_SCENARIOS_NEEDING_SECOND_WORKER,
     ),
     may_fail=("storage/restore", "platform/canaries"),
-    shows=symptoms.not_ready("second worker"),
+    shows=symptoms.detect_unready_nodes("second worker"),
     alone=True,
 )
 KUBELET_PAUSED = Fault(
@@ -103,7 +103,7 @@ KUBELET_PAUSED = Fault(
         *_SCENARIOS_NEEDING_SECOND_WORKER,
     ),
     may_fail=("storage/restore", "platform/canaries"),
-    shows=symptoms.not_ready("second worker"),
+    shows=symptoms.detect_unready_nodes("second worker"),
     alone=True,
 )
 KUBELET_UNDEAD = Fault(

@@ -26,7 +26,7 @@ from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, monitoring
 from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
 from clusterspec.faults.kinds.monitoring import Reconfigured, Silenced, detect_finding, detect_firing_alert
-from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced
 from clusterspec.faults.kinds.process import ProgramInterrupted
 from clusterspec.faults.kinds.together import Together
 from clusterspec.findings.finding import Finding
@@ -45,7 +45,7 @@ _NAME_LABEL = "app.kubernetes.io/name"
 
 
 def _change_arguments(workload: str, change: TextReplaced | Also) -> ObjectChanged:
-    patch = {"spec": {"template": {"spec": {"containers": {EACH: {"args": change}}}}}}
+    patch = {"spec": {"template": {"spec": {"containers": {EACH_ELEMENT: {"args": change}}}}}}
     return ObjectChanged(workload, patch, settles=True)
 
 
@@ -66,7 +66,7 @@ def _expose_node_port(namespace: str, name: str, port: int) -> ObjectAdded:
 
 
 def _check_metrics_capacity(target: Target) -> Iterator[Finding]:
-    usage = retention.measure_metrics_store(monitoring.prometheus(target), time.time())
+    usage = retention.measure_metrics_store(monitoring.connect_prometheus(target), time.time())
     return retention.check_space(usage, Planned.of(target.inventory).metrics.retention)
 
 
@@ -97,7 +97,7 @@ PROMETHEUS_ABSENT = Fault(
         "prometheus-canary",
     ),
     shows=detect_finding(
-        "NoReadyPod", lambda target: prometheus.find_down_targets(monitoring.prometheus(target))
+        "NoReadyPod", lambda target: prometheus.find_down_targets(monitoring.connect_prometheus(target))
     ),
     watched=False,
 )
@@ -188,7 +188,7 @@ ALERTMANAGER_UNKNOWN = Fault(
     shows=detect_finding(
         "NotSent",
         lambda target: alertmanager.check_alert_path(
-            monitoring.prometheus(target), monitoring.alertmanager(target), "Watchdog"
+            monitoring.connect_prometheus(target), monitoring.connect_alertmanager(target), "Watchdog"
         ),
     ),
     watched=False,
@@ -222,7 +222,7 @@ ROUTE_MISSING = Fault(
     shows=detect_finding(
         "AlertNotRouted",
         lambda target: alertmanager.find_unrouted(
-            monitoring.prometheus(target), monitoring.alertmanager(target)
+            monitoring.connect_prometheus(target), monitoring.connect_alertmanager(target)
         ),
     ),
     watched=False,
@@ -394,7 +394,8 @@ MONITOR_MISSPELT = Fault(
     must_fail=("monitors-select",),
     may_fail=("gitops/ownership",),
     shows=detect_finding(
-        "SelectsNothing", lambda target: prometheus.find_idle_monitors(monitoring.prometheus(target), ())
+        "SelectsNothing",
+        lambda target: prometheus.find_idle_monitors(monitoring.connect_prometheus(target), ()),
     ),
     watched=False,
     variant="monitoring",

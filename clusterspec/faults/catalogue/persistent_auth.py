@@ -20,7 +20,7 @@ from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, generat
 
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds.files import LAYER_00, FileMade
-from clusterspec.probes.pki.certificates import private_key
+from clusterspec.probes.pki.certificates import parse_private_key
 from clusterspec.provisioning.target import Target
 
 _KEY, _CERTIFICATE = "sealing.key", "sealing.crt"
@@ -38,7 +38,7 @@ def _write_mismatched_key(_target: Target, file: Path) -> None:
 
 def _write_expiring_certificate(_target: Target, file: Path) -> None:
     """Write a certificate for the same key that expires in a few days."""
-    key = private_key(file.with_name(_KEY).read_bytes())
+    key = parse_private_key(file.with_name(_KEY).read_bytes())
     if not isinstance(key, RSAPrivateKey):
         raise OSError(f"{file.with_name(_KEY)} holds no RSA key")
     original = x509.load_pem_x509_certificate(file.read_bytes())

@@ -17,7 +17,7 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes
-from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _MIRROR_CONFIG_PATH = "/etc/containerd/certs.d/{mirrored registry}/hosts.toml"
@@ -26,7 +26,9 @@ _MIRRORS_HAVE_FALLBACK_SCENARIO = "mirrors-have-fallback"
 _SUSPENDED: dict[str, Any] = {"spec": {"suspend": True}}
 _SNAPSHOT_CRON_JOBS = tuple(f"/apis/batch/v1/namespaces/{{{store} snapshots}}" for store in ("etcd", "vault"))
 _WRITE_EMPTY_FILE = TextReplaced(((r'mv "\$name\.new" "\$name"', 'rm "$name.new"; : >"$name"'),))
-_EMPTY_SNAPSHOT_PATCH = {"containers": {EACH: {"command": _WRITE_EMPTY_FILE, "args": _WRITE_EMPTY_FILE}}}
+_EMPTY_SNAPSHOT_PATCH = {
+    "containers": {EACH_ELEMENT: {"command": _WRITE_EMPTY_FILE, "args": _WRITE_EMPTY_FILE}}
+}
 
 
 def remove_mirror_fallback(on: str) -> files.FileChanged:

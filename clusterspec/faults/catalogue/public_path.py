@@ -15,13 +15,13 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import (
     DNS_DEPENDENT_FEATURES,
-    NEW_WEBSITE,
+    NEW_WEBSITE_SCENARIO,
     PUBLIC_HOST_FEATURES,
-    VAULT_UI,
+    VAULT_UI_SCENARIO,
 )
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, files, kubernetes, process
-from clusterspec.faults.kinds.patches import EACH, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
 
 _WEBSITES_ANSWER_VISITOR_SCENARIO = "websites-answer-visitor"
 _VPS_SAME_CERTIFICATE_SCENARIO = "vps-same-certificate"
@@ -75,7 +75,12 @@ SNI_TERMINATED_AT_VPS = Fault(
     says="the VPS terminates TLS for the cluster's websites",
     cause="sni-terminated-at-vps",
     object="VPS {vantages.vps.address}",
-    must_fail=(_VPS_SAME_CERTIFICATE_SCENARIO, _WEBSITES_ANSWER_VISITOR_SCENARIO, NEW_WEBSITE, VAULT_UI),
+    must_fail=(
+        _VPS_SAME_CERTIFICATE_SCENARIO,
+        _WEBSITES_ANSWER_VISITOR_SCENARIO,
+        NEW_WEBSITE_SCENARIO,
+        VAULT_UI_SCENARIO,
+    ),
     may_fail=PUBLIC_HOST_FEATURES,
 )
 UNKNOWN_NAMES_PASSED_ON = Fault(
@@ -98,7 +103,7 @@ VPS_PROXY_STOPPED = Fault(
         _VPS_SAME_CERTIFICATE_SCENARIO,
         _VPS_OWN_SITES_SCENARIO,
         "vps-http-not-forwarded",
-        NEW_WEBSITE,
+        NEW_WEBSITE_SCENARIO,
         "networking/vps_proxy_resilience",
     ),
     may_fail=PUBLIC_HOST_FEATURES,
@@ -129,7 +134,7 @@ INGRESS_ABSENT = Fault(
         "ingress-http-redirect",
         _WEBSITES_ANSWER_VISITOR_SCENARIO,
         _VPS_SAME_CERTIFICATE_SCENARIO,
-        NEW_WEBSITE,
+        NEW_WEBSITE_SCENARIO,
     ),
     may_fail=(*PUBLIC_HOST_FEATURES, "workloads-have-pods"),
     shows=symptoms.detect_no_pods("ingress"),
@@ -163,7 +168,9 @@ WEBSITE_WITHOUT_ROOT = Fault(
         {
             "spec": {
                 "rules": {
-                    EACH: {"http": {"paths": {EACH: {"path": TextReplaced(((r"^/$", "/elsewhere"),))}}}}
+                    EACH_ELEMENT: {
+                        "http": {"paths": {EACH_ELEMENT: {"path": TextReplaced(((r"^/$", "/elsewhere"),))}}}
+                    }
                 }
             }
         },
@@ -281,7 +288,7 @@ PROXY_HEADER_SENT = Fault(
         _WEBSITES_ANSWER_VISITOR_SCENARIO,
         _VPS_SAME_CERTIFICATE_SCENARIO,
         _VPS_OWN_SITES_SCENARIO,
-        NEW_WEBSITE,
+        NEW_WEBSITE_SCENARIO,
     ),
     may_fail=(*PUBLIC_HOST_FEATURES, "networking/vps_proxy_resilience"),
 )

@@ -16,7 +16,7 @@ from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import etcd, files, identity, kubernetes, products, samples, zones
 from clusterspec.faults.kinds.certificates import generate_certificate
-from clusterspec.faults.kinds.products import NAME
+from clusterspec.faults.kinds.products import RESOURCE_NAME
 from clusterspec.faults.kinds.samples import SAMPLE_NAMESPACE
 from clusterspec.faults.kinds.together import Together
 from clusterspec.faults.placeholders import expand_text
@@ -136,7 +136,7 @@ VAULT_TOKEN_ENDING = Fault(
     kind=products.TokenStored(kubernetes.collection_path("external-dns", "v1 secrets"), "47h"),
     says="a Secret holds a Vault token that expires in 47 hours",
     cause="ExpiresSoon",
-    object=f"Secret {SAMPLE_NAMESPACE}/{NAME}",
+    object=f"Secret {SAMPLE_NAMESPACE}/{RESOURCE_NAME}",
     must_fail=("vault-tokens-last",),
     may_fail=_BOOTSTRAP_RERUN_FEATURE,
 )
@@ -151,7 +151,7 @@ PROVIDER_KEY_ENDING = Fault(
 REPOSITORY_PUBLIC = Fault(
     slug="repository_public",
     kind=products.AddedToGitea(
-        "/user/repos", {"name": NAME, "private": False}, f"/repos/ADMINISTRATOR/{NAME}"
+        "/user/repos", {"name": RESOURCE_NAME, "private": False}, f"/repos/ADMINISTRATOR/{RESOURCE_NAME}"
     ),
     says="a Gitea repository is readable without a login",
     cause="AnonymousRead",
@@ -231,22 +231,22 @@ POD_MADE_ADMINISTRATOR = Fault(
 VAULT_ROLE_UNBOUND = Fault(
     slug="vault_role_unbound",
     kind=products.AddedToVault(
-        f"auth/kubernetes/role/{NAME}",
+        f"auth/kubernetes/role/{RESOURCE_NAME}",
         {"bound_service_account_names": ["*"], "bound_service_account_namespaces": ["*"]},
     ),
     says="a Vault role accepts every ServiceAccount",
     cause="BoundToEveryAccount",
-    object=f"Vault role auth/kubernetes/role/{NAME}",
+    object=f"Vault role auth/kubernetes/role/{RESOURCE_NAME}",
     must_fail=("vault-roles-bound",),
 )
 VAULT_POLICY_ADDED = Fault(
     slug="vault_policy_added",
     kind=products.AddedToVault(
-        f"sys/policies/acl/{NAME}", {"policy": 'path "kv/*" { capabilities = ["list"] }'}
+        f"sys/policies/acl/{RESOURCE_NAME}", {"policy": 'path "kv/*" { capabilities = ["list"] }'}
     ),
     says="Vault has a policy that was written by hand",
     cause="SettingAdded",
-    object=f"Vault policy {NAME}",
+    object=f"Vault policy {RESOURCE_NAME}",
     must_fail=("settings-as-accepted[Vault]",),
 )
 REALM_CHANGED_BY_HAND = Fault(
@@ -259,18 +259,20 @@ REALM_CHANGED_BY_HAND = Fault(
 )
 ORGANIZATION_ADDED = Fault(
     slug="organization_added",
-    kind=products.AddedToGitea("/orgs", {"username": NAME, "visibility": "private"}, f"/orgs/{NAME}"),
+    kind=products.AddedToGitea(
+        "/orgs", {"username": RESOURCE_NAME, "visibility": "private"}, f"/orgs/{RESOURCE_NAME}"
+    ),
     says="Gitea has an organization that was created manually",
     cause="SettingAdded",
-    object=f"Gitea organization {NAME}",
+    object=f"Gitea organization {RESOURCE_NAME}",
     must_fail=("settings-as-accepted[the applications]",),
 )
 RECORD_ADDED_BY_HAND = Fault(
     slug="record_added_by_hand",
-    kind=zones.ZoneChanged(f"{NAME} TXT", ('"by hand"',)),
+    kind=zones.ZoneChanged(f"{RESOURCE_NAME} TXT", ('"by hand"',)),
     says="the zone has a record that was written by hand",
     cause="SettingAdded",
-    object=f"DNS record {NAME}.* TXT",
+    object=f"DNS record {RESOURCE_NAME}.* TXT",
     must_fail=("settings-as-accepted[the zone]",),
     may_fail=("secondary-serves-every-record",),
 )

@@ -16,7 +16,7 @@ from __future__ import annotations
 from typing import Any
 
 from clusterspec.faults import symptoms
-from clusterspec.faults.catalogue.names import VAULT_UI
+from clusterspec.faults.catalogue.names import VAULT_UI_SCENARIO
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, secrets
 from clusterspec.faults.kinds.together import Together
@@ -80,7 +80,7 @@ VAULT_SEALED = Fault(
     ),
     # The third server stays Ready as a standby, and serves the static pages of the UI.
     may_fail=(
-        VAULT_UI,
+        VAULT_UI_SCENARIO,
         "identity/*",
         "networking/public_path",
         "certificates/*",

@@ -17,16 +17,21 @@ from datetime import timedelta
 
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import (
-    AXFR_GROWN_ZONE,
-    AXFR_LARGE_ZONE,
+    AXFR_GROWN_ZONE_SCENARIO,
+    AXFR_LARGE_ZONE_SCENARIO,
     DNS_DEPENDENT_FEATURES,
     PUBLIC_HOST_FEATURES,
 )
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes, network, process, tailnet
-from clusterspec.faults.kinds.tailnet import SERVING, STANDBY, STANDBYS, detect_tailnet_finding
+from clusterspec.faults.kinds.tailnet import (
+    ACTIVE_ROUTER,
+    ALL_STANDBY_ROUTERS,
+    STANDBY_ROUTER,
+    detect_tailnet_finding,
+)
 from clusterspec.faults.kinds.together import Together
-from clusterspec.probes.tailnet.rules import CONTROL
+from clusterspec.probes.tailnet.rules import CONTROL_SERVER
 from clusterspec.probes.tailnet.survey import Survey
 
 _VARIANT = "tailnet"
@@ -64,7 +69,7 @@ ROUTES_NOT_ACCEPTED = Fault(
 )
 ROUTE_NOT_ADVERTISED = Fault(
     slug="route_not_advertised",
-    kind=tailnet.PreferenceSet(STANDBY, "AdvertiseRoutes", ""),
+    kind=tailnet.PreferenceSet(STANDBY_ROUTER, "AdvertiseRoutes", ""),
     says="a standby subnet router advertises no route",
     cause="RouteNotAdvertised",
     object=_ANY_NODE,
@@ -75,7 +80,7 @@ ROUTE_NOT_ADVERTISED = Fault(
 # This state results from a tag that the policy does not recognize: headscale 2668.
 ROUTE_NOT_APPROVED = Fault(
     slug="route_not_approved",
-    kind=tailnet.ApprovalWithdrawn(SERVING),
+    kind=tailnet.ApprovalWithdrawn(ACTIVE_ROUTER),
     says="the active subnet router's route is no longer approved",
     cause="RouteNotApproved",
     object=_ANY_NODE,
@@ -84,7 +89,7 @@ ROUTE_NOT_APPROVED = Fault(
 )
 STANDBYS_NOT_APPROVED = Fault(
     slug="standbys_not_approved",
-    kind=tailnet.ApprovalWithdrawn(STANDBYS),
+    kind=tailnet.ApprovalWithdrawn(ALL_STANDBY_ROUTERS),
     says="the route is approved for the active subnet router, but not for the standby routers",
     cause="RouteNotApproved",
     object=_ANY_NODE,
@@ -95,7 +100,7 @@ STANDBYS_NOT_APPROVED = Fault(
 # tailscale 3292, headscale 2033
 ROUTER_KEY_EXPIRED = Fault(
     slug="router_key_expired",
-    kind=tailnet.KeyEnds(SERVING, days=0),
+    kind=tailnet.KeyEnds(ACTIVE_ROUTER, days=0),
     says="the active subnet router's node key has expired",
     cause="KeyExpired",
     object=_ANY_NODE,
@@ -106,7 +111,7 @@ ROUTER_KEY_EXPIRED = Fault(
 )
 ROUTER_KEY_ENDING = Fault(
     slug="router_key_ending",
-    kind=tailnet.KeyEnds(STANDBY, days=5),
+    kind=tailnet.KeyEnds(STANDBY_ROUTER, days=5),
     says="a standby subnet router's node key expires in five days",
     cause="KeyExpiresSoon",
     object=_ANY_NODE,
@@ -116,7 +121,7 @@ ROUTER_KEY_ENDING = Fault(
 # headscale 2743
 ROUTER_JOINED_TWICE = Fault(
     slug="router_joined_twice",
-    kind=tailnet.JoinedAgain(STANDBY),
+    kind=tailnet.JoinedAgain(STANDBY_ROUTER),
     says="a subnet router has rejoined the tailnet, and its old node is still registered",
     cause="DuplicateNode",
     object=_ANY_NODE,
@@ -141,7 +146,7 @@ CONTROL_SERVER_STOPPED = Fault(
     kind=tailnet.ControlStopped(),
     says="the control server of the tailnet is stopped",
     cause="ControlUnreachable",
-    object=CONTROL,
+    object=CONTROL_SERVER,
     must_fail=_SCENARIOS_NEEDING_CONTROL_API,
     may_fail=("networking/tailnet_resilience",),
     variant=_VARIANT,
@@ -153,7 +158,7 @@ CONTROL_CERTIFICATE_ENDING = Fault(
     ),
     says="the certificate of the tailnet control server expires in five days",
     cause="CertificateExpiresSoon",
-    object=CONTROL,
+    object=CONTROL_SERVER,
     must_fail=(_CERTIFICATE_VALID_SCENARIO,),
     variant=_VARIANT,
 )
@@ -165,7 +170,7 @@ CONTROL_CERTIFICATE_EXPIRED = Fault(
     ),
     says="the certificate of the tailnet control server has expired",
     cause="CertificateNotTrusted",
-    object=CONTROL,
+    object=CONTROL_SERVER,
     must_fail=_SCENARIOS_NEEDING_CONTROL_API,
     # Clients still connect, but not to the relay: if the restart moves the route, the VPS finds no path to it.
     may_fail=_FEATURES_NEEDING_TUNNEL,
@@ -180,7 +185,7 @@ CONTROL_KEY_REPLACED = Fault(
     ),
     says="the tailnet control server has a new key, and the clients still use the old one",
     cause="NoNodeConnected",
-    object=CONTROL,
+    object=CONTROL_SERVER,
     must_fail=(_NODES_CONNECTED_SCENARIO,),
     may_fail=(_ROUTE_SERVED_SCENARIO, "networking/tailnet_resilience"),
     shows=detect_tailnet_finding(Survey.connections, "NoNodeConnected"),
@@ -208,7 +213,7 @@ OWN_ROUTE_ACCEPTED = Fault(
     slug="own_route_accepted",
     kind=Together(
         (
-            tailnet.PreferenceSet(STANDBY, "RouteAll", value=True),
+            tailnet.PreferenceSet(STANDBY_ROUTER, "RouteAll", value=True),
             # A kubelet that cannot reach the API server runs commands only while an authorization is cached.
             network.NetworkChanged(_ROUTERS, "direct {vips.api}"),
         )
@@ -261,7 +266,7 @@ ROUTER_LOSS_SILENT = Fault(
     ),
     says="the control server receives no FIN, RST or ICMP packet when a router goes down",
     cause="LossUnnoticed",
-    object=CONTROL,
+    object=CONTROL_SERVER,
     must_fail=("tailnet-router-lost",),
     variant=_VARIANT,
 )
@@ -283,7 +288,7 @@ TUNNEL_BLACKHOLED = Fault(
     says="segments exceed the tunnel MTU, ICMP fragmentation-needed is dropped, and PowerDNS has MTU probing off",
     cause="axfr-pmtud-blackhole",
     object="Tunnel vps",
-    must_fail=("powerdns-mtu-probing", AXFR_GROWN_ZONE, AXFR_LARGE_ZONE),
+    must_fail=("powerdns-mtu-probing", AXFR_GROWN_ZONE_SCENARIO, AXFR_LARGE_ZONE_SCENARIO),
     may_fail=DNS_DEPENDENT_FEATURES,
     shows=symptoms.detect_mtu_probing_disabled(),
     variant=_VARIANT,

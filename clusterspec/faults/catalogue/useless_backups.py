@@ -16,7 +16,7 @@ from typing import Any
 
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import backups, kubernetes
-from clusterspec.faults.kinds.patches import EACH, Also, TextReplaced
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced
 from clusterspec.faults.kinds.products import AddedToGitea
 from clusterspec.faults.kinds.together import Together
 
@@ -27,7 +27,7 @@ _BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 
 
 def _patch_command(containers: str, pattern: str, replacement: str) -> Mapping[str, Any]:
-    return {containers: {EACH: {"command": TextReplaced(((pattern, replacement),))}}}
+    return {containers: {EACH_ELEMENT: {"command": TextReplaced(((pattern, replacement),))}}}
 
 
 def _run_backup(service: str, pod_patch: Mapping[str, Any], *setup_steps: AddedToGitea) -> Together:
@@ -69,7 +69,7 @@ EXCLUSION_TOO_WIDE = Fault(
 SQLITE_WITHOUT_LOG = Fault(
     slug="sqlite_without_log",
     kind=_run_gitea_backup(
-        {"containers": {EACH: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))}}}
+        {"containers": {EACH_ELEMENT: {"volumeMounts": Also(({"name": "copy", "mountPath": "/copy"},))}}}
     ),
     says="the last Gitea backup contains the SQLite database without its write-ahead log",
     cause="BackupLacksRows",

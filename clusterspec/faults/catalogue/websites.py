@@ -17,7 +17,7 @@ from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES
 from clusterspec.faults.catalogue.public_path import add_test_ingress
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
-from clusterspec.faults.kinds.patches import EACH, Also
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also
 
 _NGINX_PREFIX = "nginx.ingress.kubernetes.io"
 _HOST = "{services.test-app.host}"
@@ -55,7 +55,9 @@ ENCODED_SLASH_REFUSED = Fault(
         kubernetes.workload_path("ingress"),
         {
             "spec": {
-                "template": {"spec": {"containers": {EACH: {"args": Also((_REJECT_ENCODED_SLASH_FLAG,))}}}}
+                "template": {
+                    "spec": {"containers": {EACH_ELEMENT: {"args": Also((_REJECT_ENCODED_SLASH_FLAG,))}}}
+                }
             }
         },
         settles=True,
@@ -113,7 +115,7 @@ UPGRADE_HEADER_REMOVED = Fault(
     slug="upgrade_header_removed",
     kind=kubernetes.ObjectChanged(
         "/apis/gateway.networking.k8s.io/v1/namespaces/home/httproutes/homepage",
-        {"spec": {"rules": {EACH: {"filters": [_WITHOUT_UPGRADE]}}}},
+        {"spec": {"rules": {EACH_ELEMENT: {"filters": [_WITHOUT_UPGRADE]}}}},
     ),
     says="an HTTPRoute filter removes the Upgrade header",
     cause="WebSocketRefused",

@@ -66,7 +66,7 @@ ROLLOUT_STUCK = Fault(
     says="the new pod of a Deployment never runs, and the old one keeps serving",
     cause="rollout-stuck",
     object="Deployment {services.test-app.namespace}/never-updated",
-    shows=symptoms.both(
+    shows=symptoms.detect_both(
         symptoms.detect_outdated_pod("never-updated"),
         symptoms.detect_pending_pod("{services.test-app.namespace}", "never-updated"),
     ),
@@ -224,5 +224,5 @@ MEMORY_LIMIT_REACHED = Fault(
     object="Pod {services.gitea.namespace}/hungry",
     must_fail=("none-out-of-memory",),
     may_fail=("bootstrap/*",),
-    shows=symptoms.out_of_memory("hungry"),
+    shows=symptoms.detect_oom_kill("hungry"),
 )

@@ -19,10 +19,10 @@ from urllib.parse import urlsplit
 from clusterspec.drills.comparison.starts import MARGIN_SECONDS
 from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
+from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get_object, send_write_request
 from clusterspec.faults.kinds.patches import apply_patch, resolve_patch
 from clusterspec.faults.placeholders import expand_text
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine
@@ -61,7 +61,9 @@ class OfBackup(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
-        return super(OfBackup, self)._why_not(target) if get(target, path) else f"{path} does not exist"
+        return (
+            super(OfBackup, self)._why_not(target) if get_object(target, path) else f"{path} does not exist"
+        )
 
     def _where(self, target: Target) -> tuple[str]:
         """Return the API path of the CronJob to change."""
@@ -79,11 +81,13 @@ class LastStartBackdated(OfBackup):
 
     def _inject(self, target: Target, place: str, _saved: str | None) -> None:
         backdated_time = (datetime.now(UTC) - timedelta(days=self.days)).strftime("%Y-%m-%dT%H:%M:%SZ")
-        send(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": backdated_time}})
+        send_write_request(
+            target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": backdated_time}}
+        )
 
     def _revert(self, target: Target, place: str, saved: str | None) -> None:
         if not self._is_reverted(target, place, saved):
-            send(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": saved}})
+            send_write_request(target, "PATCH", f"{place}/status", {"status": {"lastScheduleTime": saved}})
 
     def _is_reverted(self, target: Target, place: str, saved: str | None) -> bool:
         """Accept the saved start time or a recent one, since a scheduled Job may have started meanwhile."""
@@ -105,8 +109,11 @@ class BackupRun(OfBackup):
     fails: bool = False
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        cron_job = get(target, place) or {}
-        metadata, template = cron_job["metadata"], part(cron_job, "spec", "jobTemplate", "spec", "template")
+        cron_job = get_object(target, place) or {}
+        metadata, template = (
+            cron_job["metadata"],
+            get_mapping(cron_job, "spec", "jobTemplate", "spec", "template"),
+        )
         owner = {"apiVersion": "batch/v1", "kind": "CronJob", "controller": True}
         owner |= {"name": metadata["name"], "uid": metadata["uid"]}
         jobs, _, name = _get_job_path(place).rpartition("/")
@@ -115,9 +122,9 @@ class BackupRun(OfBackup):
             "metadata": {"name": name, "ownerReferences": [owner]},
             "spec": {"backoffLimit": 0, "template": patched_template},
         }
-        send(target, "POST", jobs, job, fine=(CONFLICT,))
+        send_write_request(target, "POST", jobs, job, fine=(CONFLICT,))
         finished_job = eventually(
-            lambda: backups.job(target_access.api(target), metadata["namespace"], name),
+            lambda: backups.get_job(target_access.connect_api(target), metadata["namespace"], name),
             lambda job_status: bool(job_status.succeeded or job_status.over),
             expected=f"the Job {name} has finished",
             timeouts=_JOB_TIMEOUTS,
@@ -129,10 +136,12 @@ class BackupRun(OfBackup):
             )
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        send(target, "DELETE", _get_job_path(place), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,))
+        send_write_request(
+            target, "DELETE", _get_job_path(place), {"propagationPolicy": "Foreground"}, fine=(NOT_FOUND,)
+        )
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        return get(target, _get_job_path(place)) is None
+        return get_object(target, _get_job_path(place)) is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,7 +177,7 @@ class RepositoryKept(OfBackup):
         if not saved_copy.exists():
             partial = folder.with_suffix(".partial")
             shutil.rmtree(partial, ignore_errors=True)
-            target_access.lab(target).run(["cp", "--archive", folder, partial])
+            target_access.require_lab(target).run(["cp", "--archive", folder, partial])
             partial.rename(saved_copy)
 
     def _revert(self, target: Target, _place: str, saved: str) -> None:
@@ -212,7 +221,7 @@ class StoreFilled(OfBackup):
 
 
 def _get_last_start(target: Target, cron_job: str) -> str | None:
-    return part(get(target, cron_job) or {}, "status").get("lastScheduleTime")
+    return get_mapping(get_object(target, cron_job) or {}, "status").get("lastScheduleTime")
 
 
 def _get_job_path(cron_job: str) -> str:
@@ -221,9 +230,9 @@ def _get_job_path(cron_job: str) -> str:
 
 def _find_repository(target: Target, cron_job: str) -> str:
     """Return the path of a CronJob's repository on the store's disk. Raises LookupError."""
-    pod = part(get(target, cron_job) or {}, "spec", "jobTemplate", "spec", "template", "spec")
+    pod = get_mapping(get_object(target, cron_job) or {}, "spec", "jobTemplate", "spec", "template", "spec")
     for variable in (
-        variable for container in parts(pod, "containers") for variable in parts(container, "env")
+        variable for container in get_list(pod, "containers") for variable in get_list(container, "env")
     ):
         url = urlsplit(str(variable.get("value")))
         if variable["name"] == "RESTIC_REPOSITORY" and url.hostname == backup_store.NAME:
@@ -233,13 +242,13 @@ def _find_repository(target: Target, cron_job: str) -> str:
 
 def _get_repository_dirs(target: Target, repository: str) -> tuple[Path, Path]:
     """Return the local directories of the repository and of its saved copy."""
-    folder = target_access.lab(target).backup_storage / repository
+    folder = target_access.require_lab(target).backup_storage / repository
     return folder, folder.with_suffix(".before-fault")
 
 
 def _run_on_store(target: Target, script: str, folder: str) -> str:
     """Run a script in the mount namespace of the backup store's machine. Raises OSError."""
-    lab = target_access.lab(target)
+    lab = target_access.require_lab(target)
     for running in machine.list_running(lab.name):
         if running.host == backup_store.HOST:
             nsenter_command = ("nsenter", f"--target={running.pid}", "--mount", "--pid")

@@ -46,7 +46,7 @@ class FaultKind(ABC):
 
     def _why_not(self, target: Target, /) -> str | None:
         """Return why the fault is unavailable, or None. Raises LookupError if the affected object is missing."""
-        return None if target_access.find_lab(target) else target_access.NO_MACHINES
+        return None if target_access.find_lab(target) else target_access.NOT_A_LAB_MESSAGE
 
     def before(self, target: Target) -> SavedState:
         """Return the memo: the original state of each place, and the objects whose reconciliation to suspend."""

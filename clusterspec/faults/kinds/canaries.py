@@ -18,7 +18,7 @@ from clusterspec.provisioning.target import Target
 
 
 def _read_data_name(target: Target, scenario: str) -> str:
-    if (record := read_cluster_record(target_access.api(target), scenario)) is None:
+    if (record := read_cluster_record(target_access.connect_api(target), scenario)) is None:
         raise LookupError(f"the canary does not exist yet; first run {scenario} without the fault")
     return format_data_name(record.values["unique"])
 
@@ -85,7 +85,7 @@ class VaultSecretDeleted(_CanaryDeleted):
 
 
 def _connect_vault(target: Target) -> vault_api.Vault:
-    lab = target_access.lab(target)
+    lab = target_access.require_lab(target)
     return vault_api.connect(lab, token=vault_api.root_token(lab))
 
 
@@ -97,9 +97,11 @@ class DnsRecordDeleted(_CanaryDeleted):
     address: str = "198.51.100.1"
 
     def _read(self, target: Target, place: str) -> bool:
-        return self.address in zones.run(target, zones.CLUSTER, "pdnsutil", "list-zone", f"{place}.invalid")
+        return self.address in zones.run_powerdns_command(
+            target, zones.CLUSTER, "pdnsutil", "list-zone", f"{place}.invalid"
+        )
 
     def _write(self, target: Target, place: str, value: object) -> None:
         rrset = (f"{place}.invalid", self.host, "A")
         arguments = ("replace-rrset", *rrset, "60", self.address) if value else ("delete-rrset", *rrset)
-        zones.run(target, zones.CLUSTER, "pdnsutil", *arguments)
+        zones.run_powerdns_command(target, zones.CLUSTER, "pdnsutil", *arguments)

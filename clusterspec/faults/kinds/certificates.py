@@ -23,19 +23,26 @@ from cryptography.x509.oid import NameOID
 
 from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.kinds.kubernetes import NOT_FOUND, OfCluster, collection_path, get, secret_path, send
+from clusterspec.faults.kinds.kubernetes import (
+    NOT_FOUND,
+    OfCluster,
+    collection_path,
+    get_object,
+    secret_path,
+    send_write_request,
+)
 from clusterspec.faults.placeholders import expand_text
 from clusterspec.inventory import Acme
 from clusterspec.probes.pki import cert_manager, tls
-from clusterspec.probes.pki.certificates import private_key
+from clusterspec.probes.pki.certificates import parse_private_key
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.provisioning.target import Target
 
 _NO_ACME_MESSAGE = "the inventory has no [acme]"
 _HTTPS = 443
 # The issuer name in the untrusted certificates.
-UNTRUSTED = "clusterspec untrusted authority"
-LONG_AGO = "2001-01-01T00:00:00Z"
+UNTRUSTED_CA_NAME = "clusterspec untrusted authority"
+PAST_TIMESTAMP = "2001-01-01T00:00:00Z"
 """A renewal time that is long overdue."""
 Json = dict[str, Any]
 
@@ -72,9 +79,9 @@ class OtherAuthority(OfCluster, Change):
 
     def _read(self, target: Target, _place: str) -> Json:
         issuer = _get_issuer_path(target)
-        cluster_issuer = target_access.api(target).get(issuer, issuer) or {}
+        cluster_issuer = target_access.connect_api(target).get(issuer, issuer) or {}
         path, key = _locate_ca_bundle(target)
-        roots = (get(target, path) or {"data": {}})["data"].get(key, "")
+        roots = (get_object(target, path) or {"data": {}})["data"].get(key, "")
         return {"directory": cluster_issuer["spec"]["acme"]["server"], "bundle": str(roots)}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
@@ -84,9 +91,11 @@ class OtherAuthority(OfCluster, Change):
         return {"directory": acme.other.directory, "bundle": saved["bundle"] + roots}
 
     def _write(self, target: Target, _place: str, value: Json) -> None:
-        send(target, "PATCH", _get_issuer_path(target), {"spec": {"acme": {"server": value["directory"]}}})
+        send_write_request(
+            target, "PATCH", _get_issuer_path(target), {"spec": {"acme": {"server": value["directory"]}}}
+        )
         path, key = _locate_ca_bundle(target)
-        send(target, "PATCH", path, {"data": {key: value["bundle"]}})
+        send_write_request(target, "PATCH", path, {"data": {key: value["bundle"]}})
         # cert-manager issues a new certificate when the Secret is missing.
         resource = find_certificate(target, self.service)
         delete_secret(target, secret_path(resource.namespace, resource.secret))
@@ -127,9 +136,9 @@ class UntrustedCertificate(FaultKind):
         resource = find_certificate(target, self.service)
         names, days = list(resource.names), -1 if self.expired else 90
         certificate_pem, key = generate_certificate(
-            names, by=names[0] if self.expired else UNTRUSTED, days=days
+            names, by=names[0] if self.expired else UNTRUSTED_CA_NAME, days=days
         )
-        send(
+        send_write_request(
             target,
             "PATCH",
             place,
@@ -137,8 +146,8 @@ class UntrustedCertificate(FaultKind):
         )
         if self.expired:
             group = f"/apis/cert-manager.io/v1/namespaces/{resource.namespace}/certificates"
-            overdue_patch = {"status": {"renewalTime": LONG_AGO}}
-            send(target, "PATCH", f"{group}/{resource.name}/status", overdue_patch)
+            overdue_patch = {"status": {"renewalTime": PAST_TIMESTAMP}}
+            send_write_request(target, "PATCH", f"{group}/{resource.name}/status", overdue_patch)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         if self._is_untrusted(target):
@@ -153,14 +162,14 @@ class UntrustedCertificate(FaultKind):
     def _is_untrusted(self, target: Target) -> bool:
         resource = find_certificate(target, self.service)
         stored_certificate = cert_manager.read_stored_certificate(
-            target_access.api(target), resource.namespace, resource.secret
+            target_access.connect_api(target), resource.namespace, resource.secret
         )
         if stored_certificate is None:
             return False
         return (
             stored_certificate.not_after < datetime.now(tz=UTC)
             if self.expired
-            else UNTRUSTED in stored_certificate.issuer
+            else UNTRUSTED_CA_NAME in stored_certificate.issuer
         )
 
 
@@ -168,7 +177,7 @@ def find_certificate(target: Target, service: str) -> cert_manager.CertificateRe
     """Return the Certificate for the host of an inventory service. Raises LookupError if there is none."""
     namespace = expand_text(target, f"{{services.{service}.namespace}}")
     host = expand_text(target, f"{{services.{service}.host}}")
-    for resource in cert_manager.certificate_resources(target_access.api(target), namespace):
+    for resource in cert_manager.list_certificates(target_access.connect_api(target), namespace):
         if host in resource.names:
             return resource
     raise LookupError(f"no Certificate in namespace {namespace} covers {host}")
@@ -176,7 +185,7 @@ def find_certificate(target: Target, service: str) -> cert_manager.CertificateRe
 
 def delete_secret(target: Target, path: str) -> None:
     """Delete a Secret."""
-    send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+    send_write_request(target, "DELETE", path, None, fine=(NOT_FOUND,))
 
 
 def make_expiring_signer(authority: str) -> Callable[[Target, Path], None]:
@@ -202,9 +211,11 @@ def shorten_kubeconfig_certificate(target: Target, file: Path) -> None:
 
 def _reissue_expiring(target: Target, ca_name: str, pem: bytes) -> bytes:
     """Return a certificate with the same subject, key and extensions, and three days left."""
-    ca_path, now = target_access.lab(target).pki / ca_name, datetime.now(tz=UTC)
+    ca_path, now = target_access.require_lab(target).pki / ca_name, datetime.now(tz=UTC)
     old = x509.load_pem_x509_certificate(pem)
-    ca_key = cast("CertificateIssuerPrivateKeyTypes", private_key(ca_path.with_suffix(".key").read_bytes()))
+    ca_key = cast(
+        "CertificateIssuerPrivateKeyTypes", parse_private_key(ca_path.with_suffix(".key").read_bytes())
+    )
     builder = x509.CertificateBuilder(old.issuer, old.subject, old.public_key(), old.serial_number + 1)
     builder = builder.not_valid_before(now - timedelta(days=1)).not_valid_after(now + timedelta(days=3))
     for extension in old.extensions:
@@ -262,7 +273,7 @@ def _is_serving_other_ca(target: Target, host: str) -> bool:
 
 def _is_issued(target: Target, resource: cert_manager.CertificateResource) -> bool:
     stored = cert_manager.read_stored_certificate(
-        target_access.api(target), resource.namespace, resource.secret
+        target_access.connect_api(target), resource.namespace, resource.secret
     )
     return resource.ready and stored is not None
 

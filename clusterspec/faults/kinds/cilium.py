@@ -13,11 +13,11 @@ from dataclasses import dataclass
 
 from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get, send
+from clusterspec.faults.kinds.kubernetes import CONFLICT, NOT_FOUND, get_object, send_write_request
 from clusterspec.faults.kinds.monitoring import detect_finding
 from clusterspec.faults.placeholders import expand_text
 from clusterspec.probes import kubernetes
-from clusterspec.probes.network.cilium import API, CONTAINER, Agents
+from clusterspec.probes.network.cilium import AGENT_CONTAINER, CILIUM_API_PATH, Agents
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.gates import Gate
@@ -32,14 +32,14 @@ _STARTUP_TIMEOUTS = Timeouts(within=420.0, every=2.0)
 def get_agents(target: Target) -> Agents:
     """Return the target's Cilium agents."""
     return Agents(
-        target_access.api(target),
+        target_access.connect_api(target),
         expand_text(target, NAMESPACE),
         expand_text(target, "{cilium agent}"),
         lambda namespace, pod, container: vantages.in_pod(target, namespace, pod, container=container),
     )
 
 
-def no_agent() -> Gate[Target]:
+def detect_missing_agent() -> Gate[Target]:
     """Return a condition to poll that is true when a node has no Cilium agent."""
     return detect_finding("NoAgent", lambda target: get_agents(target).find_missing_agents())
 
@@ -86,7 +86,7 @@ class AgentConfigured(Change):
             return None
         return (
             get_agents(target)
-            .enter(pod.namespace, pod.name, CONTAINER)
+            .enter(pod.namespace, pod.name, AGENT_CONTAINER)
             .run(["cat", f"{_SETTINGS_DIR}/{self.key}"])
             .stdout.strip()
         )
@@ -97,7 +97,7 @@ class AgentConfigured(Change):
 
     def _write(self, target: Target, place: str, value: object) -> None:
         collection, name = (
-            expand_text(target, f"{API}/namespaces/{NAMESPACE}/ciliumnodeconfigs"),
+            expand_text(target, f"{CILIUM_API_PATH}/namespaces/{NAMESPACE}/ciliumnodeconfigs"),
             f"{place}-{self.key}",
         )
         if value == self.value:
@@ -106,11 +106,11 @@ class AgentConfigured(Change):
                 "defaults": {self.key: value},
             }
             override = {"apiVersion": "cilium.io/v2", "kind": "CiliumNodeConfig", "metadata": {"name": name}}
-            send(target, "POST", collection, {**override, "spec": spec}, fine=(CONFLICT,))
+            send_write_request(target, "POST", collection, {**override, "spec": spec}, fine=(CONFLICT,))
         else:
-            send(target, "DELETE", f"{collection}/{name}", None, fine=(NOT_FOUND,))
+            send_write_request(target, "DELETE", f"{collection}/{name}", None, fine=(NOT_FOUND,))
         if self._read(target, place) != value and (old_pod := (get_agents(target).pods() or {}).get(place)):
-            send(
+            send_write_request(
                 target,
                 "DELETE",
                 f"/api/v1/namespaces/{old_pod.namespace}/pods/{old_pod.name}",
@@ -142,21 +142,26 @@ class EndpointRemoved(FaultKind):
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
         namespace = expand_text(target, self.namespace)
-        path = f"{API}/namespaces/{namespace}/ciliumendpoints/{self.pod}"
+        path = f"{CILIUM_API_PATH}/namespaces/{namespace}/ciliumendpoints/{self.pod}"
         eventually(
-            lambda: [pod.name for pod in kubernetes.pods(target_access.api(target), namespace) if pod.ready],
+            lambda: [
+                pod.name for pod in kubernetes.pods(target_access.connect_api(target), namespace) if pod.ready
+            ],
             lambda ready: self.pod in ready,
             expected=f"the pod {self.pod} is ready",
             timeouts=_STARTUP_TIMEOUTS,
         )
-        if get(target, path):
-            send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+        if get_object(target, path):
+            send_write_request(target, "DELETE", path, None, fine=(NOT_FOUND,))
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         pass
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return (
-            get(target, f"{API}/namespaces/{expand_text(target, self.namespace)}/ciliumendpoints/{self.pod}")
+            get_object(
+                target,
+                f"{CILIUM_API_PATH}/namespaces/{expand_text(target, self.namespace)}/ciliumendpoints/{self.pod}",
+            )
             is None
         )

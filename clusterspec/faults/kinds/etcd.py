@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.placeholders import expand_text
-from clusterspec.probes.cluster.etcd import Certificates, Status, endpoint, status
+from clusterspec.probes.cluster.etcd import Certificates, Status, etcd_client_url, get_member_status
 from clusterspec.provisioning.target import Target
 
 
@@ -60,12 +60,12 @@ def list_alarms(target: Target) -> str:
 
 def has_low_quota(target: Target, node: str) -> bool:
     """Return whether the etcd member on a node responds and has a quota below 1 GiB."""
-    lab = target_access.lab(target)
+    lab = target_access.require_lab(target)
     pki = lab.root(lab.controlplanes[0].name) / "etc/kubernetes/pki/etcd"
     files = Certificates(*(pki / name for name in _TLS_FILES.values()))
-    member_status = status(
+    member_status = get_member_status(
         target.vantages["workstation"],
-        endpoint(hosts.get_node_address(target, hosts.select_one(target, node))),
+        etcd_client_url(hosts.get_node_address(target, hosts.select_one(target, node))),
         files,
     )
     return isinstance(member_status, Status) and 0 < member_status.quota_bytes < 2**30
@@ -79,13 +79,13 @@ def _list_unstarted_members(target: Target) -> list[str]:
 
 def _run_etcdctl(target: Target, *argv: str) -> str:
     """Run etcdctl against the member of the first control-plane node. Raises OSError with its output."""
-    lab = target_access.lab(target)
+    lab = target_access.require_lab(target)
     first_node = lab.controlplanes[0]
     pki = lab.root(first_node.name) / "etc/kubernetes/pki/etcd"
     files = (f"--{option}={pki / name}" for option, name in _TLS_FILES.items())
     program = str(lab.artifacts.bin / "etcdctl")
     return target_access.run_in_netns(
-        target, first_node.name, program, f"--endpoints={endpoint(first_node.address)}", *files, *argv
+        target, first_node.name, program, f"--endpoints={etcd_client_url(first_node.address)}", *files, *argv
     )
 
 

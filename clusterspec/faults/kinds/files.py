@@ -31,7 +31,7 @@ LAYER_00, OPERATOR, HYPERVISOR = "layer 00", "the operator's files", "the hyperv
 _BACKUP_SUFFIX = ".before-fault"
 _LEADER_ELECTED_COMPONENTS = ("kube-controller-manager", "kube-scheduler")
 _API_RESTART_TIMEOUTS = Timeouts(within=60.0, every=0.25)
-Pairs = tuple[tuple[str, str], ...]
+Replacements = tuple[tuple[str, str], ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ class FileChanged(FaultKind):
 
     on: str
     paths: tuple[str, ...]
-    changes: Pairs
+    changes: Replacements
     restarts: str = ""
     api: bool = False
 
@@ -77,7 +77,7 @@ class FileChanged(FaultKind):
 
     def _inject(self, target: Target, host: str, program: str) -> None:
         for file in self._resolve_files(target, host):
-            change(file, partial(_apply_replacements, self._expand_changes(target, host)))
+            edit_file(file, partial(_apply_replacements, self._expand_changes(target, host)))
         _restart(target, host, program, api=self.api)
 
     def _revert(self, target: Target, host: str, program: str) -> None:
@@ -88,11 +88,11 @@ class FileChanged(FaultKind):
         return is_restored and (not program or target_access.is_service_running(target, host, program))
 
     def _resolve_files(self, target: Target, host: str) -> list[Path]:
-        root = target_access.lab(target).root(host)
+        root = target_access.require_lab(target).root(host)
         first, *others = (root / expand_text(target, path).lstrip("/") for path in self.paths)
         return [first, *(file for file in others if file.parent.exists())]
 
-    def _expand_changes(self, target: Target, host: str) -> Pairs:
+    def _expand_changes(self, target: Target, host: str) -> Replacements:
         return tuple(
             (expand_text(target, old, on=host, escaped=True), expand_text(target, new, on=host))
             for old, new in self.changes
@@ -131,13 +131,13 @@ class FileMade(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
         if (lab := target_access.find_lab(target)) is None:
-            return target_access.NO_MACHINES
+            return target_access.NOT_A_LAB_MESSAGE
         is_missing = self.on == LAYER_00 and not (lab.persistent / self.path).exists()
         return f"{LAYER_00} has no {self.path}" if is_missing else None
 
     def _where(self, target: Target) -> Iterable[str]:
         """Return the path of the file on the local machine."""
-        lab = target_access.lab(target)
+        lab = target_access.require_lab(target)
         roots = {LAYER_00: lab.persistent, OPERATOR: lab.state, HYPERVISOR: lab.workspace / "disks"}
         root = roots.get(self.on) or lab.root(hosts.select_one(target, self.on))
         return (str(root / self.path),)
@@ -191,7 +191,7 @@ def back_up_file(file: Path) -> None:
         temporary_file.replace(_get_backup_path(file))
 
 
-def change(file: Path, how: Callable[[str], str]) -> None:
+def edit_file(file: Path, how: Callable[[str], str]) -> None:
     """Back up a file, and replace its text with the result of calling `how` on the original text; idempotent."""
     back_up_file(file)
     temporary_file = file.with_name(f"{file.name}.changed")
@@ -224,7 +224,7 @@ def _get_backup_path(file: Path) -> Path:
 
 def _restart(target: Target, host: str, program: str, *, api: bool = False) -> None:
     """Restart a service and wait for it. An API server is killed, because a graceful shutdown takes a minute."""
-    root = target_access.lab(target).root(host)
+    root = target_access.require_lab(target).root(host)
     # A machine that is off reads the files at its next boot.
     if program and (root / "run/service" / program).exists() and target_access.is_on(target, host):
         supervisor.send_command(root, program, "-k" if api else "-r")
@@ -245,7 +245,7 @@ def _restart(target: Target, host: str, program: str, *, api: bool = False) -> N
 
 
 def _await_leaders(target: Target) -> None:
-    api, since = target_access.api(target), datetime.now(UTC)
+    api, since = target_access.connect_api(target), datetime.now(UTC)
     eventually(
         lambda: [leadership.get_leadership(api, component) for component in _LEADER_ELECTED_COMPONENTS],
         lambda leases: all(
@@ -266,7 +266,7 @@ def _await_api(target: Target, host: str) -> None:
     )
 
 
-def _apply_replacements(pairs: Pairs, text: str) -> str:
+def _apply_replacements(pairs: Replacements, text: str) -> str:
     for pattern, replacement in pairs:
         text = re.sub(pattern, replacement, text)
     return text

@@ -67,12 +67,16 @@ class BranchPushed(FaultKind):
             )
         files = {path: expand_text(target, text) for path, text in self.files.items()}
         with ExitStack() as stack:
-            remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
+            remote = git_repository.prepare_remote(
+                target.inventory, target_access.connect_api(target), stack, pushes=True
+            )
             git_repository.push(target.vantages["workstation"], remote, self.branch, files)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         with ExitStack() as stack:
-            remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
+            remote = git_repository.prepare_remote(
+                target.inventory, target_access.connect_api(target), stack, pushes=True
+            )
             git_repository.remove(target.vantages["workstation"], remote, self.branch)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
@@ -80,8 +84,10 @@ class BranchPushed(FaultKind):
 
     def _has_branch(self, target: Target) -> bool:
         with ExitStack() as stack:
-            remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
-            return bool(git.branches(target.vantages["workstation"], remote, self.branch))
+            remote = git_repository.prepare_remote(
+                target.inventory, target_access.connect_api(target), stack, pushes=True
+            )
+            return bool(git.read_branch_heads(target.vantages["workstation"], remote, self.branch))
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,12 +119,14 @@ class TextCommitted(Change):
 
     def _write(self, target: Target, place: str, value: str) -> None:
         with _open_branch(target) as branch:
-            git_repository.edit(*branch, place, lambda _: value)
+            git_repository.commit_file_change(*branch, place, lambda _: value)
 
 
 @contextmanager
 def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
     """Yield the host on which to run Git, the remote, and the name of the branch that Flux applies."""
     with ExitStack() as stack:
-        remote = git_repository.remote(target.inventory, target_access.api(target), stack, pushes=True)
+        remote = git_repository.prepare_remote(
+            target.inventory, target_access.connect_api(target), stack, pushes=True
+        )
         yield target.vantages["workstation"], remote, expand_text(target, "{gitops.branch}")

@@ -50,10 +50,14 @@ class RecordChanged(Change):
 
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
-        return None if kubernetes.get(target, _TSIG_SECRET_PATH) else f"{_TSIG_SECRET_PATH} does not exist"
+        return (
+            None
+            if kubernetes.get_object(target, _TSIG_SECRET_PATH)
+            else f"{_TSIG_SECRET_PATH} does not exist"
+        )
 
     def _read(self, target: Target, _place: str) -> list[str]:
-        answer = dns.query(target.vantages["workstation"], layout.HOSTER_ADDRESS, self.name, self.type)
+        answer = dns.query(target.vantages["workstation"], layout.DNS_PROVIDER_ADDRESS, self.name, self.type)
         if not isinstance(answer, dns.Answer):
             raise OSError(f"the query to the DNS provider for {self.name} failed: {answer}")
         return list(answer.data(self.type))
@@ -62,7 +66,7 @@ class RecordChanged(Change):
         return [self.content]
 
     def _write(self, target: Target, _place: str, value: list[str]) -> None:
-        encoded = (kubernetes.get(target, _TSIG_SECRET_PATH) or {})["data"]["key"]
+        encoded = (kubernetes.get_object(target, _TSIG_SECRET_PATH) or {})["data"]["key"]
         key = tsig.Key(hosted_zone.KEY_NAME, base64.b64decode(encoded).decode(), tsig.HMAC_SHA256)
         change = update.UpdateMessage(self.zone, keyring=key)
         change.delete(self.label, self.type)
@@ -70,7 +74,7 @@ class RecordChanged(Change):
             change.add(self.label, hosted_zone.TTL_SECONDS, self.type, content)
         answer = dns.exchange(
             target.vantages["workstation"],
-            layout.HOSTER_ADDRESS,
+            layout.DNS_PROVIDER_ADDRESS,
             change,
             tcp=True,
             timeout=5.0,

@@ -17,12 +17,12 @@ from typing import Any
 
 from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import Change
-from clusterspec.faults.kinds.kubernetes import get
+from clusterspec.faults.kinds.kubernetes import get_object
 from clusterspec.faults.kinds.patches import apply_patch, invert_patch
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.provisioning.identity.administration import administration
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.provisioning.identity.administration import make_admin_client
 from clusterspec.provisioning.identity.keycloak import Keycloak
-from clusterspec.provisioning.identity.keycloak_flows import executions
+from clusterspec.provisioning.identity.keycloak_flows import list_executions
 from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 
@@ -65,7 +65,7 @@ class ProviderChanged(Change):
             admin.put_realm(value)
         elif resource_type == "client":
             # Keycloak deletes attributes that are set to an empty string.
-            attributes = {key: attribute or "" for key, attribute in part(value, "attributes").items()}
+            attributes = {key: attribute or "" for key, attribute in get_mapping(value, "attributes").items()}
             admin.put_client({"clientId": _get_client_id(target, *name), **value, "attributes": attributes})
         elif resource_type == "secret":
             random_secret = Secret("another client secret", secrets.token_urlsafe(32))
@@ -83,7 +83,7 @@ class ProviderChanged(Change):
     def _revert(self, target: Target, place: str, saved: JsonObject) -> None:
         self._write(target, place, saved)
         # Keycloak generates a fallback key for an algorithm that has no key, and never deletes it.
-        if algorithm := part(dict(self.settings), "attributes").get("id.token.signed.response.alg"):
+        if algorithm := get_mapping(dict(self.settings), "attributes").get("id.token.signed.response.alg"):
             admin = connect_keycloak(target)
             for component in admin.call("GET", "/components", name=f"fallback-{algorithm}"):
                 admin.call("DELETE", f"/components/{component['id']}")
@@ -97,7 +97,7 @@ class ProviderChanged(Change):
             return {
                 **resource,
                 "attributes": {
-                    key: attribute or None for key, attribute in part(resource, "attributes").items()
+                    key: attribute or None for key, attribute in get_mapping(resource, "attributes").items()
                 },
             }
         if resource_type == "secret":
@@ -105,7 +105,7 @@ class ProviderChanged(Change):
             return {"is_kept": current_secret.reveal() == _read_synced_client_secret(target, *name).reveal()}
         if resource_type == "mapper":
             scope, mapper = name
-            mappers = parts(admin.scope(scope) or {}, "protocolMappers")
+            mappers = get_list(admin.scope(scope) or {}, "protocolMappers")
             resource = next((candidate for candidate in mappers if candidate["name"] == mapper), None)
         else:
             resource = next(
@@ -120,7 +120,9 @@ def connect_keycloak(target: Target) -> Keycloak:
     """Return a Keycloak admin client for the public hostname. Raises OSError for any other provider."""
     inventory = target.inventory
     admin_credential = read_credential(target, "identity-admin")
-    admin = administration(inventory, target.vantages["internet"], admin_credential, inventory.public_roots)
+    admin = make_admin_client(
+        inventory, target.vantages["internet"], admin_credential, inventory.public_roots
+    )
     if not isinstance(admin, Keycloak):
         raise OSError("fault injection supports only Keycloak as the identity provider")
     return admin
@@ -128,7 +130,7 @@ def connect_keycloak(target: Target) -> Keycloak:
 
 def list_login_steps(admin: Keycloak) -> list[JsonObject]:
     """Return the steps of the browser login flow."""
-    return executions(admin, str((admin.realm() or {}).get("browserFlow")))
+    return list_executions(admin, str((admin.realm() or {}).get("browserFlow")))
 
 
 def get_step_name(step: JsonObject) -> str:
@@ -139,7 +141,7 @@ def get_step_name(step: JsonObject) -> str:
 def read_secret_value(target: Target, namespace: str, name: str, key: str) -> Secret:
     """Return one value of a Kubernetes Secret. Raises OSError if the value is missing."""
     path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
-    value = part(get(target, path) or {}, "data").get(key)
+    value = get_mapping(get_object(target, path) or {}, "data").get(key)
     if not value:
         raise OSError(f"Secret {namespace}/{name} has no key {key}")
     return Secret(f"{name}/{key}", b64decode(value).decode())
@@ -152,7 +154,7 @@ def explain_unavailable(target: Target, party: str = "") -> str | None:
         return f"the inventory has no identity provider of the kind {KEYCLOAK}"
     if party and party not in target.inventory.relying_parties:
         return f"the inventory has no [relying_parties.{party}]"
-    return None if target_access.find_lab(target) else target_access.NO_MACHINES
+    return None if target_access.find_lab(target) else target_access.NOT_A_LAB_MESSAGE
 
 
 def _get_client_id(target: Target, party: str) -> str:

@@ -18,7 +18,7 @@ from clusterspec.faults import target_access
 from clusterspec.faults.doubles import intercepting_proxy
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.provisioning.lab import machine, network
-from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET
+from clusterspec.provisioning.lab.topology import GATEWAY_TAILNET_IP
 from clusterspec.provisioning.target import Target
 
 _HOST = "gateway"
@@ -42,11 +42,11 @@ class ProxyStarted(FaultKind):
         return str(target.inventory.vips.dns)
 
     def _inject(self, target: Target, _place: str, saved: str) -> None:
-        lab = target_access.lab(target)
+        lab = target_access.require_lab(target)
         if list_proxy_pids(lab.name):
             return
-        netns = network.NETNS / network.namespace(lab.name, _HOST)
-        arguments = (GATEWAY_TAILNET, str(self.port), saved, str(self.linger))
+        netns = network.NETNS / network.netns_name(lab.name, _HOST)
+        arguments = (GATEWAY_TAILNET_IP, str(self.port), saved, str(self.linger))
         # Detach the proxy so that it keeps running if this process is killed.
         subprocess.run(
             [
@@ -63,23 +63,23 @@ class ProxyStarted(FaultKind):
             stderr=subprocess.DEVNULL,
             check=True,
             # Lab cleanup finds the process by this environment variable.
-            env={**os.environ, machine.MARK: lab.name},
+            env={**os.environ, machine.LAB_ENV_VAR: lab.name},
         )
 
     def _revert(self, target: Target, _place: str, _saved: str) -> None:
-        for pid in list_proxy_pids(target_access.lab(target).name):
+        for pid in list_proxy_pids(target_access.require_lab(target).name):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 
     def _is_reverted(self, target: Target, _place: str, _saved: str) -> bool:
-        return not list_proxy_pids(target_access.lab(target).name)
+        return not list_proxy_pids(target_access.require_lab(target).name)
 
 
 def list_proxy_pids(lab: str) -> list[int]:
     """Return the PIDs of the lab's running proxies."""
     program = str(intercepting_proxy.__file__).encode()
     pids: list[int] = []
-    for pid in machine.processes(lab):
+    for pid in machine.list_lab_pids(lab):
         with contextlib.suppress(OSError):
             if program in Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0"):
                 pids.append(pid)

@@ -19,7 +19,7 @@ from urllib.parse import quote
 from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import FaultKind
 from clusterspec.faults.kinds.patches import (
-    EACH,
+    EACH_ELEMENT,
     Also,
     Json,
     apply_patch,
@@ -28,11 +28,11 @@ from clusterspec.faults.kinds.patches import (
     resolve_patch,
 )
 from clusterspec.faults.placeholders import expand_json, expand_text
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.kube.conditions import is_observed
-from clusterspec.kube.flux import GROUP, OWNER
+from clusterspec.kube.flux import FLUX_GROUP, OWNER_NAME_LABEL
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.target import Target
@@ -44,7 +44,7 @@ NOT_FOUND, CONFLICT = 404, 409
 _RESTART_ANNOTATION = "clusterspec/restarted-for"
 _ROLLOUT_TIMEOUTS = Timeouts(within=90.0, every=0.5)
 _WILDCARD_SUFFIX = "/*"
-_RECONCILE_ANNOTATION = f"kustomize.{GROUP}/reconcile"
+_RECONCILE_ANNOTATION = f"kustomize.{FLUX_GROUP}/reconcile"
 """The annotation that disables Flux reconciliation for an object."""
 
 
@@ -59,20 +59,20 @@ class OfCluster(FaultKind):
 
     def _reconcilers(self, target: Target, place: str) -> Iterable[str]:
         """Return the API paths of the modified objects that Flux manages, and would therefore change back."""
-        objects_by_path = {path: get(target, path) or {} for path in self._objects(target, place)}
+        objects_by_path = {path: get_object(target, path) or {} for path in self._objects(target, place)}
         return [
             path
             for path, manifest in objects_by_path.items()
-            if OWNER in part(manifest, "metadata", "labels")
+            if OWNER_NAME_LABEL in get_mapping(manifest, "metadata", "labels")
         ]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
         """Disable Flux reconciliation for the object at the API path `reconciler`."""
-        send(target, "PATCH", reconciler, _build_reconcile_patch("disabled"))
+        send_write_request(target, "PATCH", reconciler, _build_reconcile_patch("disabled"))
 
     def _release(self, target: Target, reconciler: str) -> None:
         """Enable Flux reconciliation for the object at the API path `reconciler` again."""
-        send(target, "PATCH", reconciler, _build_reconcile_patch(None), fine=(NOT_FOUND,))
+        send_write_request(target, "PATCH", reconciler, _build_reconcile_patch(None), fine=(NOT_FOUND,))
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,7 +107,7 @@ class ObjectChanged(OfCluster):
         paths = self._where(target)
         if not paths:
             return f"{self.path} would not change"
-        return next((f"{place} does not exist" for place in paths if get(target, place) is None), None)
+        return next((f"{place} does not exist" for place in paths if get_object(target, place) is None), None)
 
     def _where(self, target: Target) -> Sequence[str]:
         """Return the API paths of the objects to patch."""
@@ -115,7 +115,7 @@ class ObjectChanged(OfCluster):
         if not path.endswith(_WILDCARD_SUFFIX):
             return (path,)
         collection = path.removesuffix(_WILDCARD_SUFFIX)
-        manifests = target_access.api(target).list(collection, collection)
+        manifests = target_access.connect_api(target).list(collection, collection)
         changed = [
             manifest
             for manifest in manifests
@@ -124,7 +124,7 @@ class ObjectChanged(OfCluster):
         return [f"{collection}/{manifest['metadata']['name']}" for manifest in changed]
 
     def _save(self, target: Target, place: str) -> Json:
-        manifest = get(target, place)
+        manifest = get_object(target, place)
         if manifest is None:
             raise LookupError(f"{place} does not exist")
         patch = resolve_patch(target, manifest, self.patch)
@@ -137,29 +137,32 @@ class ObjectChanged(OfCluster):
         if self.anew:
             _recreate_object(target, place, apply_patch(saved["original"], saved["patch"]))
         else:
-            send(target, "PATCH", place, saved["patch"])
+            send_write_request(target, "PATCH", place, saved["patch"])
         self._roll(target, place.rpartition("/")[2])
         if self.settles:
             _await_rollout(target, place)
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
         if not self.anew:
-            send(target, "PATCH", place, saved["restore"])
+            send_write_request(target, "PATCH", place, saved["restore"])
         elif not self._is_reverted(target, place, saved):
             _recreate_object(target, place, saved["original"])
         self._roll(target, None)
 
     def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
-        manifest = get(target, place)
+        manifest = get_object(target, place)
         is_restored = (
             manifest is not None and is_patch_applied(manifest, saved["restore"]) and has_rolled_out(manifest)
         )
         return is_restored and (not self.rolls or is_settled(target, expand_text(target, self.rolls)))
 
     def _roll(self, target: Target, why: str | None) -> None:
-        """Restart the Deployment in `rolls`, if any. `why` is the value of the restart annotation (see `restart`)."""
+        """Restart the Deployment in `rolls`, if any.
+
+        `why` is the value of the restart annotation (see `restart_deployment`).
+        """
         if self.rolls:
-            restart(target, expand_text(target, self.rolls), why)
+            restart_deployment(target, expand_text(target, self.rolls), why)
 
 
 @dataclass(frozen=True, slots=True)
@@ -184,7 +187,9 @@ class ObjectAdded(FaultKind):
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
-        return f"{path} exists already" if not self.new_kind and get(target, path) is not None else None
+        return (
+            f"{path} exists already" if not self.new_kind and get_object(target, path) is not None else None
+        )
 
     def _where(self, target: Target) -> Iterable[str]:
         """Return the API path of the object to create."""
@@ -198,20 +203,25 @@ class ObjectAdded(FaultKind):
         if self.new_kind:
             timeouts = Timeouts(within=30.0, every=0.2)
             eventually(
-                lambda: get(target, collection), bool, expected=f"{collection} is served", timeouts=timeouts
+                lambda: get_object(target, collection),
+                bool,
+                expected=f"{collection} is served",
+                timeouts=timeouts,
             )
-        send(target, "POST", collection, expand_json(target, self.manifest), fine=(CONFLICT,))
+        send_write_request(target, "POST", collection, expand_json(target, self.manifest), fine=(CONFLICT,))
         followup_patch = expand_json(target, self.then)
-        if followup_patch and not is_patch_applied(get(target, place) or {}, followup_patch):
+        if followup_patch and not is_patch_applied(get_object(target, place) or {}, followup_patch):
             _await_rollout(target, place)
-            send(target, "PATCH", place, followup_patch)
+            send_write_request(target, "PATCH", place, followup_patch)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        send(target, "DELETE", place, None, fine=(NOT_FOUND,))
+        send_write_request(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         # A custom resource is deleted together with its CRD.
-        return self.new_kind or (get(target, place) is None and not self._list_remaining_pods(target, place))
+        return self.new_kind or (
+            get_object(target, place) is None and not self._list_remaining_pods(target, place)
+        )
 
     def _list_remaining_pods(self, target: Target, place: str) -> Iterable[Json]:
         """Return the pods of a deleted workload that still exist."""
@@ -220,7 +230,7 @@ class ObjectAdded(FaultKind):
             return ()
         namespace = place.partition("/namespaces/")[2].partition("/")[0]
         selector = ",".join(f"{key}={value}" for key, value in labels.items())
-        return target_access.api(target).list(
+        return target_access.connect_api(target).list(
             "pods", f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector
         )
 
@@ -234,7 +244,7 @@ class ExistingObject(OfCluster):
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
-        return None if get(target, path) is not None else f"{path} does not exist"
+        return None if get_object(target, path) is not None else f"{path} does not exist"
 
     def _where(self, target: Target) -> Iterable[str]:
         """Return the API path of the object to change."""
@@ -256,19 +266,21 @@ class ObjectRemoved(ExistingObject):
     rolls: str
 
     def _save(self, target: Target, place: str) -> Json:
-        return {**strip_generated_metadata(get(target, place) or {}), "status": {}}
+        return {**strip_generated_metadata(get_object(target, place) or {}), "status": {}}
 
     def _inject(self, target: Target, place: str, _saved: Json) -> None:
         for path in (place, expand_text(target, self.made)):
-            send(target, "DELETE", path, None, fine=(NOT_FOUND,))
-        restart(target, expand_text(target, self.rolls), place.rpartition("/")[2])
+            send_write_request(target, "DELETE", path, None, fine=(NOT_FOUND,))
+        restart_deployment(target, expand_text(target, self.rolls), place.rpartition("/")[2])
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
-        send(target, "POST", place.rpartition("/")[0], saved, fine=(CONFLICT,))
-        restart(target, expand_text(target, self.rolls), None)
+        send_write_request(target, "POST", place.rpartition("/")[0], saved, fine=(CONFLICT,))
+        restart_deployment(target, expand_text(target, self.rolls), None)
 
     def _is_reverted(self, target: Target, place: str, _saved: Json) -> bool:
-        all_exist = all(get(target, path) is not None for path in (place, expand_text(target, self.made)))
+        all_exist = all(
+            get_object(target, path) is not None for path in (place, expand_text(target, self.made))
+        )
         return all_exist and is_settled(target, expand_text(target, self.rolls))
 
 
@@ -277,14 +289,14 @@ class ObjectDeleted(ExistingObject):
     """Delete a Flux-managed object. An earlier part of the fault must suspend its Kustomization."""
 
     def _save(self, target: Target, place: str) -> Json:
-        return strip_generated_metadata(get(target, place) or {})
+        return strip_generated_metadata(get_object(target, place) or {})
 
     def _inject(self, target: Target, place: str, _saved: Json) -> None:
-        send(target, "DELETE", place, None, fine=(NOT_FOUND,))
+        send_write_request(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
         # With any other field manager, the object would be reported as manually created.
-        send(
+        send_write_request(
             target,
             "POST",
             f"{place.rpartition('/')[0]}?fieldManager=kustomize-controller",
@@ -293,7 +305,7 @@ class ObjectDeleted(ExistingObject):
         )
 
     def _is_reverted(self, target: Target, place: str, _saved: Json) -> bool:
-        return get(target, place) is not None
+        return get_object(target, place) is not None
 
 
 def scale_to_zero(service: str) -> ObjectChanged:
@@ -304,7 +316,9 @@ def scale_to_zero(service: str) -> ObjectChanged:
 def set_environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
     """Return a fault kind that sets environment variables in a Deployment. Secret references are kept."""
     env_patch = Also(tuple({"name": name, "value": value} for name, value in variables.items()))
-    return ObjectChanged(path, {"spec": {"template": {"spec": {"containers": {EACH: {"env": env_patch}}}}}})
+    return ObjectChanged(
+        path, {"spec": {"template": {"spec": {"containers": {EACH_ELEMENT: {"env": env_patch}}}}}}
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -319,13 +333,13 @@ class DeletionRequested(FaultKind):
     path: str
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        send(target, "DELETE", expand_text(target, self.path), None, fine=(NOT_FOUND,))
+        send_write_request(target, "DELETE", expand_text(target, self.path), None, fine=(NOT_FOUND,))
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         pass
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return get(target, expand_text(target, self.path)) is None
+        return get_object(target, expand_text(target, self.path)) is None
 
 
 def build_deployment(name: str, container: Json, replicas: int = 0) -> Json:
@@ -353,22 +367,24 @@ def has_rolled_out(manifest: Mapping[str, Any]) -> bool:
 
 def is_settled(target: Target, path: str) -> bool:
     """Return whether an object exists and has no pending rollout."""
-    manifest = get(target, path)
+    manifest = get_object(target, path)
     return manifest is not None and has_rolled_out(manifest)
 
 
-def get(target: Target, path: str) -> Json | None:
+def get_object(target: Target, path: str) -> Json | None:
     """Return an object of the cluster by its path in the API; None if it does not exist."""
-    return target_access.api(target).get(path, path, optional=True)
+    return target_access.connect_api(target).get(path, path, optional=True)
 
 
-def send(target: Target, method: str, path: str, body: Json | None, *, fine: tuple[int, ...] = ()) -> None:
+def send_write_request(
+    target: Target, method: str, path: str, body: Json | None, *, fine: tuple[int, ...] = ()
+) -> None:
     """Send a write request. Raises CannotObserve if the API is unreachable, OSError if it rejects the request.
 
     `fine` lists the HTTP error statuses to ignore.
     """
     content_type = _MERGE_PATCH_TYPE if method == "PATCH" else "application/json"
-    reply = target_access.api(target).request(
+    reply = target_access.connect_api(target).request(
         method, path, what=path, body=body, kind=content_type if body is not None else ""
     )
     if isinstance(reply, NetworkFailure):
@@ -376,7 +392,7 @@ def send(target: Target, method: str, path: str, body: Json | None, *, fine: tup
     if reply.status not in _OK and reply.status not in fine:
         # The error must not contain the values of a Secret.
         body_description = "a redacted request body" if "/secrets" in path else json.dumps(body)
-        raise OSError(f"{method} {path} with {body_description}: {refusal(reply)}")
+        raise OSError(f"{method} {path} with {body_description}: {format_api_error(reply)}")
 
 
 def strip_generated_metadata(manifest: Json) -> Json:
@@ -385,10 +401,10 @@ def strip_generated_metadata(manifest: Json) -> Json:
     return {**manifest, "metadata": metadata}
 
 
-def restart(target: Target, path: str, why: str | None) -> None:
+def restart_deployment(target: Target, path: str, why: str | None) -> None:
     """Restart a Deployment by setting a pod template annotation to `why`. None removes the annotation."""
     patch = {"spec": {"template": {"metadata": {"annotations": {_RESTART_ANNOTATION: why}}}}}
-    send(target, "PATCH", path, patch)
+    send_write_request(target, "PATCH", path, patch)
 
 
 def secret_path(namespace: str, name: str) -> str:
@@ -422,7 +438,7 @@ def _build_reconcile_patch(value: str | None) -> Json:
 
 
 def _recreate_object(target: Target, path: str, replacement: Json) -> None:
-    if is_patch_applied(get(target, path) or {}, _build_reconcile_patch("disabled")):
+    if is_patch_applied(get_object(target, path) or {}, _build_reconcile_patch("disabled")):
         replacement = apply_patch(replacement, _build_reconcile_patch("disabled"))
-    send(target, "DELETE", path, None, fine=(NOT_FOUND,))
-    send(target, "POST", path.rpartition("/")[0], replacement)
+    send_write_request(target, "DELETE", path, None, fine=(NOT_FOUND,))
+    send_write_request(target, "POST", path.rpartition("/")[0], replacement)

@@ -16,12 +16,12 @@ from typing import Any
 
 from clusterspec.faults import target_access
 from clusterspec.faults.kinds.base import FaultKind
-from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get, send
+from clusterspec.faults.kinds.kubernetes import NOT_FOUND, ObjectChanged, get_object, send_write_request
 from clusterspec.faults.placeholders import expand_text
-from clusterspec.findings.catalogue import former_reasons
+from clusterspec.findings.catalogue import list_former_reasons
 from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.network import tcp
 from clusterspec.probes.observability import rules, servers
 from clusterspec.probes.observability.servers import Backend, Failed, Server
@@ -43,12 +43,12 @@ class Reconfigured(ObjectChanged):
 
     def _roll(self, target: Target, why: str | None) -> None:
         """Annotate the pods, so that the kubelet refreshes their volumes now rather than within minutes."""
-        workload = get(target, expand_text(target, self.rolls)) or {}
+        workload = get_object(target, expand_text(target, self.rolls)) or {}
         pods = f"/api/v1/namespaces/{workload['metadata']['namespace']}/pods"
-        selector = ",".join(map("=".join, part(workload, "spec", "selector", "matchLabels").items()))
+        selector = ",".join(map("=".join, get_mapping(workload, "spec", "selector", "matchLabels").items()))
         patch = {"metadata": {"annotations": {"clusterspec/reloaded-for": why}}}
-        for pod in target_access.api(target).list("pods", pods, labelSelector=selector):
-            send(target, "PATCH", f"{pods}/{pod['metadata']['name']}", patch, fine=(NOT_FOUND,))
+        for pod in target_access.connect_api(target).list("pods", pods, labelSelector=selector):
+            send_write_request(target, "PATCH", f"{pods}/{pod['metadata']['name']}", patch, fine=(NOT_FOUND,))
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,16 +96,16 @@ class Silenced(FaultKind):
         ]
 
 
-def prometheus(target: Target) -> Server:
+def connect_prometheus(target: Target) -> Server:
     """Return the target's Prometheus. Raises `Failed`."""
     settings = Planned.of(target.inventory).metrics
-    return Backend(target_access.api(target), settings.service, settings.port, settings.path)()
+    return Backend(target_access.connect_api(target), settings.service, settings.port, settings.path)()
 
 
-def alertmanager(target: Target) -> Server:
+def connect_alertmanager(target: Target) -> Server:
     """Return the target's Alertmanager. Raises `Failed`."""
     settings = Planned.of(target.inventory).alerts
-    return Backend(target_access.api(target), settings.service, settings.port, settings.path)()
+    return Backend(target_access.connect_api(target), settings.service, settings.port, settings.path)()
 
 
 def detect_firing_alert(alert: str) -> Gate[Target]:
@@ -113,7 +113,10 @@ def detect_firing_alert(alert: str) -> Gate[Target]:
 
     def observe(target: Target) -> bool:
         try:
-            return any(firing_alert.name == alert for firing_alert in rules.firing(prometheus(target)))
+            return any(
+                firing_alert.name == alert
+                for firing_alert in rules.list_firing_alerts(connect_prometheus(target))
+            )
         except Failed:
             return False
 
@@ -123,10 +126,10 @@ def detect_firing_alert(alert: str) -> Gate[Target]:
 def detect_finding(reason: str, check: Callable[[Target], Iterable[Finding]]) -> Gate[Target]:
     """Return a condition that is true when a check reports a finding with the given reason."""
     return Gate(
-        lambda target: servers.findings(lambda: check(target)),
+        lambda target: servers.collect_findings(lambda: check(target)),
         f"a {reason} finding is reported",
         lambda findings: any(
-            reason in (finding.reason, *former_reasons(finding.reason)) for finding in findings
+            reason in (finding.reason, *list_former_reasons(finding.reason)) for finding in findings
         ),
     )
 
@@ -135,9 +138,11 @@ def detect_open_node_port(namespace: str, name: str) -> Gate[Target]:
     """Return a condition that is true when a Service's NodePort accepts connections on the first node."""
 
     def observe(target: Target) -> object:
-        service = get(target, expand_text(target, f"/api/v1/namespaces/{namespace}/services/{name}")) or {}
+        service = (
+            get_object(target, expand_text(target, f"/api/v1/namespaces/{namespace}/services/{name}")) or {}
+        )
         workstation, node = target.vantages["workstation"], str(target.inventory.nodes[0].address)
-        ports = parts(service, "spec", "ports")
+        ports = get_list(service, "spec", "ports")
         return ports and tcp.connect(workstation, node, ports[0]["nodePort"])
 
     return Gate(
@@ -148,7 +153,7 @@ def detect_open_node_port(namespace: str, name: str) -> Gate[Target]:
 def call_alertmanager(target: Target, method: str, path: str, body: object = None) -> Any:
     """Send a request to Alertmanager and return the JSON. Raises CannotObserve, or OSError if it is rejected."""
     try:
-        server = alertmanager(target)
+        server = connect_alertmanager(target)
     except Failed as error:
         raise CannotObserve(path, "the operator's workstation", str(error.finding)) from None
     data, headers = None if body is None else json.dumps(body).encode(), {"Content-Type": "application/json"}

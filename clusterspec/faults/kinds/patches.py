@@ -1,7 +1,7 @@
 """JSON merge patches (RFC 7396): apply and reverse them, with an extension for elements of lists.
 
 Fault-injection tests use these patches to change objects in the cluster under test (the target). A plain merge
-patch can only replace a list or a string as a whole; `EACH`, `Also` and `TextReplaced` edit the existing value.
+patch can only replace a list or a string as a whole; `EACH_ELEMENT`, `Also` and `TextReplaced` edit the existing value.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from clusterspec.faults.placeholders import expand_json, expand_text
 from clusterspec.provisioning.target import Target
 
 Json = dict[str, Any]
-Pairs = tuple[tuple[str, str], ...]
-EACH = "*"
+Replacements = tuple[tuple[str, str], ...]
+EACH_ELEMENT = "*"
 """A patch key that applies its value to every element of a list."""
 
 
@@ -29,7 +29,7 @@ class TextReplaced:
 
     """
 
-    pairs: Pairs
+    pairs: Replacements
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,12 +40,12 @@ class Also:
 
 
 def resolve_patch(target: Target, current: Any, patch: Any) -> Any:
-    """Resolve `EACH`, `TextReplaced` and `Also` against an object, and return a plain JSON merge patch.
+    """Resolve `EACH_ELEMENT`, `TextReplaced` and `Also` against an object, and return a plain JSON merge patch.
 
     Placeholders are expanded in all strings (`faults.placeholders`).
 
     Raises:
-        LookupError: the patch contains `EACH` where the object has no list, or a placeholder has no value.
+        LookupError: the patch contains `EACH_ELEMENT` where the object has no list, or a placeholder has no value.
 
     """
     if isinstance(patch, TextReplaced):
@@ -63,13 +63,15 @@ def resolve_patch(target: Target, current: Any, patch: Any) -> Any:
         ]
     if not _is_object(patch):
         return expand_json(target, patch)
-    if EACH in patch:
+    if EACH_ELEMENT in patch:
         if not isinstance(current, list):
             raise LookupError(
-                f"the patched field is not a list, so the patch cannot change {', '.join(sorted(patch[EACH]))}"
+                f"the patched field is not a list, so the patch cannot change {', '.join(sorted(patch[EACH_ELEMENT]))}"
             )
         elements = cast("list[Json]", current)
-        return [apply_patch(element, resolve_patch(target, element, patch[EACH])) for element in elements]
+        return [
+            apply_patch(element, resolve_patch(target, element, patch[EACH_ELEMENT])) for element in elements
+        ]
     fields: Mapping[str, Any] = current if _is_object(current) else {}
     return {
         expand_text(target, key): resolve_patch(target, fields.get(key), field_patch)
@@ -116,7 +118,7 @@ def is_patch_applied(current: Mapping[str, Any], patch: Mapping[str, Any]) -> bo
     return True
 
 
-def _replace_text(target: Target, current: Any, pairs: Pairs) -> Any:
+def _replace_text(target: Target, current: Any, pairs: Replacements) -> Any:
     if isinstance(current, list):
         return [_replace_text(target, element, pairs) for element in cast("list[Any]", current)]
     for pattern, replacement in pairs:

@@ -19,7 +19,7 @@ from clusterspec.faults import hosts, target_access
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.placeholders import expand_text
 from clusterspec.provisioning.lab import supervisor
-from clusterspec.provisioning.target import Power, Processes, Target
+from clusterspec.provisioning.target import PowerControl, ProcessControl, Target
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ class ProgramInterrupted(FaultKind):
             return super(ProgramInterrupted, self)._why_not(target)
         return (
             None
-            if target_access.processes(target)
+            if target_access.find_process_controller(target)
             else "this target does not support stopping or pausing services"
         )
 
@@ -102,7 +102,7 @@ class ProgramAdded(FaultKind):
         return hosts.select(target, self.on)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        target_access.lab(target).declare(place, self.program, "/bin/sh", "-c", self.script)
+        target_access.require_lab(target).declare(place, self.program, "/bin/sh", "-c", self.script)
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         definition, live, hidden = self._get_service_dirs(target, place)
@@ -121,7 +121,7 @@ class ProgramAdded(FaultKind):
 
     def _get_service_dirs(self, target: Target, host: str) -> tuple[Path, Path, Path]:
         """Return the service's boot-time directory, its active directory, and the name used during removal."""
-        root = target_access.lab(target).root(host)
+        root = target_access.require_lab(target).root(host)
         services = root / "run/service"
         return root / "etc/s6" / self.program, services / self.program, services / f".{self.program}"
 
@@ -141,7 +141,7 @@ class PoweredOff(Change):
         """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             None
-            if target_access.power(target)
+            if target_access.find_power_controller(target)
             else "this target does not support powering machines on or off"
         )
 
@@ -160,15 +160,15 @@ class PoweredOff(Change):
         (_require_power_control(target).on if value else _require_power_control(target).off)(place)
 
 
-def _require_process_control(target: Target) -> Processes:
-    controller = target_access.processes(target)
+def _require_process_control(target: Target) -> ProcessControl:
+    controller = target_access.find_process_controller(target)
     if controller is None:
-        raise OSError(f"{target.name}: {target_access.NO_MACHINES}")
+        raise OSError(f"{target.name}: {target_access.NOT_A_LAB_MESSAGE}")
     return controller
 
 
-def _require_power_control(target: Target) -> Power:
-    controller = target_access.power(target)
+def _require_power_control(target: Target) -> PowerControl:
+    controller = target_access.find_power_controller(target)
     if controller is None:
-        raise OSError(f"{target.name}: {target_access.NO_MACHINES}")
+        raise OSError(f"{target.name}: {target_access.NOT_A_LAB_MESSAGE}")
     return controller

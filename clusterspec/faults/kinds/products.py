@@ -20,17 +20,17 @@ from clusterspec.faults import target_access
 from clusterspec.faults.kinds import identity
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.faults.kinds.certificates import sign_certificate
-from clusterspec.faults.kinds.kubernetes import NOT_FOUND, get, send
+from clusterspec.faults.kinds.kubernetes import NOT_FOUND, get_object, send_write_request
 from clusterspec.faults.placeholders import expand_json, expand_text
 from clusterspec.jsonobjects import parse_json_object
-from clusterspec.probes.oidc.relying_party import Access, basic
+from clusterspec.probes.oidc.relying_party import Access, basic_auth_header
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
 from clusterspec.provisioning.secret import Secret
 from clusterspec.provisioning.target import Target
 
-NAME = "left-behind"
+RESOURCE_NAME = "left-behind"
 """The name of every resource that these faults create."""
 _KEY_PROVIDER_TYPE = "org.keycloak.keys.KeyProvider"
 
@@ -43,13 +43,13 @@ class AddedToVault(FaultKind):
     body: Mapping[str, Any]
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:
-        vault_api.as_root(target_access.lab(target)).send("POST", self.path, self.body)
+        vault_api.connect_as_root(target_access.require_lab(target)).send("POST", self.path, self.body)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        vault_api.as_root(target_access.lab(target)).send("DELETE", self.path)
+        vault_api.connect_as_root(target_access.require_lab(target)).send("DELETE", self.path)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return vault_api.as_root(target_access.lab(target)).get(self.path) is None
+        return vault_api.connect_as_root(target_access.require_lab(target)).get(self.path) is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +60,9 @@ class VaultPolicyExtended(Change):
     rule: str
 
     def _read(self, target: Target, _place: str) -> str:
-        response = vault_api.as_root(target_access.lab(target)).get(f"sys/policies/acl/{self.name}")
+        response = vault_api.connect_as_root(target_access.require_lab(target)).get(
+            f"sys/policies/acl/{self.name}"
+        )
         if response is None:
             raise LookupError(f"Vault has no policy {self.name}")
         return response["data"]["policy"]
@@ -70,7 +72,7 @@ class VaultPolicyExtended(Change):
         return f"{saved}\n{self.rule}\n"
 
     def _write(self, target: Target, _place: str, value: str) -> None:
-        vault_api.as_root(target_access.lab(target)).send(
+        vault_api.connect_as_root(target_access.require_lab(target)).send(
             "POST", f"sys/policies/acl/{self.name}", {"policy": value}
         )
 
@@ -90,17 +92,17 @@ class TokenStored(FaultKind):
 
     def _where(self, target: Target) -> tuple[str]:
         """Return the API path of the Secret to create."""
-        return (f"{expand_text(target, self.secrets)}/{NAME}",)
+        return (f"{expand_text(target, self.secrets)}/{RESOURCE_NAME}",)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
-        if get(target, place) is None:
+        if get_object(target, place) is None:
             token_request = {"ttl": self.ttl, "policies": ["none"], "no_default_policy": True}
-            auth = vault_api.as_root(target_access.lab(target)).send(
+            auth = vault_api.connect_as_root(target_access.require_lab(target)).send(
                 "POST", "auth/token/create", token_request
             )["auth"]
-            token = Secret(NAME, auth["client_token"])
-            metadata = {"name": NAME, "annotations": {"accessor": auth["accessor"]}}
-            send(
+            token = Secret(RESOURCE_NAME, auth["client_token"])
+            metadata = {"name": RESOURCE_NAME, "annotations": {"accessor": auth["accessor"]}}
+            send_write_request(
                 target,
                 "POST",
                 place.rpartition("/")[0],
@@ -108,14 +110,14 @@ class TokenStored(FaultKind):
             )
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
-        if secret := get(target, place):
-            vault_api.as_root(target_access.lab(target)).send(
+        if secret := get_object(target, place):
+            vault_api.connect_as_root(target_access.require_lab(target)).send(
                 "POST", "auth/token/revoke-accessor", secret["metadata"]["annotations"]
             )
-            send(target, "DELETE", place, None, fine=(NOT_FOUND,))
+            send_write_request(target, "DELETE", place, None, fine=(NOT_FOUND,))
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
-        return get(target, place) is None
+        return get_object(target, place) is None
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,7 +134,7 @@ class ProviderKeyAdded(FaultKind):
         if self._is_reverted(target, place, None):
             now, key = datetime.now(UTC), generate_private_key(65537, 2048)
             certificate, key_pem = sign_certificate(
-                key, NAME, by=NAME, begins=now, ends=now + timedelta(days=self.days)
+                key, RESOURCE_NAME, by=RESOURCE_NAME, begins=now, ends=now + timedelta(days=self.days)
             )
             config = {
                 "algorithm": ["PS512"],
@@ -140,7 +142,7 @@ class ProviderKeyAdded(FaultKind):
                 "certificate": [certificate.decode()],
             }
             component = {
-                "name": NAME,
+                "name": RESOURCE_NAME,
                 "providerId": "rsa",
                 "providerType": _KEY_PROVIDER_TYPE,
                 "config": config,
@@ -149,11 +151,11 @@ class ProviderKeyAdded(FaultKind):
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
         keycloak = identity.connect_keycloak(target)
-        for component in keycloak.call("GET", "/components", name=NAME):
+        for component in keycloak.call("GET", "/components", name=RESOURCE_NAME):
             keycloak.call("DELETE", f"/components/{component['id']}")
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return not identity.connect_keycloak(target).call("GET", "/components", name=NAME)
+        return not identity.connect_keycloak(target).call("GET", "/components", name=RESOURCE_NAME)
 
 
 @dataclass(frozen=True, slots=True)
@@ -177,7 +179,7 @@ class AddedToGitea(FaultKind):
         inventory = target.inventory
         name = inventory.relying_parties["gitea"].administrator or "gitea-admin"
         url = f"https://{inventory.services['gitea'].host}/api/v1{path.replace('ADMINISTRATOR', name)}"
-        headers = basic(Access(name, identity.read_credential(target, "gitea-admin")))
+        headers = basic_auth_header(Access(name, identity.read_credential(target, "gitea-admin")))
         headers["Content-Type"], verify = "application/json", inventory.public_roots
         data = None if body is None else json.dumps(body).encode()
         reply = http.request(

@@ -9,8 +9,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from clusterspec.faults.kinds.files import FileChanged
-from clusterspec.faults.kinds.kubernetes import get, send
-from clusterspec.jsonobjects import part, parts
+from clusterspec.faults.kinds.kubernetes import get_object, send_write_request
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.provisioning.target import Target
 
 
@@ -20,8 +20,8 @@ class SysctlRefused(FileChanged):
 
     def _revert(self, target: Target, host: str, program: str) -> None:
         super()._revert(target, host, program)
-        for pod in parts(get(target, "/api/v1/pods") or {}, "items"):
-            if part(pod, "status").get("reason") == "SysctlForbidden":
+        for pod in get_list(get_object(target, "/api/v1/pods") or {}, "items"):
+            if get_mapping(pod, "status").get("reason") == "SysctlForbidden":
                 path = "/api/v1/namespaces/{namespace}/pods/{name}".format_map(pod["metadata"])
                 # `fine` lists the HTTP error statuses to ignore.
-                send(target, "DELETE", path, None, fine=(404,))
+                send_write_request(target, "DELETE", path, None, fine=(404,))

@@ -24,10 +24,10 @@ from clusterspec.faults.kinds.kubernetes import (
     CONFLICT,
     NOT_FOUND,
     ExistingObject,
-    get,
+    get_object,
     is_settled,
-    restart,
-    send,
+    restart_deployment,
+    send_write_request,
     workload_path,
 )
 from clusterspec.faults.placeholders import expand_text
@@ -63,7 +63,7 @@ class VaultSealed(FaultKind):
         return _get_vault_pod_paths(target)
 
     def _inject(self, target: Target, _place: str, saved: Json) -> None:
-        lab = target_access.lab(target)
+        lab = target_access.require_lab(target)
         token = vault_api.root_token(lab)
         servers = [vault_api.connect(lab, name, token=token) for name in saved]
         while sum(map(_is_sealed, servers)) < self.number:
@@ -105,12 +105,16 @@ class SecretOverwritten(ExistingObject):
         if not _list_backup_keys(data):
             key = self.key or min(data)
             new_value = self.by and base64.b64encode(self.by().encode()).decode()
-            send(target, "PATCH", place, {"data": {key + _BACKUP_SUFFIX: data[key], key: new_value}})
+            send_write_request(
+                target, "PATCH", place, {"data": {key + _BACKUP_SUFFIX: data[key], key: new_value}}
+            )
 
     def _revert(self, target: Target, place: str, _saved: None) -> None:
         data = _read_secret_data(target, place)
         for key in _list_backup_keys(data):
-            send(target, "PATCH", place, {"data": {key.removesuffix(_BACKUP_SUFFIX): data[key], key: None}})
+            send_write_request(
+                target, "PATCH", place, {"data": {key.removesuffix(_BACKUP_SUFFIX): data[key], key: None}}
+            )
 
     def _is_reverted(self, target: Target, place: str, _saved: None) -> bool:
         return not _list_backup_keys(_read_secret_data(target, place))
@@ -153,7 +157,7 @@ class SealingKeyAdded(FaultKind):
     def _save(self, target: Target, place: str) -> list[str]:
         """Return the paths of the Secrets with the sealing key pairs."""
         collection = _get_secrets_path(place)
-        key_secrets = target_access.api(target).list(
+        key_secrets = target_access.connect_api(target).list(
             collection, collection, labelSelector=f"{_SEALING_KEY_LABEL}=active"
         )
         if not key_secrets:
@@ -164,19 +168,19 @@ class SealingKeyAdded(FaultKind):
         for path in saved if self.instead else ():
             _rename_secret(target, path, path + _RENAMED_SUFFIX, active=False)
         _create_key_secret(target, _get_added_key_path(place), generate_key_pair(), active=True)
-        restart(target, place, ADDED_KEY_NAME)
+        restart_deployment(target, place, ADDED_KEY_NAME)
 
     def _revert(self, target: Target, place: str, saved: list[str]) -> None:
         for path in saved:
             _rename_secret(target, path + _RENAMED_SUFFIX, path, active=True)
-        send(target, "DELETE", _get_added_key_path(place), None, fine=(NOT_FOUND,))
-        restart(target, place, None)
+        send_write_request(target, "DELETE", _get_added_key_path(place), None, fine=(NOT_FOUND,))
+        restart_deployment(target, place, None)
 
     def _is_reverted(self, target: Target, place: str, saved: list[str]) -> bool:
-        has_renamed_keys = any(get(target, path + _RENAMED_SUFFIX) for path in saved)
+        has_renamed_keys = any(get_object(target, path + _RENAMED_SUFFIX) for path in saved)
         return (
             not has_renamed_keys
-            and get(target, _get_added_key_path(place)) is None
+            and get_object(target, _get_added_key_path(place)) is None
             and is_settled(target, place)
         )
 
@@ -195,17 +199,17 @@ def _get_added_key_path(deployment: str) -> str:
 
 
 def _rename_secret(target: Target, source: str, destination: str, *, active: bool) -> None:
-    secret = get(target, source)
+    secret = get_object(target, source)
     if secret is not None:
         _create_key_secret(target, destination, secret["data"], active=active)
-        send(target, "DELETE", source, None, fine=(NOT_FOUND,))
+        send_write_request(target, "DELETE", source, None, fine=(NOT_FOUND,))
 
 
 def _create_key_secret(target: Target, path: str, data: Mapping[str, str], *, active: bool) -> None:
     collection, _, name = path.rpartition("/")
     metadata = {"name": name, "labels": {_SEALING_KEY_LABEL: "active"} if active else {}}
     manifest = {"apiVersion": "v1", "kind": "Secret", "type": "kubernetes.io/tls", "metadata": metadata}
-    send(target, "POST", collection, {**manifest, "data": data}, fine=(CONFLICT,))
+    send_write_request(target, "POST", collection, {**manifest, "data": data}, fine=(CONFLICT,))
 
 
 def _get_vault_pod_paths(target: Target) -> dict[str, str]:
@@ -219,10 +223,10 @@ def _get_vault_pod_paths(target: Target) -> dict[str, str]:
 def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
     """Restart the servers that are not ready, then sync the ExternalSecrets."""
     for path in pods.values():
-        if not _is_ready(get(target, path)):
-            send(target, "DELETE", path, None, fine=(NOT_FOUND,))
+        if not _is_ready(get_object(target, path)):
+            send_write_request(target, "DELETE", path, None, fine=(NOT_FOUND,))
     eventually(
-        lambda: all(_is_ready(get(target, path)) for path in pods.values()),
+        lambda: all(_is_ready(get_object(target, path)) for path in pods.values()),
         bool,
         expected="all of Vault's servers are ready",
         timeouts=_UNSEAL_TIMEOUTS,
@@ -237,14 +241,18 @@ def _recover_vault(target: Target, pods: Mapping[str, str]) -> None:
 
 
 def _is_vault_recovered(target: Target, pods: Mapping[str, str]) -> bool:
-    return all(_is_ready(get(target, path)) for path in pods.values()) and not _list_unsynced_paths(target)
+    return all(_is_ready(get_object(target, path)) for path in pods.values()) and not _list_unsynced_paths(
+        target
+    )
 
 
 def trigger_secret_sync(target: Target) -> list[str]:
     """Trigger reconciliation of unready stores and ExternalSecrets, and return their API paths."""
     paths, now = _list_unsynced_paths(target), datetime.now(tz=UTC).isoformat()
     for path in paths:
-        send(target, "PATCH", path, {"metadata": {"annotations": {_SYNC_ANNOTATION: now}}}, fine=(NOT_FOUND,))
+        send_write_request(
+            target, "PATCH", path, {"metadata": {"annotations": {_SYNC_ANNOTATION: now}}}, fine=(NOT_FOUND,)
+        )
     return paths
 
 
@@ -253,16 +261,16 @@ def _list_unsynced_paths(target: Target) -> list[str]:
 
     Generator-only ExternalSecrets are excluded, because each refresh would generate another value.
     """
-    api = target_access.api(target)
-    base = f"/apis/{external_secrets.version(api)}"
+    api = target_access.connect_api(target)
+    base = f"/apis/{external_secrets.get_api_version(api)}"
     stores = [
         f"{base}/clustersecretstores/{store.name}"
-        for store in external_secrets.stores(api)
+        for store in external_secrets.list_stores(api)
         if not store.ready
     ]
     return stores + [
         f"{base}/namespaces/{secret.namespace}/externalsecrets/{secret.name}"
-        for secret in external_secrets.external_secrets(api)
+        for secret in external_secrets.list_external_secrets(api)
         if secret.store and not secret.ready
     ]
 
@@ -273,7 +281,7 @@ def _is_ready(pod: Json | None) -> bool:
 
 
 def _read_secret_data(target: Target, path: str) -> Mapping[str, str]:
-    return (get(target, path) or {}).get("data") or {}
+    return (get_object(target, path) or {}).get("data") or {}
 
 
 def _is_sealed(server: vault_api.Vault) -> bool:

@@ -5,8 +5,8 @@ class in `faults.kinds.base` calls the protected methods once for each item to c
 state that `_save` recorded before the change (`saved`).
 
 The VPS is the public server that reaches the cluster through Tailscale subnet routers. In addition to the
-selectors in `faults.hosts`, the `on` field accepts `SERVING` (the router that the VPS currently uses),
-`STANDBYS` (all other routers) and `STANDBY` (the last of the other routers).
+selectors in `faults.hosts`, the `on` field accepts `ACTIVE_ROUTER` (the router that the VPS currently uses),
+`ALL_STANDBY_ROUTERS` (all other routers) and `STANDBY_ROUTER` (the last of the other routers).
 
 Most kinds need a lab, which is a disposable cluster on the local machine. Kinds that use only the VPS's
 Tailscale client, or the control server's API or service, also work on other clusters.
@@ -31,9 +31,9 @@ from clusterspec.faults.kinds import files
 from clusterspec.faults.kinds.base import Change, FaultKind
 from clusterspec.inventory import Planned
 from clusterspec.inventory.needs import explain_first_unmet
-from clusterspec.inventory.tailnet import API_KEY, AUTHORITY
+from clusterspec.inventory.tailnet import HEADSCALE_API_CREDENTIAL, HEADSCALE_CA_CREDENTIAL
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.pki.certificates import private_key
+from clusterspec.probes.pki.certificates import parse_private_key
 from clusterspec.probes.tailnet.client import Client
 from clusterspec.probes.tailnet.headscale import Member
 from clusterspec.probes.tailnet.survey import Findings, Survey
@@ -44,7 +44,11 @@ from clusterspec.provisioning.lab import certificates
 from clusterspec.provisioning.lab.variants.tailnet import clients, control
 from clusterspec.provisioning.target import Target
 
-SERVING, STANDBY, STANDBYS = "the serving router", "a standby router", "every standby router"
+ACTIVE_ROUTER, STANDBY_ROUTER, ALL_STANDBY_ROUTERS = (
+    "the serving router",
+    "a standby router",
+    "every standby router",
+)
 _REQUIRED_INVENTORY_KEYS = ("tailnet", "vantages.vps.tailnet_address", "routes", "nodes")
 _ROUTER_TIMEOUTS = Timeouts(within=90.0, every=1.0)
 _FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"}
@@ -54,10 +58,12 @@ _FLAGS = {"RouteAll": "--accept-routes", "AdvertiseRoutes": "--advertise-routes"
 def open_survey(target: Target) -> Generator[Survey]:
     """Yield a `Survey`: clients for the control server and the VPS, and the expected tailnet configuration."""
     with contextlib.ExitStack() as stack:
-        yield tailnet.survey(
+        yield tailnet.create_tailnet_probe(
             target.inventory,
             target.vantages["vps"],
-            lambda name: credential_files.file(target.inventory, target_access.api(target), name, stack),
+            lambda name: credential_files.provide_file(
+                target.inventory, target_access.connect_api(target), name, stack
+            ),
         )
 
 
@@ -98,12 +104,12 @@ class _InTailnet(FaultKind):
     def _why_not(self, target: Target, /) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
         return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or (
-            None if target_access.find_lab(target) else target_access.NO_MACHINES
+            None if target_access.find_lab(target) else target_access.NOT_A_LAB_MESSAGE
         )
 
     def _where(self, target: Target, /) -> Iterable[str]:
         """Return the names of the hosts that `on` selects. The other methods receive each name as `place`."""
-        if self.on not in {SERVING, STANDBY, STANDBYS}:
+        if self.on not in {ACTIVE_ROUTER, STANDBY_ROUTER, ALL_STANDBY_ROUTERS}:
             return hosts.select(target, self.on)
         with open_survey(target) as survey:
             peer = None
@@ -118,7 +124,9 @@ class _InTailnet(FaultKind):
         if peer is None:
             raise LookupError("the VPS sees no Tailscale subnet router")
         standbys = [name for name in survey.plan.routers if name != peer.name]
-        return {SERVING: [peer.name], STANDBY: standbys[-1:], STANDBYS: standbys}[self.on]
+        return {ACTIVE_ROUTER: [peer.name], STANDBY_ROUTER: standbys[-1:], ALL_STANDBY_ROUTERS: standbys}[
+            self.on
+        ]
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +156,7 @@ class PreferenceSet(_InTailnet, Change):
     def _get_client(self, target: Target, host: str) -> Client:
         if host == "vps":
             return Client(target.vantages["vps"], Planned.of(target.inventory).tailnet.client)
-        return clients.client(target_access.lab(target), host)
+        return clients.client(target_access.require_lab(target), host)
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,7 +166,9 @@ class ApprovalWithdrawn(_InTailnet, Change):
     def _why_not(self, target: Target) -> str | None:
         """Return why this fault cannot be injected into the target, or None if it can."""
         return (
-            explain_first_unmet(target.inventory, (*_REQUIRED_INVENTORY_KEYS, f"credentials.{API_KEY}"))
+            explain_first_unmet(
+                target.inventory, (*_REQUIRED_INVENTORY_KEYS, f"credentials.{HEADSCALE_API_CREDENTIAL}")
+            )
             or None
         )
 
@@ -239,7 +249,7 @@ class KeyEnds(_InTailnet):
     def _revert(self, target: Target, place: str, saved: str) -> None:
         _set_expiry(target, saved, None)
         if not self.days:
-            clients.join(target_access.lab(target), place)
+            clients.join(target_access.require_lab(target), place)
 
     def _is_reverted(self, target: Target, place: str, _saved: str) -> bool:
         member = _find_member(target, place)
@@ -248,7 +258,7 @@ class KeyEnds(_InTailnet):
 
 def _set_expiry(target: Target, node: str, expiry: str | None) -> None:
     """Write a key expiry to the Headscale database, because the 0.26 API can only expire keys immediately."""
-    file = target_access.lab(target).root(control.HOST) / "var/lib/headscale/db.sqlite"
+    file = target_access.require_lab(target).root(control.HOST) / "var/lib/headscale/db.sqlite"
     with contextlib.closing(sqlite3.connect(file)) as database, database:
         database.execute("UPDATE nodes SET expiry = ? WHERE id = ?", (expiry, node))
 
@@ -264,7 +274,7 @@ class JoinedAgain(_InTailnet):
         if not self._list_duplicates(target, place, saved):
             files.back_up_file(self._get_state_file(target, place))
             self._edit_state_while_stopped(target, place, lambda file: file.write_text("{}"))
-            clients.join(target_access.lab(target), place)
+            clients.join(target_access.require_lab(target), place)
 
     def _revert(self, target: Target, place: str, saved: str) -> None:
         self._edit_state_while_stopped(target, place, files.restore)
@@ -282,11 +292,11 @@ class JoinedAgain(_InTailnet):
         return [member for member in _list_members(target) if member.name == host and member.id != node_id]
 
     def _get_state_file(self, target: Target, host: str) -> Path:
-        return target_access.lab(target).root(host) / clients.STATE.lstrip("/")
+        return target_access.require_lab(target).root(host) / clients.STATE.lstrip("/")
 
     def _edit_state_while_stopped(self, target: Target, host: str, change: Callable[[Path], object]) -> None:
         machine, service = (
-            control.machine(target_access.lab(target), host),
+            control.machine_vantage(target_access.require_lab(target), host),
             f"/run/service/{clients.PROGRAM}",
         )
         machine.run(["s6-svc", "-wd", "-d", service])
@@ -335,9 +345,9 @@ class Certificate:
 
     def __call__(self, target: Target, file: Path) -> None:
         """Replace the certificate in this file."""
-        ca_file = control.files(target_access.lab(target).state)[AUTHORITY]
+        ca_file = control.credential_paths(target_access.require_lab(target).state)[HEADSCALE_CA_CREDENTIAL]
         old = x509.load_pem_x509_certificate(file.read_bytes())
-        key, ca_key = (private_key(path.with_suffix(".key").read_bytes()) for path in (file, ca_file))
+        key, ca_key = (parse_private_key(path.with_suffix(".key").read_bytes()) for path in (file, ca_file))
         if not (
             isinstance(key, ec.EllipticCurvePrivateKey) and isinstance(ca_key, ec.EllipticCurvePrivateKey)
         ):

@@ -30,7 +30,7 @@ from clusterspec.provisioning.target import Target
 
 CLUSTER = "the cluster"
 VPS = "the VPS"
-KIND = "kind"
+ZONE_KIND = "kind"
 Json = dict[str, Any]
 NO_DNS_MESSAGE = "the inventory has no [dns]"
 _RECORD_LINE = re.compile(r"^(\S+)\t(\d+)\tIN\t(\S+)\t(.*)$", re.MULTILINE)
@@ -46,7 +46,7 @@ class ZoneChanged(Change):
     `faults.placeholders`). The property is one of:
 
     * "NAME TYPE": an RRset on the primary. NAME is relative to the zone, or "@" for the apex.
-    * `KIND`: the zone kind, which is "primary", "secondary" or "native" (never transferred).
+    * `ZONE_KIND`: the zone kind, which is "primary", "secondary" or "native" (never transferred).
     * A zone metadata key on the primary that grants a permission.
 
     Attributes:
@@ -79,11 +79,11 @@ class ZoneChanged(Change):
         zone = target.inventory.cluster.domain
         if rrset := _parse_rrset(at):
             return _read_rrset(target, zone, *rrset)
-        if at == KIND:
+        if at == ZONE_KIND:
             zone_kind = powerdns.zone_kind(get_server_vantage(target, self.server), zone).lower()
             return {"values": [{"master": "primary", "slave": "secondary"}.get(zone_kind, zone_kind)]}
         prefix = f"{at} = "
-        output_lines = run(target, CLUSTER, "pdnsutil", "get-meta", zone, at).splitlines()
+        output_lines = run_powerdns_command(target, CLUSTER, "pdnsutil", "get-meta", zone, at).splitlines()
         lines = [line.removeprefix(prefix) for line in output_lines if line.startswith(prefix)]
         return {"values": [value.strip() for line in lines for value in line.split(",") if value.strip()]}
 
@@ -101,17 +101,19 @@ class ZoneChanged(Change):
     def _write(self, target: Target, place: str, value: Json) -> None:
         zone, values, rrset = target.inventory.cluster.domain, value["values"], _parse_rrset(place)
         if not rrset:
-            arguments = ("set-kind", zone) if place == KIND else ("set-meta", zone, place)
-            run(target, self.server, "pdnsutil", *arguments, *values)
+            arguments = ("set-kind", zone) if place == ZONE_KIND else ("set-meta", zone, place)
+            run_powerdns_command(target, self.server, "pdnsutil", *arguments, *values)
         elif not values:
-            run(target, CLUSTER, "pdnsutil", "delete-rrset", zone, *rrset)
+            run_powerdns_command(target, CLUSTER, "pdnsutil", "delete-rrset", zone, *rrset)
         else:
             with _SOA_LOCK:
                 new_values = [_increase_serial(target, soa) for soa in values] if _is_soa(place) else values
-                run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *new_values)
+                run_powerdns_command(
+                    target, CLUSTER, "pdnsutil", "replace-rrset", zone, *rrset, value["ttl"], *new_values
+                )
         if rrset and not _is_soa(place):
             with _SOA_LOCK:
-                run(target, CLUSTER, "pdnsutil", "increase-serial", zone)
+                run_powerdns_command(target, CLUSTER, "pdnsutil", "increase-serial", zone)
 
     def _revert(self, target: Target, place: str, saved: Json) -> None:
         if self.returns:
@@ -119,8 +121,8 @@ class ZoneChanged(Change):
         self._write(target, place, saved)
         if self.server == VPS or (_is_soa(place) and target.inventory.vps is not None):
             # After a fault in the SOA refresh, the secondary would otherwise wait for hours.
-            run(target, VPS, "pdns_control", "retrieve", target.inventory.cluster.domain)
-        processes = target_access.processes(target)
+            run_powerdns_command(target, VPS, "pdns_control", "retrieve", target.inventory.cluster.domain)
+        processes = target_access.find_process_controller(target)
         if self.restarts and processes is not None:
             program = expand_text(target, self.restarts)
             processes.stop("vps", program)
@@ -155,7 +157,9 @@ class SerialReset(ZoneChanged):
         changed = self._alter(target, place, saved)
         zone, (soa,) = target.inventory.cluster.domain, changed["values"]
         with _SOA_LOCK:
-            run(target, CLUSTER, "pdnsutil", "replace-rrset", zone, *place.split(), changed["ttl"], soa)
+            run_powerdns_command(
+                target, CLUSTER, "pdnsutil", "replace-rrset", zone, *place.split(), changed["ttl"], soa
+            )
 
     def _is_reverted(self, target: Target, place: str, saved: Json) -> bool:
         current_serial, original_serial = (
@@ -187,8 +191,10 @@ class RefreshChanged(Change):
         rrset = _read_rrset(target, place, "@", "SOA")
         server, mailbox, current_serial, _, *timers = rrset["values"][0].split()
         soa = " ".join((server, mailbox, str(int(current_serial) + 1), value, *timers))
-        run(target, CLUSTER, "pdnsutil", "replace-rrset", place, "@", "SOA", rrset["ttl"], soa)
-        run(target, VPS, "pdns_control", "retrieve", place)
+        run_powerdns_command(
+            target, CLUSTER, "pdnsutil", "replace-rrset", place, "@", "SOA", rrset["ttl"], soa
+        )
+        run_powerdns_command(target, VPS, "pdns_control", "retrieve", place)
 
 
 def _parse_rrset(zone_property: str) -> tuple[str, ...]:
@@ -202,7 +208,7 @@ def _is_soa(zone_property: str) -> bool:
 
 def _read_rrset(target: Target, zone: str, relative: str, rdtype: str) -> Json:
     name = zone if relative == "@" else f"{relative}.{zone}"
-    all_records = _RECORD_LINE.findall(run(target, CLUSTER, "pdnsutil", "list-zone", zone))
+    all_records = _RECORD_LINE.findall(run_powerdns_command(target, CLUSTER, "pdnsutil", "list-zone", zone))
     records = sorted(
         (ttl, value)
         for owner, ttl, record_type, value in all_records
@@ -220,12 +226,12 @@ def get_server_vantage(target: Target, at: str) -> Vantage:
     """Return where to run PowerDNS commands: the primary's pod or the VPS. Raises CannotObserve."""
     if at == VPS:
         return target.vantages["vps"]
-    inventory, api = target.inventory, target_access.api(target)
-    pod = powerdns.pod(api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
+    inventory, api = target.inventory, target_access.connect_api(target)
+    pod = powerdns.find_ready_pod(api, inventory.services["powerdns"].namespace, str(inventory.vips.dns))
     return vantages.in_pod(target, pod.namespace, pod.name)
 
 
-def run(target: Target, at: str, *argv: str) -> str:
+def run_powerdns_command(target: Target, at: str, *argv: str) -> str:
     """Run a PowerDNS command and return its output. Raises OSError if it fails, or CannotObserve."""
     vantage = get_server_vantage(target, at)
     process = vantage.run(argv)
@@ -251,7 +257,7 @@ def query_serial(target: Target, which: str) -> int:
         else ("internet", inventory.vantages["vps"].address)
     )
     answer = query(target.vantages[vantage_name], str(server), inventory.cluster.domain, "SOA")
-    soa = serials.soa(answer) if isinstance(answer, Answer) else None
+    soa = serials.extract_soa(answer) if isinstance(answer, Answer) else None
     if soa is None:
         raise CannotObserve(f"the SOA serial on the {which}", target.vantages[vantage_name].name, str(answer))
     return soa.serial

@@ -14,8 +14,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.cluster.roles import rule_text
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.probes.cluster.roles import format_rbac_rule
 
 ANONYMOUS_ACCESS = Rule(
     "AnonymousAccess",
@@ -124,7 +124,7 @@ def find_broad_grants(snapshot: Snapshot) -> Iterator[Finding]:
 def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
     for ref, binding in (*snapshot.of("RoleBinding").items(), *snapshot.of("ClusterRoleBinding").items()):
         role = _get_role_ref(ref, binding)
-        for subject in parts(binding, "subjects"):
+        for subject in get_list(binding, "subjects"):
             if not (audience := _describe_broad_subject(subject, ref.namespace)):
                 continue
             anonymous = subject["name"] in _ANONYMOUS
@@ -144,7 +144,7 @@ def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
                         else ""
                     ),
                     *(
-                        Evidence(f"rule of {role}", rule_text(rule))
+                        Evidence(f"rule of {role}", format_rbac_rule(rule))
                         for rule in excessive_rules[1:_MAX_RULES_SHOWN]
                     ),
                     remediation="" if is_distribution_default else None,
@@ -156,14 +156,14 @@ def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _get_role_ref(ref: Ref, binding: JsonObject) -> Ref:
-    role_ref = part(binding, "roleRef")
+    role_ref = get_mapping(binding, "roleRef")
     return Ref(role_ref["kind"], ref.namespace if role_ref["kind"] == "Role" else "", role_ref["name"])
 
 
 def _get_role_rules(snapshot: Snapshot, role: Ref) -> list[JsonObject]:
     if role not in snapshot.objects and role.kind == "ClusterRole" and role.name in _DEFAULT_ROLES:
         return [_DEFAULT_ROLES[role.name]]
-    return parts(snapshot.get(role), "rules")
+    return get_list(snapshot.get(role), "rules")
 
 
 def _describe_broad_subject(subject: JsonObject, namespace: str) -> str:
@@ -228,7 +228,7 @@ def _is_distribution_default(
     metadata = binding["metadata"]
     if (metadata["name"], subject["name"]) in _UNMARKED_DISTRIBUTION_BINDINGS:
         return True
-    metadata_keys = {*part(metadata, "labels"), *part(metadata, "annotations")}
+    metadata_keys = {*get_mapping(metadata, "labels"), *get_mapping(metadata, "annotations")}
     in_kube_system = subject.get("kind") == "ServiceAccount" and subject.get("namespace") == "kube-system"
     is_dangerous = any(_can_read_secrets(rule) or _is_admin_rule(rule) for rule in harmful_rules)
     return not metadata_keys.isdisjoint(_DISTRIBUTION_MARKERS) and (in_kube_system or not is_dangerous)
@@ -245,14 +245,14 @@ def find_cluster_admin_pods(snapshot: Snapshot, trusted: Collection[str] | None 
         )
         trusted = {"kube-system", *(ref.namespace for ref in flux_controllers)}
     pod_by_service_account = {
-        (ref.namespace, part(pod, "spec").get("serviceAccountName", "default")): ref
+        (ref.namespace, get_mapping(pod, "spec").get("serviceAccountName", "default")): ref
         for ref, pod in snapshot.of("Pod").items()
         if ref.namespace not in trusted
     }
     for ref, binding in snapshot.of("ClusterRoleBinding").items():
         role = _get_role_ref(ref, binding)
         admin_rules = list(filter(_is_admin_rule, _get_role_rules(snapshot, role)))
-        for subject in parts(binding, "subjects") if admin_rules else ():
+        for subject in get_list(binding, "subjects") if admin_rules else ():
             if pod := pod_by_service_account.get((subject.get("namespace", ""), subject["name"])):
                 yield Finding.of(
                     POD_ADMINISTERS_CLUSTER,
@@ -265,7 +265,7 @@ def find_cluster_admin_pods(snapshot: Snapshot, trusted: Collection[str] | None 
 def _describe_permissions(rule: JsonObject) -> str:
     """Describe the permissions of an RBAC rule as a verb phrase, such as "do anything"."""
     unlimited = all("*" in (rule.get(field) or ()) for field in ("verbs", "resources", "apiGroups"))
-    return "do anything" if unlimited and not rule.get("resourceNames") else rule_text(rule)
+    return "do anything" if unlimited and not rule.get("resourceNames") else format_rbac_rule(rule)
 
 
 def _is_admin_rule(rule: JsonObject) -> bool:

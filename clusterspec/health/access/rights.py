@@ -12,9 +12,9 @@ from typing import Literal
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-FORBIDDEN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
+FORBIDDEN_PATTERN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
 """The API server's error for a request that a ServiceAccount may not make."""
 # pods "web" is forbidden: User "…" cannot get resource "pods/log" in API group "" in the namespace "shop"
 # The regex groups `home` and `account` are the namespace and the name of the ServiceAccount.
@@ -61,10 +61,13 @@ def _list_service_account_rules(snapshot: Snapshot, request: re.Match[str]) -> I
         **snapshot.of("ClusterRoleBinding"),
         **snapshot.of("RoleBinding", namespace),
     }.items():
-        if any(_identify_subject(subject, ref) in identities for subject in tables(binding.get("subjects"))):
-            role = table(binding, "roleRef")
+        if any(
+            _identify_subject(subject, ref) in identities
+            for subject in filter_mappings(binding.get("subjects"))
+        ):
+            role = mapping_or_empty(binding, "roleRef")
             role_namespace = namespace if role.get("kind") == "Role" else ""
-            yield from tables(
+            yield from filter_mappings(
                 snapshot.get(Ref(role.get("kind", ""), role_namespace, role.get("name", ""))).get("rules")
             )
 

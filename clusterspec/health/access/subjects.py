@@ -11,12 +11,12 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Level, Rule
+from clusterspec.findings.rule import CONTAINER_LOGS, Level, Rule
 from clusterspec.health.access import rights
-from clusterspec.health.fields import Pods
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.fields import PodIndex
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table, tables
+from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
 
 SUBJECT_NOT_FOUND = Rule(
     "SubjectNotFound",
@@ -26,7 +26,7 @@ SUBJECT_NOT_FOUND = Rule(
     failing="A RoleBinding names `indexr`, and a pod that runs as `indexer` keeps logging `403 Forbidden`.",
     harmless="A RoleBinding is left over from a removed application, and no request is denied.",
     check="references",
-    needs=("ServiceAccount", "RoleBinding", LOGS),
+    needs=("ServiceAccount", "RoleBinding", CONTAINER_LOGS),
 )
 
 _DENIED = re.compile(r"(?i)\bforbidden\b|(?:status|code|http|error|exception)\W{1,4}403\b")
@@ -38,7 +38,7 @@ def find_misdirected_bindings(
     snapshot: Snapshot, pod: Ref, log: Evidence, level: Level = "problem"
 ) -> Iterator[Finding]:
     """Report the bindings that were probably meant for the ServiceAccount of a pod whose `log` shows a denial."""
-    spec = table(snapshot.get(pod), "spec")
+    spec = mapping_or_empty(snapshot.get(pod), "spec")
     if spec.get("automountServiceAccountToken") is False or not any(
         _may_be_api_denial(snapshot, text) for text in log.text.splitlines()
     ):
@@ -48,12 +48,12 @@ def find_misdirected_bindings(
         (ref, Ref("ServiceAccount", subject.get("namespace") or ref.namespace, subject.get("name", "")))
         for kind in ("RoleBinding", "ClusterRoleBinding")
         for ref, binding in snapshot.of(kind).items()
-        for subject in tables(binding.get("subjects"))
+        for subject in filter_mappings(binding.get("subjects"))
         if subject.get("kind") == "ServiceAccount"
     ]
     if any(subject == service_account for _, subject in subjects):
         return
-    workload = snapshot.derived(Pods).top(pod)
+    workload = snapshot.derived(PodIndex).top(pod)
     for binding, subject in subjects:
         if snapshot.lacks(subject) and _is_similar(subject, service_account):
             yield Finding.of(
@@ -75,10 +75,12 @@ def _may_be_api_denial(snapshot: Snapshot, text: str) -> bool:
     """Whether a line reports a 403 response and names no server other than the API server."""
     if not _DENIED.search(text) or rights.verify_denial(snapshot, text) == "granted":
         return False
-    api_address = table(snapshot.get(Ref("Service", "default", "kubernetes")), "spec").get("clusterIP")
+    api_address = mapping_or_empty(snapshot.get(Ref("Service", "default", "kubernetes")), "spec").get(
+        "clusterIP"
+    )
     return bool(_API_PATH.search(text)) or all(
         host in {"kubernetes", api_address} or host.startswith("kubernetes.default")
-        for host, _ in addresses(text)
+        for host, _ in extract_addresses(text)
     )
 
 

@@ -15,8 +15,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND, QUOTA_EXCEEDED
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part
-from clusterspec.kube.quantities import quantity
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube.quantities import parse_quantity
 
 
 def add_suspected_quota(snapshot: Snapshot, absent: Finding) -> Finding:
@@ -60,8 +60,8 @@ def _find_suspected_quotas(snapshot: Snapshot, missing_object: Ref) -> Iterator[
     kind = missing_object.kind.partition(".")[0].lower()
     plurals = {f"{kind}s", f"{kind}es", f"{kind[:-1]}ies"}
     for ref, quota in snapshot.of("ResourceQuota", missing_object.namespace).items():
-        used = part(quota, "status", "used")
-        for resource, limit in part(quota, "status", "hard").items():
+        used = get_mapping(quota, "status", "used")
+        for resource, limit in get_mapping(quota, "status", "hard").items():
             # Example keys: services.loadbalancers, count/deployments.apps,
             # fast.storageclass.storage.k8s.io/requests.storage
             resource_name = resource.rpartition("/")[2]
@@ -75,5 +75,5 @@ def _find_suspected_quotas(snapshot: Snapshot, missing_object: Ref) -> Iterator[
 
 def _is_used_up(used: str | int, limit: str | int) -> bool:
     with suppress(ValueError):
-        return quantity(used) >= quantity(limit)
+        return parse_quantity(used) >= parse_quantity(limit)
     return False

@@ -16,7 +16,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import QUOTA_EXCEEDED
 from clusterspec.health.fields import (
-    Pods,
+    PodIndex,
     get_creation_time,
     get_desired_replicas,
     quote_condition,
@@ -24,11 +24,11 @@ from clusterspec.health.fields import (
     to_single_line,
 )
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.conditions import get_condition
 
 FAILED_CREATE = Rule(
     "FailedCreate",
@@ -86,12 +86,12 @@ def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         return
     failure, evidence, since = rejection
     # `Pods.top` returns the top-level owner, such as the Deployment of a ReplicaSet.
-    message, workload = to_single_line(failure.get("message")), snapshot.derived(Pods).top(ref)
+    message, workload = to_single_line(failure.get("message")), snapshot.derived(PodIndex).top(ref)
     rule, rejecting_objects = _classify_rejection(message, ref.namespace)
     referenced_objects = (
         reference.target
         for reference in list_pod_references(
-            snapshot, ref.namespace, part(snapshot.get(ref), "spec", "template")
+            snapshot, ref.namespace, get_mapping(snapshot.get(ref), "spec", "template")
         )
     )
     mentioned_classes = (
@@ -104,7 +104,7 @@ def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         workload,
         message,
         evidence,
-        related=(*rejecting_objects, *messages.webhooks(snapshot, message)),
+        related=(*rejecting_objects, *messages.find_mentioned_webhooks(snapshot, message)),
         because=(*messages.find_blamed_objects(snapshot, message, ref.namespace), *mentioned_classes),
         since=since,
     )
@@ -113,11 +113,11 @@ def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 def _find_rejections(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject, Evidence, str]]:
     """Yield each condition or current Event that reports a rejection, with its evidence and timestamp."""
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     replica_sets = (owned for owned in pods.owned.get(ref, ()) if owned.kind == "ReplicaSet")
     creators = [ref, *(owned for owned in replica_sets if get_desired_replicas(owned, snapshot.get(owned)))]
     for creator in creators:
-        if (failure := condition(snapshot.get(creator), "ReplicaFailure")).get("status") == "True":
+        if (failure := get_condition(snapshot.get(creator), "ReplicaFailure")).get("status") == "True":
             yield failure, quote_condition(creator, failure), failure.get("lastTransitionTime") or ""
     active_pods = [pod for _, pod in pods.alive(pods.top(ref))]
     if len(active_pods) < get_desired_replicas(ref, snapshot.get(ref)):
@@ -155,13 +155,15 @@ def find_rejecting_objects(
                 related=(victim,),
                 needed_by=(victim,),
             )
-    for configuration in messages.webhooks(snapshot, message) if "failed calling" in message else ():
+    for configuration in (
+        messages.find_mentioned_webhooks(snapshot, message) if "failed calling" in message else ()
+    ):
         yield Finding.of(
             WEBHOOK_FAILS,
             configuration,
             f"{victim} is refused: {message[message.index('failed calling') :]}",
             evidence,
             related=(victim,),
-            because=(server.target for server in snapshot.derived(References).of.get(configuration, ())),
+            because=(server.target for server in snapshot.derived(ReferenceIndex).of.get(configuration, ())),
             needed_by=(victim,),
         )

@@ -12,10 +12,10 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_ready, labels, selects
-from clusterspec.health.references.index import WEBHOOKS
+from clusterspec.health.fields import PodIndex, get_labels, is_ready, matches_label_selector
+from clusterspec.health.references.index import WEBHOOK_KINDS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.fields import occupies_node
 from clusterspec.text import join_with_and
 
@@ -56,9 +56,9 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[F
 
 def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for fail-closed webhooks that intercept their own pods."""
-    for kind in WEBHOOKS:
+    for kind in WEBHOOK_KINDS:
         for ref, configuration in snapshot.of(kind).items():
-            for webhook in filter(_can_block_pod_creation, parts(configuration, "webhooks")):
+            for webhook in filter(_can_block_pod_creation, get_list(configuration, "webhooks")):
                 if webhook_pods := _find_own_intercepted_pods(snapshot, webhook):
                     yield Finding.of(
                         WEBHOOK_BLOCKS_ITSELF,
@@ -76,9 +76,9 @@ def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
 def find_webhooks_blocking_drain(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for webhooks that reject new pods now, or would after their only node is drained."""
     self_blocking = {finding.object: finding for finding in find_self_blocking_webhooks(snapshot)}
-    for kind in WEBHOOKS:
+    for kind in WEBHOOK_KINDS:
         for ref, configuration in snapshot.of(kind).items():
-            for webhook in filter(_can_block_pod_creation, parts(configuration, "webhooks")):
+            for webhook in filter(_can_block_pod_creation, get_list(configuration, "webhooks")):
                 service = _get_service_ref(webhook)
                 nodes = _find_nodes_with_ready_pods(snapshot, service)
                 if nodes is not None and not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
@@ -94,7 +94,7 @@ def find_webhooks_blocking_drain(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _get_service_ref(webhook: JsonObject) -> Ref:
-    server = part(webhook, "clientConfig", "service")
+    server = get_mapping(webhook, "clientConfig", "service")
     return Ref("Service", server.get("namespace", ""), server.get("name", ""))
 
 
@@ -102,33 +102,33 @@ def _find_nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | 
     """Return the nodes with a ready pod of the Service; None for a URL or a Service without a selector."""
     if service.name and snapshot.lacks(service):
         return set()
-    selector = part(snapshot.get(service), "spec", "selector")
+    selector = get_mapping(snapshot.get(service), "spec", "selector")
     if not selector or not snapshot.knows("Pod", service.namespace):
         return None
     pods = (
         snapshot.get(ref)
-        for ref in snapshot.derived(Pods).labelled(service.namespace, selector)
+        for ref in snapshot.derived(PodIndex).labelled(service.namespace, selector)
         if ref.kind == "Pod"
     )
-    return {part(pod, "spec").get("nodeName", "") for pod in pods if is_ready(pod)}
+    return {get_mapping(pod, "spec").get("nodeName", "") for pod in pods if is_ready(pod)}
 
 
 def _describe_intercepted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
     """Return "pod of Deployment shop/wiki" for a ready pod whose replacement the webhook would intercept."""
-    namespace_selector = part(webhook, "namespaceSelector")
+    namespace_selector = get_mapping(webhook, "namespaceSelector")
     for ref, pod in snapshot.of("Pod").items():
         namespace, workload = (
             snapshot.get(Ref("Namespace", "", ref.namespace)),
-            snapshot.derived(Pods).top(ref),
+            snapshot.derived(PodIndex).top(ref),
         )
         in_namespace = not namespace_selector or (
-            namespace and selects(namespace_selector, labels(namespace))
+            namespace and matches_label_selector(namespace_selector, get_labels(namespace))
         )
         is_recreated_after_drain = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
         if (
             is_recreated_after_drain
             and in_namespace
-            and selects(part(webhook, "objectSelector"), labels(pod))
+            and matches_label_selector(get_mapping(webhook, "objectSelector"), get_labels(pod))
         ):
             return f"pod of {workload}"
     return ""
@@ -148,27 +148,28 @@ def _can_block_pod_creation(webhook: JsonObject) -> bool:
             not matching_values.isdisjoint(rule.get(key) or ())
             for key, matching_values in _POD_CREATION_RULE.items()
         )
-        for rule in parts(webhook, "rules")
+        for rule in get_list(webhook, "rules")
     )
 
 
 def _find_own_intercepted_pods(snapshot: Snapshot, webhook: JsonObject) -> list[Ref]:
     """Return the pods that serve a webhook and that also match the webhook's own selectors."""
     service = _get_service_ref(webhook)
-    selector = part(snapshot.get(service), "spec", "selector")
+    selector = get_mapping(snapshot.get(service), "spec", "selector")
     namespace, namespace_selector = (
         snapshot.get(Ref("Namespace", "", service.namespace)),
-        part(webhook, "namespaceSelector"),
+        get_mapping(webhook, "namespaceSelector"),
     )
     # The namespace's labels are unknown if the snapshot lacks the Namespace object.
     if not selector or (
-        namespace_selector and not (namespace and selects(namespace_selector, labels(namespace)))
+        namespace_selector
+        and not (namespace and matches_label_selector(namespace_selector, get_labels(namespace)))
     ):
         return []
     return [
         ref
         for ref, pod in snapshot.of("Pod", service.namespace).items()
         if occupies_node(pod)
-        and selects({"matchLabels": selector}, labels(pod))
-        and selects(part(webhook, "objectSelector"), labels(pod))
+        and matches_label_selector({"matchLabels": selector}, get_labels(pod))
+        and matches_label_selector(get_mapping(webhook, "objectSelector"), get_labels(pod))
     ]

@@ -17,27 +17,27 @@ from pathlib import PurePosixPath
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import inline_copies, inline_volumes, postgres
-from clusterspec.health.backups.model import CLAIM, ETCD, INLINE_VOLUME, Backup, Copied, Needed, Run
+from clusterspec.health.backups.model import ETCD, INLINE_VOLUME, PVC_KIND, Backup, Copied, Needed, Run
 from clusterspec.health.backups.objects import (
-    Users,
+    PvcUsers,
+    get_by_kind,
     infer_from_status,
     is_redacted,
-    of_kind,
     text_at,
     texts_at,
     time_at,
 )
-from clusterspec.health.backups.tools import DECLARATION
-from clusterspec.health.fields import Pods, containers, get_creation_time, owner, template
-from clusterspec.health.logs.lines import OMITTED
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.backups.tools import BACKS_UP_ANNOTATION
+from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_owner, get_pod_template
+from clusterspec.health.logs.lines import OMITTED_DATA_PATTERN
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.operators.suspensions import is_suspended
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.storage.persistence import keeps_a_database
+from clusterspec.health.storage.persistence import mounts_database_volume
 from clusterspec.health.workloads import jobs
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
 
 
@@ -46,12 +46,12 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
     for ref, cron_job in snapshot.of("CronJob").items():
         read_only_volumes, writable_volumes = _split_volumes(cron_job)
         host_or_nfs_volumes = [volume for volume in writable_volumes if volume.keys() & {"hostPath", "nfs"}]
-        annotation = table(cron_job, "metadata", "annotations").get(DECLARATION)
+        annotation = mapping_or_empty(cron_job, "metadata", "annotations").get(BACKS_UP_ANNOTATION)
         if isinstance(annotation, str) and not is_redacted(annotation):
             data, confirmation_hint = _resolve_annotation(snapshot, ref, annotation), ""
             source_refs = {
                 *data,
-                *(pvc for database in data for pvc in postgres.claims(snapshot, database)),
+                *(pvc for database in data for pvc in postgres.list_pvcs(snapshot, database)),
             }
             destinations = [
                 pvc for pvc in _list_pvcs(ref, writable_volumes) if data and pvc not in source_refs
@@ -113,7 +113,7 @@ def list_nfs_destinations(snapshot: Snapshot, backup: Backup) -> list[str]:
     read_only, _ = _split_volumes(cron_job)
     volumes = [
         volume
-        for volume in tables(table(template(cron_job), "spec").get("volumes"))
+        for volume in filter_mappings(mapping_or_empty(get_pod_template(cron_job), "spec").get("volumes"))
         if volume not in read_only
     ]
     return [
@@ -124,7 +124,7 @@ def list_nfs_destinations(snapshot: Snapshot, backup: Backup) -> list[str]:
 
 
 def _exclude_sources(ref: Ref, volumes: Sequence[JsonObject], data: Sequence[Ref]) -> list[JsonObject]:
-    return [volume for volume in volumes if not inline_copies.exposes(ref, volume, data)]
+    return [volume for volume in volumes if not inline_copies.exposes_data(ref, volume, data)]
 
 
 def _suggest_annotation(ref: Ref, data: Sequence[Ref]) -> str:
@@ -134,7 +134,7 @@ def _suggest_annotation(ref: Ref, data: Sequence[Ref]) -> str:
     )
     return (
         f"{ref} looks like a backup; to confirm this, add the annotation "
-        f'{DECLARATION}: "{",".join(names) or "NAME"}" (or an empty value if it is not a backup)'
+        f'{BACKS_UP_ANNOTATION}: "{",".join(names) or "NAME"}" (or an empty value if it is not a backup)'
     )
 
 
@@ -148,14 +148,14 @@ def _resolve_annotation(snapshot: Snapshot, ref: Ref, annotation: str) -> list[R
         explicit_namespace, _, name = pattern.rpartition("/")
         namespace = explicit_namespace or ref.namespace
         databases = (
-            source for source in of_kind(snapshot, postgres.CLUSTER) if source.namespace == namespace
+            source for source in get_by_kind(snapshot, postgres.CLUSTER_KIND) if source.namespace == namespace
         )
         matches = [
             source
-            for source in (*databases, *snapshot.of(CLAIM, namespace))
+            for source in (*databases, *snapshot.of(PVC_KIND, namespace))
             if fnmatchcase(source.name, name)
         ]
-        sources += matches or [ETCD if pattern == ETCD.name else Ref(CLAIM, namespace, name)]
+        sources += matches or [ETCD if pattern == ETCD.name else Ref(PVC_KIND, namespace, name)]
     return [*dict.fromkeys(sources)]
 
 
@@ -168,7 +168,7 @@ def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copie
     """
     cron_job, latest_completion = snapshot.get(ref), ""
     is_mounted = _mounts_data(ref, cron_job, data)
-    own_jobs = snapshot.derived(Pods).owned.get(ref, ())
+    own_jobs = snapshot.derived(PodIndex).owned.get(ref, ())
     # Only the latest log is read, so assume that earlier Jobs skipped data too.
     incomplete_job = next(
         (job_ref for job_ref in own_jobs if job_ref in snapshot.derived(_find_incomplete_jobs)), None
@@ -176,7 +176,7 @@ def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copie
     doubt = f"the log of {incomplete_job} reports skipped data" if incomplete_job else ""
     for job_ref in own_jobs:
         job = snapshot.get(job_ref)
-        if (complete_condition := condition(job, "Complete")).get("status") != "True":
+        if (complete_condition := get_condition(job, "Complete")).get("status") != "True":
             continue
         completion_time = (
             time_at(job, "status.completionTime")
@@ -184,7 +184,11 @@ def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copie
             or get_creation_time(job)
         )
         latest_completion = max(latest_completion, completion_time)
-        if _mounts_data(ref, job, data) if is_mounted else named_hosts(job) == named_hosts(cron_job):
+        if (
+            _mounts_data(ref, job, data)
+            if is_mounted
+            else extract_hostnames(job) == extract_hostnames(cron_job)
+        ):
             part, node_doubt = _describe_coverage(snapshot, ref, job_ref, data) if is_mounted else ("", "")
             yield Copied(
                 data, job_ref, get_creation_time(job), completion_time, part=part, doubt=doubt or node_doubt
@@ -213,28 +217,30 @@ def _find_incomplete_jobs(snapshot: Snapshot) -> set[Ref | None]:
     succeeded_pod_logs = (
         log for log in snapshot.logs if text_at(snapshot.get(log.pod), "status.phase") == "Succeeded"
     )
-    return {owner(snapshot, log.pod) for log in succeeded_pod_logs if OMITTED.search(log.text)}
+    return {
+        get_owner(snapshot, log.pod) for log in succeeded_pod_logs if OMITTED_DATA_PATTERN.search(log.text)
+    }
 
 
 def _list_mounted_folders(manifest: JsonObject, pvc: Ref) -> set[PurePosixPath]:
     """Return the folders of a PVC that the containers of a workload mount."""
-    pod = template(manifest)
+    pod = get_pod_template(manifest)
     volumes = [
         volume.get("name")
-        for volume in tables(table(pod, "spec").get("volumes"))
+        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
         if text_at(volume, "persistentVolumeClaim.claimName") == pvc.name
     ]
     return {
         PurePosixPath(text_at(mount, "subPath", "subPathExpr"))
-        for container in containers(pod)
-        for mount in tables(container.get("volumeMounts"))
+        for container in get_containers(pod)
+        for mount in filter_mappings(container.get("volumeMounts"))
         if mount.get("name") in volumes
     }
 
 
 def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, pvc: Ref) -> str:
     """Describe the part of a PVC that a Job mounts; "" if that covers everything the applications use."""
-    mounted_folders, pvc_users = _list_mounted_folders(job, pvc), snapshot.derived(Users)
+    mounted_folders, pvc_users = _list_mounted_folders(job, pvc), snapshot.derived(PvcUsers)
     applications = (workload for workload in pvc_users.workloads.get(pvc, ()) if workload.kind != "CronJob")
     volume_root = {PurePosixPath()}
     used_folders = {
@@ -250,20 +256,20 @@ def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, pvc: Ref) -> str
     return f"the folder {join_with_and(sorted(map(str, mounted_folders)))}"
 
 
-def named_hosts(item: JsonObject) -> set[str]:
+def extract_hostnames(item: JsonObject) -> set[str]:
     """Return the hostnames in the commands, arguments and environment variables of a workload's manifest."""
     texts = (
         text
-        for container in containers(template(item))
+        for container in get_containers(get_pod_template(item))
         for text in texts_at(container, "command", "args", "env.value")
     )
-    return {host for text in texts for host, _ in addresses(text)}
+    return {host for text in texts for host, _ in extract_addresses(text)}
 
 
 def _describe_containers(manifest: JsonObject) -> list[str]:
     return [
         f"{container.get('name')} {container.get('image')} {container.get('command')}"
-        for container in containers(template(manifest))
+        for container in get_containers(get_pod_template(manifest))
     ]
 
 
@@ -271,12 +277,12 @@ def _split_volumes(manifest: JsonObject) -> tuple[list[JsonObject], list[JsonObj
     """Return a workload's read-only volumes and its writable volumes."""
     mounts = [
         mount
-        for container in containers(template(manifest))
-        for mount in tables(container.get("volumeMounts"))
+        for container in get_containers(get_pod_template(manifest))
+        for mount in filter_mappings(container.get("volumeMounts"))
     ]
     read_only_volumes: list[JsonObject] = []
     writable_volumes: list[JsonObject] = []
-    for volume in tables(table(template(manifest), "spec").get("volumes")):
+    for volume in filter_mappings(mapping_or_empty(get_pod_template(manifest), "spec").get("volumes")):
         if volume_mounts := [mount for mount in mounts if mount.get("name") == volume.get("name")]:
             only_read = inline_volumes.is_read_only(volume) or all(
                 mount.get("readOnly") for mount in volume_mounts
@@ -287,7 +293,7 @@ def _split_volumes(manifest: JsonObject) -> tuple[list[JsonObject], list[JsonObj
 
 def _list_pvcs(ref: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
     names = (text_at(volume, "persistentVolumeClaim.claimName") for volume in volumes)
-    return [Ref(CLAIM, ref.namespace, name) for name in names if name]
+    return [Ref(PVC_KIND, ref.namespace, name) for name in names if name]
 
 
 def _split_sources_and_destinations(
@@ -300,7 +306,7 @@ def _split_sources_and_destinations(
 
     A writable PVC is a source only if an application also mounts it and its name does not suggest a backup.
     """
-    pvc_users = snapshot.derived(Users).workloads
+    pvc_users = snapshot.derived(PvcUsers).workloads
     writable = _list_pvcs(ref, writable_volumes)
     sources = _list_pvcs(ref, read_only_volumes) or [
         pvc
@@ -316,7 +322,7 @@ def _find_dumped_data(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> lis
 
     Other servers that the CronJob connects to are ignored, because they may be backup destinations.
     """
-    pvc_users, images = snapshot.derived(Users), _get_image_names(cron_job)
+    pvc_users, images = snapshot.derived(PvcUsers), _get_image_names(cron_job)
     if any("etcd" in name for name in (ref.name, *images)) and not _find_workloads_with_images(
         snapshot, ref.namespace, images
     ):
@@ -324,13 +330,13 @@ def _find_dumped_data(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> lis
     called_servers = [
         server
         for server in find_called_workloads(snapshot, ref)
-        if keeps_a_database(snapshot.get(server)) or images & _get_image_names(snapshot.get(server))
+        if mounts_database_volume(snapshot.get(server)) or images & _get_image_names(snapshot.get(server))
     ]
     # The host may be in a Secret. A dump is usually made with the server's own image.
     same_image_servers = [
         server
         for server in _find_workloads_with_images(snapshot, ref.namespace, images)
-        if keeps_a_database(snapshot.get(server))
+        if mounts_database_volume(snapshot.get(server))
     ]
     servers = called_servers or (same_image_servers if len(same_image_servers) == 1 else [])
     return [
@@ -342,7 +348,7 @@ def _find_dumped_data(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> lis
 
 def find_called_workloads(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Return the workloads behind the Services that an object's configuration refers to."""
-    targets = (reference.target for reference in snapshot.derived(References).of.get(ref, ()))
+    targets = (reference.target for reference in snapshot.derived(ReferenceIndex).of.get(ref, ()))
     services = (target for target in targets if target.kind == "Service")
     return [
         *dict.fromkeys(server for service in services for server in find_service_backends(snapshot, service))
@@ -351,7 +357,7 @@ def find_called_workloads(snapshot: Snapshot, ref: Ref) -> list[Ref]:
 
 def find_service_backends(snapshot: Snapshot, service: Ref) -> list[Ref]:
     """Return the workloads whose pods a Service selects."""
-    pods, selector = snapshot.derived(Pods), table(snapshot.get(service), "spec", "selector")
+    pods, selector = snapshot.derived(PodIndex), mapping_or_empty(snapshot.get(service), "spec", "selector")
     return [*dict.fromkeys(map(pods.top, pods.labelled(service.namespace, selector)))] if selector else []
 
 
@@ -362,7 +368,7 @@ def _find_workloads_with_images(snapshot: Snapshot, namespace: str, images: set[
 
 def _get_image_names(manifest: JsonObject) -> set[str]:
     """Return short image names such as "postgres". Skip init containers, whose images are often generic."""
-    main = tables(table(template(manifest), "spec").get("containers"))
+    main = filter_mappings(mapping_or_empty(get_pod_template(manifest), "spec").get("containers"))
     return {
         str(container.get("image")).partition("@")[0].rpartition("/")[2].partition(":")[0]
         for container in main
@@ -371,8 +377,8 @@ def _get_image_names(manifest: JsonObject) -> set[str]:
 
 def _list_active_runs(snapshot: Snapshot, ref: Ref) -> Iterator[Run]:
     """Yield a CronJob's active Jobs. The `jobs` module checks finished Jobs."""
-    for job in snapshot.derived(Pods).owned.get(ref, ()):
-        if table(snapshot.get(job), "status").get("active"):
+    for job in snapshot.derived(PodIndex).owned.get(ref, ()):
+        if mapping_or_empty(snapshot.get(job), "status").get("active"):
             yield Run(
                 job,
                 "running",

@@ -13,9 +13,9 @@ from dataclasses import dataclass, field, replace
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import cron_jobs, inline_volumes, longhorn, plans, postgres, stores, tools
-from clusterspec.health.backups.model import CLAIM, ETCD, INLINE_VOLUME, Backup, Copied
-from clusterspec.health.backups.objects import is_made_by_a_tool, needs_of, of_kind, uid_of
-from clusterspec.health.fields import get_creation_time, is_scratch, owner
+from clusterspec.health.backups.model import ETCD, INLINE_VOLUME, PVC_KIND, Backup, Copied
+from clusterspec.health.backups.objects import get_by_kind, is_made_by_a_tool, list_dependencies, uid_of
+from clusterspec.health.fields import get_creation_time, get_owner, is_scratch
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.text import join_with_and
 
@@ -71,11 +71,13 @@ def list_data(snapshot: Snapshot) -> Sequence[Data]:
 
 
 def _collect_data(snapshot: Snapshot) -> list[Data]:
-    pvcs_by_data = {ref: tuple(postgres.claims(snapshot, ref)) for ref in of_kind(snapshot, postgres.CLUSTER)}
+    pvcs_by_data = {
+        ref: tuple(postgres.list_pvcs(snapshot, ref)) for ref in get_by_kind(snapshot, postgres.CLUSTER_KIND)
+    }
     database_pvcs = {pvc for pvcs in pvcs_by_data.values() for pvc in pvcs}
     pvcs_by_data |= {
         ref: (ref,)
-        for ref in snapshot.of(CLAIM)
+        for ref in snapshot.of(PVC_KIND)
         if ref not in database_pvcs and _is_persistent(snapshot, ref)
     }
     index = snapshot.derived(_Index)
@@ -109,8 +111,8 @@ class _Index:
                     self.copied[copied.data].append((backup, copied))
             for need in backup.needs:
                 self.written[need.target][backup.plan] = backup.guess
-        for receiver in of_kind(snapshot, _REPLICATION_DESTINATION):
-            for need in needs_of(snapshot, receiver):
+        for receiver in get_by_kind(snapshot, _REPLICATION_DESTINATION):
+            for need in list_dependencies(snapshot, receiver):
                 self.written[need.target][receiver] = ""
 
 
@@ -188,7 +190,7 @@ def _flag_database_files(ref: Ref, copied: Copied) -> Copied:
 
 
 def _is_persistent(snapshot: Snapshot, pvc: Ref) -> bool:
-    parent = owner(snapshot, pvc)
+    parent = get_owner(snapshot, pvc)
     return not is_made_by_a_tool(snapshot, pvc) and not (parent and parent.kind == "Pod")
 
 
@@ -204,7 +206,7 @@ def _list_doubts(snapshot: Snapshot, ref: Ref, pvcs: Sequence[Ref]) -> Iterator[
             yield f"it is unknown whether {backup.plan} backs up this data"
     if not any(backup.schedules for backup in snapshot.derived(_Index).configured_backups.get(ref, ())):
         yield from filter(None, [postgres.explain_unlisted_schedules(snapshot, ref)])
-        volume = longhorn.volumes(snapshot).get(ref)
+        volume = longhorn.map_pvcs_to_volumes(snapshot).get(ref)
         if volume and not snapshot.knows("RecurringJob", volume.namespace):
             yield "Longhorn's RecurringJobs were not listed"
     yield from snapshot.derived(_explain_missing_plans)
@@ -219,7 +221,7 @@ def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
     required_kinds = {
         "CronJob",
         "Pod",
-        *(kind for _, kind in tools.kinds().keys() - {_REPLICATION_DESTINATION}),
+        *(kind for _, kind in tools.load_kinds().keys() - {_REPLICATION_DESTINATION}),
     }
     if unread := sorted(required_kinds & snapshot.unread.keys()):
         return [f"{join_with_and(unread)} could not be listed"]
@@ -236,11 +238,11 @@ def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
 
 def _has_backup_kinds(snapshot: Snapshot) -> bool:
     """Whether any backup-related kind was listed. A dump only has the kinds that its author selected."""
-    kinds = {"CronJob", *(kind for _, kind in tools.kinds())} - _DATA_KINDS
+    kinds = {"CronJob", *(kind for _, kind in tools.load_kinds())} - _DATA_KINDS
     return any(kind.partition(".")[0] in kinds for kind in snapshot.complete)
 
 
-def last_copy(snapshot: Snapshot, data: Data, backup: Backup) -> str | None:  # noqa: ARG001
+def get_last_backup_time(snapshot: Snapshot, data: Data, backup: Backup) -> str | None:  # noqa: ARG001
     """Return when `backup` last backed up `data`; "" if it never has, None if that is unknown."""
     if copied := data.copies.get(backup.plan):
         return None if copied.doubt else copied.ended
@@ -252,6 +254,6 @@ def format_name(ref: Ref) -> str:
     return f"{ref.namespace}/{ref.name}" if ref.namespace else ref.name
 
 
-def destination_claims(snapshot: Snapshot, backup: Backup) -> list[Ref]:
+def list_destination_pvcs(snapshot: Snapshot, backup: Backup) -> list[Ref]:
     """Return the PVCs that are known to store a backup."""
     return [*stores.locate_store(snapshot, backup).claims]

@@ -12,14 +12,14 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.objects import of_kind, text_at, time_at, uid_of
+from clusterspec.health.backups.objects import get_by_kind, text_at, time_at, uid_of
 from clusterspec.health.backups.velero import uploaded_bytes
-from clusterspec.health.fields import get_creation_time, is_alive, labels, template
-from clusterspec.health.scheduling.node_fit import claims_of, volume_of
+from clusterspec.health.fields import get_creation_time, get_labels, get_pod_template, is_alive
+from clusterspec.health.scheduling.node_fit import get_bound_pv, list_pvcs
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.quantities import quantity
-from clusterspec.text import size
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.quantities import parse_quantity
+from clusterspec.text import format_size
 
 _SHRUNK_FACTOR = 100
 """How much smaller a volume must be to count as empty.
@@ -46,7 +46,7 @@ class _Look(NamedTuple):
     total_bytes: int | None
 
 
-def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
+def describe_data_loss(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     """Describe the evidence that a PVC lacks the data of its previous volume; "" if there is none."""
     measurements = (
         *_read_velero_sizes(snapshot, uid_of(snapshot.get(claim))),
@@ -59,7 +59,7 @@ def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     previous_bytes = max(
         earlier, key=lambda measurement: measurement.at, default=_Look("", claim, None)
     ).total_bytes
-    capacity_bytes = quantity(text_at(former, "spec.capacity.storage") or "0")
+    capacity_bytes = parse_quantity(text_at(former, "spec.capacity.storage") or "0")
     is_small = last.total_bytes * _SHRUNK_FACTOR < (
         capacity_bytes if previous_bytes is None else previous_bytes
     )
@@ -68,8 +68,8 @@ def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
             return f"{last.by} found the volume empty at {last.at}"
         if previous_bytes and is_small:
             return (
-                f"{last.by} found {size(last.total_bytes)} on the volume at {last.at}, down from "
-                f"{size(previous_bytes)}"
+                f"{last.by} found {format_size(last.total_bytes)} on the volume at {last.at}, down from "
+                f"{format_size(previous_bytes)}"
             )
     return _explain_never_restored(snapshot, claim, former) if is_small else ""
 
@@ -77,23 +77,23 @@ def evidence(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
 def is_same_place(volume: JsonObject, former: JsonObject) -> bool:
     """Whether two PVs use the same directory, as when a provisioner names it after the PVC."""
     locations = [(text_at(pv, *_LOCATION_FIELDS), text_at(pv, "spec.nfs.server")) for pv in (volume, former)]
-    nodes = [table(pv, "spec").get("nodeAffinity") for pv in (volume, former)]
+    nodes = [mapping_or_empty(pv, "spec").get("nodeAffinity") for pv in (volume, former)]
     return bool(locations[0][0]) and locations[0] == locations[1] and nodes[0] == nodes[1]
 
 
-def restores_nothing(snapshot: Snapshot, claim: Ref) -> bool:
+def was_restored_empty(snapshot: Snapshot, claim: Ref) -> bool:
     """Whether VolSync populated a PVC from an empty repository, which succeeds (mover-restic/entry.sh)."""
-    source = table(snapshot.get(claim), "spec", "dataSourceRef")
+    source = mapping_or_empty(snapshot.get(claim), "spec", "dataSourceRef")
     item = snapshot.get(Ref(str(source.get("kind")), claim.namespace, str(source.get("name"))))
     return "No eligible snapshots found" in text_at(item, "status.latestMoverStatus.logs")
 
 
 def has_a_source(item: JsonObject) -> bool:
     """Whether a PVC was created from a snapshot, by a volume populator, or by a Velero restore."""
-    spec = table(item, "spec")
-    return bool(spec.get("dataSource") or spec.get("dataSourceRef")) or "velero.io/restore-name" in labels(
-        item
-    )
+    spec = mapping_or_empty(item, "spec")
+    return bool(
+        spec.get("dataSource") or spec.get("dataSourceRef")
+    ) or "velero.io/restore-name" in get_labels(item)
 
 
 def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
@@ -103,7 +103,7 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
     """
     if not _was_provisioned_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
         return ""
-    since = get_creation_time(snapshot.get(volume_of(snapshot, claim)))
+    since = get_creation_time(snapshot.get(get_bound_pv(snapshot, claim)))
     pods = _list_writers(snapshot, claim, "Pod")
     are_original_pods = all(
         is_alive(pod)
@@ -116,7 +116,7 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
         for job in _list_writers(snapshot, claim, "Job")
         if get_creation_time(job) >= get_creation_time(snapshot.get(claim))
     ]
-    replication_destinations = of_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
+    replication_destinations = get_by_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
     if (
         not (pods and are_original_pods)
         or jobs
@@ -128,9 +128,9 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
 
 def _was_provisioned_empty(snapshot: Snapshot, claim: Ref, former: JsonObject) -> bool:
     """Whether an identical volume was newly provisioned. A new class or size suggests a migration."""
-    ref = volume_of(snapshot, claim)
+    ref = get_bound_pv(snapshot, claim)
     volume = snapshot.get(ref)
-    annotations = table(volume, "metadata", "annotations")
+    annotations = mapping_or_empty(volume, "metadata", "annotations")
     is_provisioned = "pv.kubernetes.io/provisioned-by" in annotations or ref.name.startswith("pvc-")
     # A driver that names the directory after the PVC reuses the previous directory.
     may_be_reused = claim.name in text_at(volume, "spec.csi.volumeHandle").replace(ref.name, "")
@@ -145,33 +145,36 @@ def _list_writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]
     """Return the pods or Jobs that use a PVC, except read-only users such as backups."""
     writers: list[JsonObject] = []
     for item in snapshot.of(kind, claim.namespace).values():
-        pod = template(item)
-        if claim in claims_of(claim.namespace, table(pod, "spec")):
+        pod = get_pod_template(item)
+        if claim in list_pvcs(claim.namespace, mapping_or_empty(pod, "spec")):
             mounts = _list_mounts(pod, claim, "initContainers", "containers")
             writers += [] if mounts and all(mount.get("readOnly") for mount in mounts) else [item]
     return writers
 
 
 def _list_mounts(pod: JsonObject, claim: Ref, *lists: str) -> list[JsonObject]:
-    spec = table(pod, "spec")
+    spec = mapping_or_empty(pod, "spec")
     names = [
         volume.get("name")
-        for volume in tables(spec.get("volumes"))
+        for volume in filter_mappings(spec.get("volumes"))
         if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
     ]
-    containers = (container for key in lists for container in tables(spec.get(key)))
+    containers = (container for key in lists for container in filter_mappings(spec.get(key)))
     return [
         mount
         for container in containers
-        for mount in tables(container.get("volumeMounts"))
+        for mount in filter_mappings(container.get("volumeMounts"))
         if mount.get("name") in names
     ]
 
 
 def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
     for kind in ("PodVolumeBackup", "DataUpload") if uid else ():
-        for ref, item in of_kind(snapshot, ("velero.io", kind)).items():
-            if labels(item).get("velero.io/pvc-uid") == uid and text_at(item, "status.phase") == "Completed":
+        for ref, item in get_by_kind(snapshot, ("velero.io", kind)).items():
+            if (
+                get_labels(item).get("velero.io/pvc-uid") == uid
+                and text_at(item, "status.phase") == "Completed"
+            ):
                 yield _Look(
                     time_at(item, "status.startTimestamp") or get_creation_time(item),
                     ref,
@@ -180,7 +183,7 @@ def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
 
 
 def _read_volsync_sizes(snapshot: Snapshot, claim: Ref) -> Iterator[_Look]:
-    for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
+    for ref, item in get_by_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
         at = time_at(item, "status.lastSyncTime")
         backs_up_pvc = (ref.namespace, text_at(item, "spec.sourcePVC")) == (claim.namespace, claim.name)
         if backs_up_pvc and at > get_creation_time(snapshot.get(claim)):

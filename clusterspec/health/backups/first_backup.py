@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.rule import DESCRIBE
+from clusterspec.findings.rule import KUBECTL_DESCRIBE
 from clusterspec.health.backups.model import Backup, Run
-from clusterspec.health.backups.objects import last_write
+from clusterspec.health.backups.objects import get_last_write_time
 from clusterspec.health.fields import get_creation_time
 from clusterspec.health.operators import overdue, reconciliation
 from clusterspec.health.snapshot import Snapshot
@@ -19,11 +19,13 @@ _DEADLINE_SECONDS = 30 * 86400
 def read_setup_time(snapshot: Snapshot, backup: Backup) -> str:
     """Return the time since which a plan has had its current settings."""
     items = filter(None, map(snapshot.get, (backup.plan, *backup.helpers)))
-    times = [time for item in items for time in (get_creation_time(item), reconciliation.last_edit(item))]
+    times = [
+        time for item in items for time in (get_creation_time(item), reconciliation.get_spec_write_time(item))
+    ]
     if backup.subject and not backup.last_success:
         # A label adds an existing Longhorn volume to an existing job.
         volume = snapshot.get(backup.subject)
-        times += (get_creation_time(volume), last_write(volume, "metadata.labels"))
+        times += (get_creation_time(volume), get_last_write_time(volume, "metadata.labels"))
     return max(times, default="")
 
 
@@ -53,7 +55,7 @@ def check_deadline(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
             + (f"; {backup.tool} skips data that is not in use" if backup.is_idle else ""),
             remediation="Start a backup manually."
             if backup.is_idle
-            else f"Check the schedule and Events: {DESCRIBE}",
+            else f"Check the schedule and Events: {KUBECTL_DESCRIBE}",
             check="backups",
             level="warning" if backup.is_idle else "problem",
             related=backup.data,

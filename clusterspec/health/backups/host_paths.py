@@ -7,9 +7,9 @@ import re
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import text_at
-from clusterspec.health.fields import containers
-from clusterspec.health.storage.persistence import keeps_a_database
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.health.fields import get_containers
+from clusterspec.health.storage.persistence import mounts_database_volume
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
 _SPECIAL_FILE_TYPES = frozenset({"Socket", "CharDevice", "BlockDevice"})
 _SYSTEM_PATH = re.compile(
@@ -40,7 +40,7 @@ def holds_data(workload: Ref, pod: JsonObject, volume: JsonObject, mount: JsonOb
     if text_at(volume, "hostPath.type") in _SPECIAL_FILE_TYPES or _is_infrastructure(workload, pod):
         return False
     only_this_mount = {"volumes": [volume], "containers": [{"volumeMounts": [mount]}]}
-    if keeps_a_database({"kind": "Pod", "spec": only_this_mount}):
+    if mounts_database_volume({"kind": "Pod", "spec": only_this_mount}):
         return True
     path = posixpath.normpath(posixpath.join(text_at(volume, "hostPath.path"), text_at(mount, "subPath")))
     if _SYSTEM_PATH.fullmatch(path) or mount.get("mountPropagation") == "Bidirectional":
@@ -50,7 +50,7 @@ def holds_data(workload: Ref, pod: JsonObject, volume: JsonObject, mount: JsonOb
 
 
 def _is_infrastructure(workload: Ref, pod: JsonObject) -> bool:
-    labels = table(pod, "metadata", "labels")
+    labels = mapping_or_empty(pod, "metadata", "labels")
     is_control_plane = labels.get("component") in _CONTROL_PLANE_COMPONENTS or workload.name.startswith(
         "etcd-"
     )
@@ -60,6 +60,6 @@ def _is_infrastructure(workload: Ref, pod: JsonObject) -> bool:
 
 
 def _controls_node(pod: JsonObject) -> bool:
-    return bool(table(pod, "spec").get("hostPID")) or any(
-        table(container, "securityContext").get("privileged") for container in containers(pod)
+    return bool(mapping_or_empty(pod, "spec").get("hostPID")) or any(
+        mapping_or_empty(container, "securityContext").get("privileged") for container in get_containers(pod)
     )

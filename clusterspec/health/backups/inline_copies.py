@@ -10,13 +10,13 @@ from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import inline_volumes
-from clusterspec.health.backups.inline_volumes import contains, identify
+from clusterspec.health.backups.inline_volumes import contains, identify_volume
 from clusterspec.health.backups.model import INLINE_VOLUME
 from clusterspec.health.backups.objects import text_at
-from clusterspec.health.fields import Pods, template
+from clusterspec.health.fields import PodIndex, get_pod_template
 from clusterspec.health.scheduling.node_fit import find_selected_nodes
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.text import join_with_and
 
 
@@ -37,23 +37,23 @@ def find_mounted(snapshot: Snapshot, cron_job: Ref, volumes: Sequence[JsonObject
         ref
         for ref, usage in inline_volumes.find_all(snapshot).items()
         if any(writer.kind != "CronJob" for writer in usage.writers)
-        and any(exposes(cron_job, volume, [ref]) for volume in volumes)
+        and any(exposes_data(cron_job, volume, [ref]) for volume in volumes)
     ]
 
 
-def exposes(cron_job: Ref, volume: JsonObject, data: Iterable[Ref]) -> bool:
+def exposes_data(cron_job: Ref, volume: JsonObject, data: Iterable[Ref]) -> bool:
     """Whether a CronJob's volume contains any of this data."""
-    source = identify(cron_job, volume)
+    source = identify_volume(cron_job, volume)
     return any(contains(source, ref) for ref in data)
 
 
 def list_visible_parts(cron_job: Ref, job: JsonObject, data: Ref) -> list[Ref]:
     """Return a Job's mounts that overlap an inline volume."""
-    pod = template(job)
+    pod = get_pod_template(job)
     mounted = (
         inline_volumes.append_sub_path(source, mount)
-        for volume in tables(table(pod, "spec").get("volumes"))
-        if (source := identify(cron_job, volume))
+        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
+        if (source := identify_volume(cron_job, volume))
         for mount in inline_volumes.list_mounts(pod, volume)
     )
     return [ref for ref in mounted if contains(ref, data) or contains(data, ref)]
@@ -74,9 +74,14 @@ def describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) ->
     data_nodes = inline_volumes.find_all(snapshot).get(data, inline_volumes.Usage()).nodes
     if not data_nodes:
         return part, ""
-    pods = (template(snapshot.get(ref)) for ref in (job, *snapshot.derived(Pods).owned.get(job, ())))
+    pods = (
+        get_pod_template(snapshot.get(ref)) for ref in (job, *snapshot.derived(PodIndex).owned.get(job, ()))
+    )
     job_nodes = {inline_volumes.read_node_name(pod) for pod in pods} - {""} or {
-        node.name for node in find_selected_nodes(snapshot, table(template(snapshot.get(job)), "spec"))
+        node.name
+        for node in find_selected_nodes(
+            snapshot, mapping_or_empty(get_pod_template(snapshot.get(job)), "spec")
+        )
     }
     if not job_nodes <= data_nodes:
         return part, (
@@ -104,8 +109,10 @@ def find_uploaded(snapshot: Snapshot, upload: JsonObject) -> list[Ref]:
     directory = text_at(upload, "status.path").removesuffix("/mount").rpartition("/")[2]
     return [
         ref
-        for volume in tables(table(template(snapshot.get(pod_or_controller)), "spec").get("volumes"))
+        for volume in filter_mappings(
+            mapping_or_empty(get_pod_template(snapshot.get(pod_or_controller)), "spec").get("volumes")
+        )
         if volume.get("name") in {text_at(upload, "spec.volume"), directory} and "hostPath" not in volume
         for ref in inline_volumes.find_all(snapshot)
-        if contains(identify(snapshot.derived(Pods).top(pod_or_controller), volume), ref)
+        if contains(identify_volume(snapshot.derived(PodIndex).top(pod_or_controller), volume), ref)
     ]

@@ -15,9 +15,17 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import host_paths
 from clusterspec.health.backups.model import INLINE_SOURCE_FIELDS, INLINE_VOLUME
 from clusterspec.health.backups.objects import is_made_by_a_tool, text_at
-from clusterspec.health.fields import WORKLOADS, Pods, containers, is_alive, is_scratch, owner, template
+from clusterspec.health.fields import (
+    WORKLOAD_KINDS,
+    PodIndex,
+    get_containers,
+    get_owner,
+    get_pod_template,
+    is_alive,
+    is_scratch,
+)
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 _EPHEMERAL_DRIVER = re.compile(
     r"secret|cert|spiffe|vault|identity|image|shared-?resource|ephemeral|scratch|hostpath|lvm|datadog|dynatrace"
@@ -59,22 +67,22 @@ def _index_volumes(snapshot: Snapshot) -> dict[Ref, Usage]:
 
 def _list_pod_templates(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
     """Yield each pod and pod template with its workload. A workload that is scaled to 0 keeps its data."""
-    pods = snapshot.derived(Pods)
-    for kind in (*WORKLOADS, "CronJob", "Pod"):
+    pods = snapshot.derived(PodIndex)
+    for kind in (*WORKLOAD_KINDS, "CronJob", "Pod"):
         for ref, item in snapshot.of(kind).items():
             workload = pods.top(ref)
             if kind == "Pod" and workload == ref:
                 # A dump may have a pod without its controller.
-                controller = owner(snapshot, ref)
+                controller = get_owner(snapshot, ref)
                 workload = controller if controller and controller.kind in {"DaemonSet", "Job"} else ref
             is_current = is_alive(item) if kind == "Pod" else workload == ref
             if is_current and workload.kind != "Job":
-                yield workload, template(item)
+                yield workload, get_pod_template(item)
 
 
 def _list_data_volumes(workload: Ref, pod: JsonObject) -> Iterator[Ref]:
-    for volume in tables(table(pod, "spec").get("volumes")):
-        ref = identify(workload, volume)
+    for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes")):
+        ref = identify_volume(workload, volume)
         if ref is None or is_read_only(volume):
             continue
         mounts = [mount for mount in list_mounts(pod, volume) if not mount.get("readOnly")]
@@ -84,12 +92,12 @@ def _list_data_volumes(workload: Ref, pod: JsonObject) -> Iterator[Ref]:
             yield append_sub_path(ref, mount)
 
 
-def identify(workload: Ref, volume: JsonObject) -> Ref | None:
+def identify_volume(workload: Ref, volume: JsonObject) -> Ref | None:
     """Return the name of a pod's volume; None unless it is inline and outlives the pod."""
     source_type = next((key for key in volume if key in INLINE_SOURCE_FIELDS), None)
     if source_type is None or _EPHEMERAL_DRIVER.search(text_at(volume, "csi.driver")):
         return None
-    source = table(volume, source_type)
+    source = mapping_or_empty(volume, source_type)
     values = [
         posixpath.normpath(str(source[key])) for key in INLINE_SOURCE_FIELDS[source_type] if key in source
     ] or [workload.name, str(volume.get("name"))]
@@ -104,13 +112,15 @@ def append_sub_path(ref: Ref, mount: JsonObject) -> Ref:
 
 def list_mounts(pod: JsonObject, volume: JsonObject) -> list[JsonObject]:
     """Return the volumeMounts of all containers that refer to a volume."""
-    mounts = (mount for container in containers(pod) for mount in tables(container.get("volumeMounts")))
+    mounts = (
+        mount for container in get_containers(pod) for mount in filter_mappings(container.get("volumeMounts"))
+    )
     return [mount for mount in mounts if mount.get("name") == volume.get("name")]
 
 
 def is_read_only(volume: JsonObject) -> bool:
     """Whether the volume's source makes every mount read-only."""
-    return any(table(volume, key).get("readOnly") for key in volume)
+    return any(mapping_or_empty(volume, key).get("readOnly") for key in volume)
 
 
 def is_host_path(ref: Ref) -> bool:
@@ -130,7 +140,7 @@ def contains(outer: Ref | None, inner: Ref | None) -> bool:
 
 def read_node_name(pod: JsonObject) -> str:
     """Return the node that a pod or a pod template is bound to; "" if it names none."""
-    hostname = table(pod, "spec", "nodeSelector").get("kubernetes.io/hostname")
+    hostname = mapping_or_empty(pod, "spec", "nodeSelector").get("kubernetes.io/hostname")
     return text_at(pod, "spec.nodeName") or str(hostname or "")
 
 

@@ -16,27 +16,35 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import inline_volumes
-from clusterspec.health.backups.model import CLAIM, Backup, Copied, LeftOut, Run
+from clusterspec.health.backups.model import PVC_KIND, Backup, Copied, LeftOut, Run
 from clusterspec.health.backups.objects import (
-    Users,
-    backup_of,
-    by_plan,
+    PvcUsers,
+    build_backup,
     check_password_change,
-    last_write,
-    of_kind,
-    runs_of,
+    get_by_kind,
+    get_last_write_time,
+    group_by_plan,
+    list_runs,
     text_at,
     texts_at,
     time_at,
 )
 from clusterspec.health.backups.tools import K8UP_FILTER, group_kind
-from clusterspec.health.fields import Pods, containers, get_creation_time, labels, owner, selects, template
+from clusterspec.health.fields import (
+    PodIndex,
+    get_containers,
+    get_creation_time,
+    get_labels,
+    get_owner,
+    get_pod_template,
+    matches_label_selector,
+)
 from clusterspec.health.logs import k8up as k8up_logs
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.workloads.jobs import BACKUP_INCOMPLETE
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.text import pluralize
 
 _GROUP = "k8up.io"
@@ -54,28 +62,28 @@ _GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """Yield the scheduled backups, then the one-off backups."""
-    runs = dict(by_plan(snapshot, _BACKUP))
-    for ref, item in of_kind(snapshot, (_GROUP, "Schedule")).items():
-        if spec := table(item, "spec", "backup"):
+    runs = dict(group_by_plan(snapshot, _BACKUP))
+    for ref, item in get_by_kind(snapshot, (_GROUP, "Schedule")).items():
+        if spec := mapping_or_empty(item, "spec", "backup"):
             data = _select_pvcs(snapshot, ref.namespace, spec)
             schedule_runs = runs.pop((ref.namespace, ref.name), ())
-            backup = _with_evidence(snapshot, backup_of(snapshot, ref, data, _BACKUP, schedule_runs))
-            settings = {**table(item, "spec"), **spec}
+            backup = _with_evidence(snapshot, build_backup(snapshot, ref, data, _BACKUP, schedule_runs))
+            settings = {**mapping_or_empty(item, "spec"), **spec}
             history_limit = settings.get("successfulJobsHistoryLimit", settings.get("keepJobs"))
             yield _add_snapshot_evidence(snapshot, backup) if history_limit == 0 else backup
     for ref in (ref for refs in runs.values() for ref in refs):
-        data = _select_pvcs(snapshot, ref.namespace, table(snapshot.get(ref), "spec"))
-        yield _with_evidence(snapshot, backup_of(snapshot, ref, data, runs=[ref]))
+        data = _select_pvcs(snapshot, ref.namespace, mapping_or_empty(snapshot.get(ref), "spec"))
+        yield _with_evidence(snapshot, build_backup(snapshot, ref, data, runs=[ref]))
 
 
 def _annotations(item: JsonObject) -> JsonObject:
-    return table(item, "metadata", "annotations")
+    return mapping_or_empty(item, "metadata", "annotations")
 
 
 def _select_pvcs(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterator[Ref]:
     """Yield the PVCs that K8up's ``listAndFilterPVCs`` selects."""
-    selectors = tables(spec.get("labelSelectors")) or [{}]
-    for ref, pvc in snapshot.of(CLAIM, namespace).items():
+    selectors = filter_mappings(spec.get("labelSelectors")) or [{}]
+    for ref, pvc in snapshot.of(PVC_KIND, namespace).items():
         annotation = _annotations(pvc).get(_BACKUP_ANNOTATION)
         if annotation is None:
             modes = values_at(pvc, "spec.accessModes")
@@ -84,8 +92,12 @@ def _select_pvcs(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterat
             )
         else:
             is_wanted = annotation in _GO_TRUE
-        is_bound = table(pvc, "status").get("phase") == "Bound"
-        if is_wanted and is_bound and any(selects(selector, labels(pvc)) for selector in selectors):
+        is_bound = mapping_or_empty(pvc, "status").get("phase") == "Bound"
+        if (
+            is_wanted
+            and is_bound
+            and any(matches_label_selector(selector, get_labels(pvc)) for selector in selectors)
+        ):
             yield ref
 
 
@@ -93,8 +105,8 @@ def _needs_annotation(snapshot: Snapshot) -> bool:
     return any(
         variable.get("name") == "BACKUP_SKIP_WITHOUT_ANNOTATION" and variable.get("value") in _GO_TRUE
         for deployment in snapshot.of("Deployment").values()
-        for container in containers(template(deployment))
-        for variable in tables(container.get("env"))
+        for container in get_containers(get_pod_template(deployment))
+        for variable in filter_mappings(container.get("env"))
     )
 
 
@@ -102,7 +114,7 @@ def _index_jobs(snapshot: Snapshot) -> dict[tuple[str, str], list[JsonObject]]:
     """Group K8up's Jobs by the namespace and name of their Backup."""
     jobs_by_backup = defaultdict[tuple[str, str], list[JsonObject]](list)
     for ref, job in snapshot.of("Job").items():
-        for parent in tables(job["metadata"].get("ownerReferences")):
+        for parent in filter_mappings(job["metadata"].get("ownerReferences")):
             if group_kind(parent) == _BACKUP:
                 jobs_by_backup[ref.namespace, str(parent.get("name"))].append(job)
     return jobs_by_backup
@@ -137,7 +149,7 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     missing_pvcs = [
         pvc
         for pvc in _select_pvcs(
-            snapshot, last_run.object.namespace, table(snapshot.get(last_run.object), "spec")
+            snapshot, last_run.object.namespace, mapping_or_empty(snapshot.get(last_run.object), "spec")
         )
         if pvc in backup.data
         and pvc not in pvcs_in_last_run
@@ -185,8 +197,8 @@ def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     schedule, namespace = snapshot.get(backup.plan), backup.plan.namespace
     if not snapshot.knows("Snapshot", namespace):
         return replace(backup, last_success=backup.last_success or None)
-    existing_runs = runs_of(
-        snapshot, (ref for ref in of_kind(snapshot, _BACKUP) if ref.namespace == namespace)
+    existing_runs = list_runs(
+        snapshot, (ref for ref in get_by_kind(snapshot, _BACKUP) if ref.namespace == namespace)
     )
     is_local = any(values_at(schedule, f"{backend}.local") for backend in _BACKENDS)
     evidence: list[Copied] = []
@@ -223,7 +235,7 @@ def find_incomplete_backups(snapshot: Snapshot, every: Iterable[Backup]) -> Iter
                 BACKUP_INCOMPLETE,
                 pvc,
                 f"{run.object} succeeded, but {reason}",
-                of_log(log.pod, log.container, log.text),
+                quote_log(log.pod, log.container, log.text),
                 remediation=f"Check which files were skipped: `{log.pod.kubectl('logs')}`",
                 check="backups",
                 latent=True,
@@ -233,29 +245,29 @@ def find_incomplete_backups(snapshot: Snapshot, every: Iterable[Backup]) -> Iter
 def _list_read_errors(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, Log]]:
     """Yield each PVC with files that a run could not read, with the reason and the log."""
     for log in snapshot.derived(_index_logs).get(run.object, ()):
-        job = owner(snapshot, log.pod)
-        for name, count in k8up_logs.errors(log.text).items():
+        job = get_owner(snapshot, log.pod)
+        for name, count in k8up_logs.count_errors_by_pvc(log.text).items():
             subject = f"PVC {name}" if name else "one of its PVCs"
             reason = (
                 f"the backup log reports {pluralize(count, 'error')} while reading the files of {subject}"
             )
             for source in _list_source_pvcs(snapshot, run, snapshot.get(job)) if job else ():
                 if name in {"", source}:
-                    yield Ref(CLAIM, run.object.namespace, source), reason, log
+                    yield Ref(PVC_KIND, run.object.namespace, source), reason, log
 
 
 def _index_logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
     """Group the latest K8up pod logs by Backup."""
     logs_by_backup = defaultdict[Ref, list[Log]](list)
     for log in snapshot.logs:
-        if log.pod in k8up_logs.last_pods(snapshot):
-            logs_by_backup[snapshot.derived(Pods).top(log.pod)].append(log)
+        if log.pod in k8up_logs.find_latest_backup_pods(snapshot):
+            logs_by_backup[snapshot.derived(PodIndex).top(log.pod)].append(log)
     return logs_by_backup
 
 
 def _was_annotated_before(pvc: JsonObject, run: Run) -> bool:
     """Whether a PVC was bound and annotated before the run. Removing an annotation leaves no timestamp."""
-    writes = [last_write(pvc, field) for field in ("metadata.annotations", "spec.volumeName")]
+    writes = [get_last_write_time(pvc, field) for field in ("metadata.annotations", "spec.volumeName")]
     return (
         _annotations(pvc).get(_BACKUP_ANNOTATION) in _GO_TRUE
         and bool(writes[0])
@@ -268,7 +280,7 @@ def _list_source_pvcs(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str
     added = texts_at(snapshot.get(run.object), "spec.volumes.name")
     return [
         str(volume["name"])
-        for volume in tables(table(template(job), "spec").get("volumes"))
+        for volume in filter_mappings(mapping_or_empty(get_pod_template(job), "spec").get("volumes"))
         if text_at(volume, "persistentVolumeClaim.claimName") == volume.get("name")
         and volume["name"] not in added
     ]
@@ -276,8 +288,8 @@ def _list_source_pvcs(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str
 
 def _has_ephemeral_repository(snapshot: Snapshot, run: Run) -> bool:
     """Whether the repository is a directory in the backup pod, and is therefore lost with that pod."""
-    jobs, spec = _jobs_of(snapshot, run), table(snapshot.get(run.object), "spec")
-    if "local" not in table(spec, "backend"):
+    jobs, spec = _jobs_of(snapshot, run), mapping_or_empty(snapshot.get(run.object), "spec")
+    if "local" not in mapping_or_empty(spec, "backend"):
         return False
     if not jobs:
         # Snapshot objects remain after such a repository is lost, so check the Backup's volumes instead.
@@ -286,16 +298,16 @@ def _has_ephemeral_repository(snapshot: Snapshot, run: Run) -> bool:
         volume.keys() & {"persistentVolumeClaim", "hostPath", "nfs", "csi"}
         and volume.get("name") not in _list_source_pvcs(snapshot, run, job)
         for job in jobs
-        for volume in tables(table(template(job), "spec").get("volumes"))
+        for volume in filter_mappings(mapping_or_empty(get_pod_template(job), "spec").get("volumes"))
     )
 
 
 def _read_job_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     for job in _jobs_of(snapshot, run):
-        settings = texts_at(template(job), "spec.containers.args", "spec.containers.env.name")
+        settings = texts_at(get_pod_template(job), "spec.containers.args", "spec.containers.env.name")
         part = _FILTERED if any(map(K8UP_FILTER.match, settings)) else ""
         for name in _list_source_pvcs(snapshot, run, job):
-            record = run.copy_of(Ref(CLAIM, run.object.namespace, name))
+            record = run.copy_of(Ref(PVC_KIND, run.object.namespace, name))
             # A run may be queued, so its Job can start later than the run.
             yield replace(record, started=max(run.started, get_creation_time(job)), part=part)
 
@@ -309,14 +321,14 @@ def _find_snapshot_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
 
 def _read_snapshot_evidence(snapshot: Snapshot, run: Run, item: JsonObject) -> Iterator[Copied]:
     for path in texts_at(item, "spec.paths"):
-        pvc = Ref(CLAIM, run.object.namespace, path.removeprefix("/data/"))
+        pvc = Ref(PVC_KIND, run.object.namespace, path.removeprefix("/data/"))
         part = _FILTERED if _RESTIC_ARGS_ANNOTATION in _annotations(snapshot.get(pvc)) else ""
         yield replace(run.copy_of(pvc), part=part)
 
 
 def _index_snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
     by_namespace = defaultdict[str, dict[Ref, JsonObject]](dict)
-    for ref, item in of_kind(snapshot, (_GROUP, "Snapshot")).items():
+    for ref, item in get_by_kind(snapshot, (_GROUP, "Snapshot")).items():
         by_namespace[ref.namespace][ref] = item
     return by_namespace
 
@@ -326,11 +338,13 @@ def _read_dump_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     if not any(str(job["metadata"]["name"]).endswith("-prebackup") for job in _jobs_of(snapshot, run)):
         return
     namespace = run.object.namespace
-    pods_by_volume = {pvc: snapshot.derived(Users).pods.get(pvc, []) for pvc in snapshot.of(CLAIM, namespace)}
+    pods_by_volume = {
+        pvc: snapshot.derived(PvcUsers).pods.get(pvc, []) for pvc in snapshot.of(PVC_KIND, namespace)
+    }
     for volume, usage in inline_volumes.find_all(snapshot).items():
         if volume.namespace == namespace:
             pods_by_volume[volume] = [
-                pod for writer in usage.writers for pod, _ in snapshot.derived(Pods).alive(writer)
+                pod for writer in usage.writers for pod, _ in snapshot.derived(PodIndex).alive(writer)
             ]
     for volume, pods in pods_by_volume.items():
         if any(_COMMAND_ANNOTATION in _annotations(snapshot.get(pod)) for pod in pods):

@@ -10,26 +10,26 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.model import CLAIM, Backup, Copied
+from clusterspec.health.backups.model import PVC_KIND, Backup, Copied
 from clusterspec.health.backups.objects import (
-    backup_of,
-    by_plan,
+    build_backup,
     expand_dependency,
+    get_by_kind,
+    get_last_success_time,
+    group_by_plan,
     is_redacted,
-    last_success,
-    of_kind,
+    list_runs,
     resolve_ref,
-    runs_of,
     text_at,
     texts_at,
     time_at,
     uid_of,
 )
-from clusterspec.health.fields import labels
+from clusterspec.health.fields import get_labels
 from clusterspec.health.operators import overdue
-from clusterspec.health.scheduling.node_fit import volume_of
+from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
 _GROUP = "longhorn.io"
 _BACKUP, _TARGET = (_GROUP, "Backup"), (_GROUP, "BackupTarget")
@@ -37,32 +37,32 @@ _BACKUP_TASKS = ("backup", "backup-force-create")
 _SNAPSHOT_TASKS = ("snapshot", "snapshot-force-create")
 
 
-def volumes(snapshot: Snapshot) -> Mapping[Ref, Ref]:
+def map_pvcs_to_volumes(snapshot: Snapshot) -> Mapping[Ref, Ref]:
     """Map each Longhorn-backed PVC to its Longhorn Volume."""
     return snapshot.derived(_index_volumes)
 
 
 def _index_volumes(snapshot: Snapshot) -> dict[Ref, Ref]:
     volume_by_pvc: dict[Ref, Ref] = {}
-    for ref, item in of_kind(snapshot, (_GROUP, "Volume")).items():
-        status = table(item, "status", "kubernetesStatus")
-        claim = Ref(CLAIM, text_at(status, "namespace"), text_at(status, "pvcName"))
+    for ref, item in get_by_kind(snapshot, (_GROUP, "Volume")).items():
+        status = mapping_or_empty(item, "status", "kubernetesStatus")
+        claim = Ref(PVC_KIND, text_at(status, "namespace"), text_at(status, "pvcName"))
         # A released volume keeps the name of its former PVC.
-        if claim.name and volume_of(snapshot, claim).name in {"", text_at(status, "pvName") or ref.name}:
+        if claim.name and get_bound_pv(snapshot, claim).name in {"", text_at(status, "pvName") or ref.name}:
             volume_by_pvc[claim] = ref
     return volume_by_pvc
 
 
 def nodes_with_replicas(snapshot: Snapshot, claim: Ref) -> list[Ref]:
     """Return the nodes with a replica of a PVC that is neither failed nor rebuilding."""
-    volume = volumes(snapshot).get(claim)
+    volume = map_pvcs_to_volumes(snapshot).get(claim)
     return snapshot.derived(_replica_nodes).get(volume.name, []) if volume else []
 
 
 def _replica_nodes(snapshot: Snapshot) -> dict[str, list[Ref]]:
     nodes_by_volume = defaultdict[str, list[Ref]](list)
-    for replica in of_kind(snapshot, (_GROUP, "Replica")).values():
-        is_being_built = table(replica, "spec").get("healthyAt") == ""
+    for replica in get_by_kind(snapshot, (_GROUP, "Replica")).values():
+        is_being_built = mapping_or_empty(replica, "spec").get("healthyAt") == ""
         if (node := text_at(replica, "spec.nodeID")) and not (
             is_being_built or text_at(replica, "spec.failedAt")
         ):
@@ -72,18 +72,18 @@ def _replica_nodes(snapshot: Snapshot) -> dict[str, list[Ref]]:
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """Yield a backup for each volume of each job: one volume can fail while the job succeeds."""
-    runs = by_plan(snapshot, _BACKUP)
+    runs = group_by_plan(snapshot, _BACKUP)
     snapshots = defaultdict[str, list[Ref]](list)
-    for ref, item in of_kind(snapshot, (_GROUP, "Snapshot")).items():
+    for ref, item in get_by_kind(snapshot, (_GROUP, "Snapshot")).items():
         snapshots[text_at(item, "spec.volume")].append(ref)
-    jobs = of_kind(snapshot, (_GROUP, "RecurringJob"))
+    jobs = get_by_kind(snapshot, (_GROUP, "RecurringJob"))
     for ref, job in jobs.items():
         if is_redacted(text_at(job, "spec.task")):
             yield Backup("Longhorn", ref, (), is_unreadable=True)
-    for claim, volume in volumes(snapshot).items():
+    for claim, volume in map_pvcs_to_volumes(snapshot).items():
         item = snapshot.get(volume)
         tasks = {ref: text_at(job, "spec.task") for ref, job in jobs.items() if _selects(ref, job, item)}
-        volume_backup = backup_of(
+        volume_backup = build_backup(
             snapshot, volume, [claim], _BACKUP, runs.get((volume.namespace, volume.name), ())
         )
         for job, task in tasks.items():
@@ -106,7 +106,7 @@ def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
     """Whether a RecurringJob selects a volume. Longhorn itself adds the "default" group label."""
     groups = (f"recurring-job-group.longhorn.io/{group}" for group in texts_at(job_item, "spec.groups"))
     return any(
-        labels(volume).get(key) == "enabled" for key in (f"recurring-job.longhorn.io/{job.name}", *groups)
+        get_labels(volume).get(key) == "enabled" for key in (f"recurring-job.longhorn.io/{job.name}", *groups)
     )
 
 
@@ -152,5 +152,5 @@ def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:
 
 def _build_snapshot_backup(snapshot: Snapshot, backup: Backup, refs: Sequence[Ref]) -> Backup:
     is_known = snapshot.knows("Snapshot", backup.plan.namespace)
-    last = last_success(runs_of(snapshot, refs)) if is_known else None
+    last = get_last_success_time(list_runs(snapshot, refs)) if is_known else None
     return replace(backup, runs=(), last_success=last, is_snapshot=True)

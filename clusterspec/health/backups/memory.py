@@ -16,7 +16,7 @@ from clusterspec import text
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import data, inline_volumes, restores
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports import gitignore
 from clusterspec.state.formats import Document, Format, Newer
 
@@ -24,15 +24,15 @@ FOLDER = "backups"
 FORMAT = Format("memory of backups")
 
 
-def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snapshot:
+def sync_backup_history(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snapshot:
     """Add the previously seen backups and restore tests to a snapshot, and update the state file.
 
     `out` is the directory of saved runs. `forget` holds "namespace/name" patterns that no longer need a backup.
     """
-    cluster_uid = table(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid")
+    cluster_uid = mapping_or_empty(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid")
     if not cluster_uid:
         return snapshot
-    file = out / FOLDER / f"{text.slug(str(cluster_uid))}.json"
+    file = out / FOLDER / f"{text.make_slug(str(cluster_uid))}.json"
     saved_plans = _read(file)
     previous_plans = {
         name: plan
@@ -50,7 +50,7 @@ def recall(snapshot: Snapshot, out: Path, forget: Collection[str] = ()) -> Snaps
         str(dataset.ref): str(backup.plan)
         for dataset in data.list_data(updated_snapshot)
         for backup in reversed(dataset.plans)
-        if data.last_copy(updated_snapshot, dataset, backup)
+        if data.get_last_backup_time(updated_snapshot, dataset, backup)
     }
     if saved_plans is not None and current_plans != saved_plans:
         gitignore.create_ignored_folder(out)
@@ -69,4 +69,4 @@ def _read(file: Path) -> dict[str, str] | None:
 
 
 def _parse_plans(document: Document) -> dict[str, str]:
-    return {str(Ref.parse(name)): str(plan) for name, plan in table(document, "backups").items()}
+    return {str(Ref.parse(name)): str(plan) for name, plan in mapping_or_empty(document, "backups").items()}

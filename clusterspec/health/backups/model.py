@@ -11,7 +11,7 @@ from typing import Literal
 
 from clusterspec.findings.ref import Ref
 
-CLAIM = "PersistentVolumeClaim"
+PVC_KIND = "PersistentVolumeClaim"
 INLINE_VOLUME = "InlineVolume"
 """The kind of a persistent volume that a pod declares without a PVC."""
 INLINE_SOURCE_FIELDS = {

@@ -12,26 +12,33 @@ from datetime import UTC
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import tools
-from clusterspec.health.backups.model import CLAIM, Backup, Copied, Needed, Run
+from clusterspec.health.backups.model import PVC_KIND, Backup, Copied, Needed, Run
 from clusterspec.health.backups.tools import GroupKind
-from clusterspec.health.fields import Pods, get_creation_time, is_alive, labels, owner, template
+from clusterspec.health.fields import (
+    PodIndex,
+    get_creation_time,
+    get_labels,
+    get_owner,
+    get_pod_template,
+    is_alive,
+)
 from clusterspec.health.operators import descriptions, overdue
 from clusterspec.health.operators.suspensions import is_suspended
-from clusterspec.health.scheduling.node_fit import claims_of
+from clusterspec.health.scheduling.node_fit import list_pvcs
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 _REDACTED = "[redacted"
 
 
-def of_kind(snapshot: Snapshot, kind: GroupKind) -> Mapping[Ref, JsonObject]:
+def get_by_kind(snapshot: Snapshot, kind: GroupKind) -> Mapping[Ref, JsonObject]:
     """Return the objects of a kind that ``tools.toml`` describes, except those being deleted."""
     return snapshot.derived(_index_by_kind).get(kind, {})
 
 
 def _index_by_kind(snapshot: Snapshot) -> dict[GroupKind, dict[Ref, JsonObject]]:
     index = defaultdict[GroupKind, dict[Ref, JsonObject]](dict)
-    known = tools.kinds()
+    known = tools.load_kinds()
     for ref, item in snapshot.objects.items():
         if (kind := tools.group_kind(item)) in known and "deletionTimestamp" not in item["metadata"]:
             index[kind][ref] = item
@@ -67,15 +74,15 @@ def is_redacted(text: str) -> bool:
     return text.startswith(_REDACTED)
 
 
-def entry_of(item: JsonObject) -> tools.Kind:
+def get_tool_entry(item: JsonObject) -> tools.Kind:
     """Return the ``tools.toml`` entry for an object."""
-    return tools.kinds()[tools.group_kind(item)]
+    return tools.load_kinds()[tools.group_kind(item)]
 
 
-def run_of(snapshot: Snapshot, ref: Ref) -> Run | None:
+def parse_run(snapshot: Snapshot, ref: Ref) -> Run | None:
     """Return the run that an object represents; None unless it has succeeded, failed or is running."""
     item = snapshot.get(ref)
-    entry = entry_of(item)
+    entry = get_tool_entry(item)
     for state in ("succeeded", "failed", "running"):
         patterns = getattr(entry, state)
         if patterns and descriptions.Entry(entry.tool, entry.group, when=patterns).holds_for(snapshot, item):
@@ -88,35 +95,35 @@ def run_of(snapshot: Snapshot, ref: Ref) -> Run | None:
     return None
 
 
-def runs_of(snapshot: Snapshot, refs: Iterable[Ref]) -> tuple[Run, ...]:
+def list_runs(snapshot: Snapshot, refs: Iterable[Ref]) -> tuple[Run, ...]:
     """Return the runs among these objects, the oldest first."""
-    runs = filter(None, (run_of(snapshot, ref) for ref in refs))
+    runs = filter(None, (parse_run(snapshot, ref) for ref in refs))
     return tuple(sorted(runs, key=lambda run: (run.started, run.object)))
 
 
-def by_plan(snapshot: Snapshot, kind: GroupKind) -> Mapping[tuple[str, str], list[Ref]]:
+def group_by_plan(snapshot: Snapshot, kind: GroupKind) -> Mapping[tuple[str, str], list[Ref]]:
     """Group objects by the namespace and name of their plan. The name is "" for manual runs."""
     index = defaultdict[tuple[str, str], list[Ref]](list)
-    for ref, item in of_kind(snapshot, kind).items():
-        parent = owner(snapshot, ref)
-        name = labels(item).get(entry_of(item).plan_label) or (parent.name if parent else "")
+    for ref, item in get_by_kind(snapshot, kind).items():
+        parent = get_owner(snapshot, ref)
+        name = get_labels(item).get(get_tool_entry(item).plan_label) or (parent.name if parent else "")
         index[ref.namespace, name].append(ref)
     return index
 
 
-def last_success(runs: Iterable[Run]) -> str:
+def get_last_success_time(runs: Iterable[Run]) -> str:
     """Return when the last of these runs has succeeded; "" if none has."""
     return max((run.ended or run.started for run in runs if run.state == "succeeded"), default="")
 
 
 def uid_of(item: JsonObject) -> str:
     """Return the UID of an object; "" if the object comes from a dump that omits UIDs."""
-    return str(table(item, "metadata").get("uid") or "")
+    return str(mapping_or_empty(item, "metadata").get("uid") or "")
 
 
-def last_write(item: JsonObject, field: str) -> str:
+def get_last_write_time(item: JsonObject, field: str) -> str:
     """Return when a field such as "spec.sourcePVC" may last have been written; "" if the snapshot does not say."""
-    writes = tables(table(item, "metadata").get("managedFields"))
+    writes = filter_mappings(mapping_or_empty(item, "metadata").get("managedFields"))
     return max((time_at(write, "time") for write in writes if field in write.get("fields", ())), default="")
 
 
@@ -125,7 +132,7 @@ def infer_from_status(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field
 
     The evidence is uncertain if `field`, in which the plan names its source, was written after that time.
     """
-    is_changed = last_write(snapshot.get(plan), field) > last
+    is_changed = get_last_write_time(snapshot.get(plan), field) > last
     doubt = (
         f"{plan} was changed after its last run, which may have backed up different data; check again after "
         "the next run"
@@ -137,7 +144,8 @@ def check_password_change(snapshot: Snapshot, secret: Ref, key: str, copied: Cop
     """Return a warning if the repository password was written after a backup finished; otherwise ""."""
     item = snapshot.get(secret)
     written = max(
-        get_creation_time(item), *(last_write(item, f"{field}.{key}") for field in ("data", "stringData"))
+        get_creation_time(item),
+        *(get_last_write_time(item, f"{field}.{key}") for field in ("data", "stringData")),
     )
     doubt = (
         f"{secret} was updated after {copied.run} and may no longer decrypt that backup; check again after "
@@ -146,10 +154,10 @@ def check_password_change(snapshot: Snapshot, secret: Ref, key: str, copied: Cop
     return doubt if written > copied.ended else ""
 
 
-def needs_of(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
+def list_dependencies(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
     """Yield the destinations and credentials that an object refers to, recursively."""
     item = snapshot.get(ref)
-    entry = tools.kinds().get(tools.group_kind(item))
+    entry = tools.load_kinds().get(tools.group_kind(item))
     for need in entry.needs if entry else ():
         for name in dict.fromkeys(texts_at(item, need.path)):
             if not is_redacted(name):
@@ -162,10 +170,10 @@ def expand_dependency(
 ) -> Iterator[Needed]:
     """Yield a dependency on `target`, followed by the target's own dependencies."""
     yield Needed(target, what, by, snapshot.lacks(target))
-    yield from needs_of(snapshot, target)
+    yield from list_dependencies(snapshot, target)
 
 
-def backup_of(
+def build_backup(
     snapshot: Snapshot,
     plan: Ref,
     data: Iterable[Ref],
@@ -174,10 +182,10 @@ def backup_of(
 ) -> Backup:
     """Build a `Backup` from a plan object. `runs` are the plan's objects of kind `run_kind`."""
     item = snapshot.get(plan)
-    entry = entry_of(item)
-    attempts = runs_of(snapshot, runs)
+    entry = get_tool_entry(item)
+    attempts = list_runs(snapshot, runs)
     succeeded = [run for run in attempts if run.state == "succeeded" and run.ended]
-    last = max(time_at(item, entry.last_success), last_success(attempts))
+    last = max(time_at(item, entry.last_success), get_last_success_time(attempts))
     is_known = last or entry.last_success or not run_kind or snapshot.knows(run_kind[1], plan.namespace)
     return Backup(
         entry.tool,
@@ -192,11 +200,11 @@ def backup_of(
             (snapshot.age(run.started) - snapshot.age(run.ended) for run in succeeded),
             default=overdue.last_duration_seconds(item),
         ),
-        needs=tuple(needs_of(snapshot, plan)),
+        needs=tuple(list_dependencies(snapshot, plan)),
     )
 
 
-class Users:
+class PvcUsers:
     """The pods and workloads that mount each PVC. Use `snapshot.derived(Users)`.
 
     Attributes:
@@ -208,13 +216,13 @@ class Users:
     def __init__(self, snapshot: Snapshot) -> None:
         self.pods = defaultdict[Ref, list[Ref]](list)
         self.workloads = defaultdict[Ref, dict[Ref, None]](dict)
-        find_workload = snapshot.derived(Pods).top
+        find_workload = snapshot.derived(PodIndex).top
         for kind in ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Pod"):
             for ref, item in snapshot.of(kind).items():
                 if kind == "Pod" and not is_alive(item):
                     continue
                 for pvc in (
-                    *claims_of(ref.namespace, table(template(item), "spec")),
+                    *list_pvcs(ref.namespace, mapping_or_empty(get_pod_template(item), "spec")),
                     *_list_template_pvcs(snapshot, ref),
                 ):
                     if kind == "Pod":
@@ -231,9 +239,11 @@ class Users:
 
 def _list_template_pvcs(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
     """Yield the PVCs created from a StatefulSet's volumeClaimTemplates."""
-    for claim_template in tables(table(snapshot.get(ref), "spec").get("volumeClaimTemplates")):
-        prefix = f"{table(claim_template, 'metadata').get('name')}-{ref.name}-"
-        claims = snapshot.of(CLAIM, ref.namespace)
+    for claim_template in filter_mappings(
+        mapping_or_empty(snapshot.get(ref), "spec").get("volumeClaimTemplates")
+    ):
+        prefix = f"{mapping_or_empty(claim_template, 'metadata').get('name')}-{ref.name}-"
+        claims = snapshot.of(PVC_KIND, ref.namespace)
         yield from (
             pvc for pvc in claims if pvc.name.startswith(prefix) and pvc.name[len(prefix) :].isdigit()
         )
@@ -241,6 +251,6 @@ def _list_template_pvcs(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
 
 def is_made_by_a_tool(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether an object is a backup tool's cache, mover or temporary copy. Database objects are not."""
-    owners = tables(table(snapshot.get(ref), "metadata").get("ownerReferences"))
-    groups = {group for group, _ in tools.kinds()}
+    owners = filter_mappings(mapping_or_empty(snapshot.get(ref), "metadata").get("ownerReferences"))
+    groups = {group for group, _ in tools.load_kinds()}
     return any(group in groups and kind != "Cluster" for group, kind in map(tools.group_kind, owners))

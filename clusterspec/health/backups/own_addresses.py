@@ -7,18 +7,18 @@ from collections.abc import Mapping, Sequence
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import texts_at
-from clusterspec.health.references.index import ROUTES
+from clusterspec.health.references.index import ROUTE_KINDS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import routes
 
-KINDS = ("Node", "Service", "Pod", "Gateway", *ROUTES)
+KINDS = ("Node", "Service", "Pod", "Gateway", *ROUTE_KINDS)
 """Kinds that have an address, by priority: a hostNetwork pod shares the address of its node."""
 _PATHS = ("status.podIPs.ip", "spec.clusterIPs", "spec.externalIPs", "status.addresses.address")
 _PUBLISHED_NAMES = "external-dns.alpha.kubernetes.io/hostname"
 
 
-def owners(snapshot: Snapshot) -> Mapping[str, Sequence[Ref]]:
+def map_address_owners(snapshot: Snapshot) -> Mapping[str, Sequence[Ref]]:
     """Return for each address, name or wildcard the objects that have it, in the order of `KINDS`."""
     return snapshot.derived(_index_owners)
 
@@ -28,15 +28,15 @@ def _index_owners(snapshot: Snapshot) -> dict[str, list[Ref]]:
     for kind in KINDS:
         for ref, item in snapshot.of(kind).items():
             addresses = map(_normalize_host, (*texts_at(item, *_PATHS), *routes.list_status_addresses(item)))
-            for host in {*addresses, *names(item)} - {"", "none"}:  # "None" marks a headless Service
+            for host in {*addresses, *list_hostnames(item)} - {"", "none"}:  # "None" marks a headless Service
                 owners_by_host[host].append(ref)
     return dict(owners_by_host)
 
 
-def names(item: JsonObject) -> list[str]:
+def list_hostnames(item: JsonObject) -> list[str]:
     """Return the hostnames that an object requests. Unlike IP addresses, these identify the object."""
-    published = str(table(item, "metadata", "annotations").get(_PUBLISHED_NAMES) or "")
-    return [*map(_normalize_host, (*routes.hosts(item), *published.replace(",", " ").split()))]
+    published = str(mapping_or_empty(item, "metadata", "annotations").get(_PUBLISHED_NAMES) or "")
+    return [*map(_normalize_host, (*routes.list_hostnames(item), *published.replace(",", " ").split()))]
 
 
 def _normalize_host(host: str) -> str:

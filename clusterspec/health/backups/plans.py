@@ -10,27 +10,27 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from clusterspec.durations import duration
+from clusterspec.durations import extract_timedelta
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import cron_jobs, k8up, longhorn, postgres, velero
-from clusterspec.health.backups.model import CLAIM, Backup, Copied
+from clusterspec.health.backups.model import PVC_KIND, Backup, Copied
 from clusterspec.health.backups.objects import (
-    backup_of,
+    build_backup,
     expand_dependency,
+    get_by_kind,
     infer_from_status,
     is_made_by_a_tool,
     is_redacted,
-    of_kind,
     resolve_ref,
     text_at,
     texts_at,
 )
-from clusterspec.health.fields import labels, selects
-from clusterspec.health.logs.lines import OMITTED
+from clusterspec.health.fields import get_labels, matches_label_selector
+from clusterspec.health.logs.lines import OMITTED_DATA_PATTERN
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-CONTINUOUSLY = "continuously"
+CONTINUOUS_SCHEDULE = "continuously"
 """The schedule of a backup that starts again as soon as it finishes."""
 _KOPIUR = "kopiur.home-operations.com"
 
@@ -54,7 +54,7 @@ def _collect_backups(snapshot: Snapshot) -> list[Backup]:
     return [backup for reader in readers for backup in reader(snapshot)]
 
 
-def declares_a_backup(snapshot: Snapshot, ref: Ref) -> bool:
+def is_backup_plan(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether an object is the plan of a backup."""
     return ref in snapshot.derived(_collect_plans)
 
@@ -64,17 +64,17 @@ def _collect_plans(snapshot: Snapshot) -> set[Ref]:
 
 
 def _read_volsync(snapshot: Snapshot) -> Iterator[Backup]:
-    for ref, item in of_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
+    for ref, item in get_by_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
         # Syncthing is not a backup: it propagates deletions immediately and never completes.
-        if "syncthing" in table(item, "spec"):
+        if "syncthing" in mapping_or_empty(item, "spec"):
             continue
         name = text_at(item, "spec.sourcePVC")
-        data = [Ref(CLAIM, ref.namespace, name)] if name and not is_redacted(name) else []
-        backup = replace(backup_of(snapshot, ref, data, runs=[ref]), is_named=True)
+        data = [Ref(PVC_KIND, ref.namespace, name)] if name and not is_redacted(name) else []
+        backup = replace(build_backup(snapshot, ref, data, runs=[ref]), is_named=True)
         # Without any trigger, one sync follows the other.
-        schedules = backup.schedules if texts_at(item, "spec.trigger.*") else (CONTINUOUSLY,)
+        schedules = backup.schedules if texts_at(item, "spec.trigger.*") else (CONTINUOUS_SCHEDULE,)
         evidence = tuple(_read_status_evidence(snapshot, backup, "spec.sourcePVC"))
-        if OMITTED.search(text_at(item, "status.latestMoverStatus.logs")):
+        if OMITTED_DATA_PATTERN.search(text_at(item, "status.latestMoverStatus.logs")):
             doubt = f"the status of {ref} reports that the last run skipped data"
             evidence = tuple(replace(record, doubt=doubt) for record in evidence)
         yield replace(
@@ -97,21 +97,23 @@ def _read_status_evidence(snapshot: Snapshot, backup: Backup, field: str) -> Ite
 
 def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
     runs = defaultdict[tuple[str, str], list[Ref]](list)
-    for ref, item in of_kind(snapshot, (_KOPIUR, "Snapshot")).items():
+    for ref, item in get_by_kind(snapshot, (_KOPIUR, "Snapshot")).items():
         runs[_policy_named_by(ref, item)].append(ref)
-    schedules = of_kind(snapshot, (_KOPIUR, "SnapshotSchedule"))
-    for ref, policy in of_kind(snapshot, (_KOPIUR, "SnapshotPolicy")).items():
-        sources = tables(table(policy, "spec").get("sources"))
+    schedules = get_by_kind(snapshot, (_KOPIUR, "SnapshotSchedule"))
+    for ref, policy in get_by_kind(snapshot, (_KOPIUR, "SnapshotPolicy")).items():
+        sources = filter_mappings(mapping_or_empty(policy, "spec").get("sources"))
         data = [pvc for source in sources for pvc in _select_kopiur_pvcs(snapshot, ref, source)]
-        backup = backup_of(snapshot, ref, data, (_KOPIUR, "Snapshot"), runs[ref.namespace, ref.name])
+        backup = build_backup(snapshot, ref, data, (_KOPIUR, "Snapshot"), runs[ref.namespace, ref.name])
         backup = replace(backup, is_named=not any("pvcSelector" in source for source in sources))
         policy_schedules = {
             other: item for other, item in schedules.items() if _triggers_policy(other, item, ref, policy)
         }
         active = [
-            item for item in policy_schedules.values() if not table(item, "spec", "schedule").get("suspend")
+            item
+            for item in policy_schedules.values()
+            if not mapping_or_empty(item, "spec", "schedule").get("suspend")
         ]
-        timing = [table(item, "spec", "schedule") for item in active or policy_schedules.values()]
+        timing = [mapping_or_empty(item, "spec", "schedule") for item in active or policy_schedules.values()]
         kind, name = (
             text_at(policy, "spec.repository.kind") or "Repository",
             text_at(policy, "spec.repository.name"),
@@ -127,7 +129,7 @@ def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
             schedules=tuple(cron for schedule in timing for cron in texts_at(schedule, "cron")),
             is_suspended=backup.is_suspended or bool(policy_schedules and not active),
             jitter_seconds=max(
-                (duration(schedule.get("jitter")).total_seconds() for schedule in timing), default=0
+                (extract_timedelta(schedule.get("jitter")).total_seconds() for schedule in timing), default=0
             ),
             needs=tuple(
                 expand_dependency(
@@ -145,31 +147,33 @@ def _policy_named_by(ref: Ref, item: JsonObject) -> tuple[str, str]:
 
 
 def _triggers_policy(schedule: Ref, item: JsonObject, policy: Ref, policy_item: JsonObject) -> bool:
-    if isinstance(table(item, "spec").get("policySelector"), dict):
-        selector = table(item, "spec", "policySelector")
-        return schedule.namespace == policy.namespace and selects(selector, labels(policy_item))
+    if isinstance(mapping_or_empty(item, "spec").get("policySelector"), dict):
+        selector = mapping_or_empty(item, "spec", "policySelector")
+        return schedule.namespace == policy.namespace and matches_label_selector(
+            selector, get_labels(policy_item)
+        )
     return _policy_named_by(schedule, item) == (policy.namespace, policy.name)
 
 
 def _select_kopiur_pvcs(snapshot: Snapshot, policy: Ref, source: JsonObject) -> list[Ref]:
     if name := text_at(source, "pvc.name"):
-        return [Ref(CLAIM, policy.namespace, name)]
+        return [Ref(PVC_KIND, policy.namespace, name)]
     namespaces = texts_at(source, "pvcSelector.namespaceSelector.matchNames") or [policy.namespace]
     return [
         ref
         for namespace in (namespaces if "pvcSelector" in source else ())
-        for ref, pvc in snapshot.of(CLAIM, namespace).items()
-        if selects(table(source, "pvcSelector", "labelSelector"), labels(pvc))
+        for ref, pvc in snapshot.of(PVC_KIND, namespace).items()
+        if matches_label_selector(mapping_or_empty(source, "pvcSelector", "labelSelector"), get_labels(pvc))
     ]
 
 
 def _read_volume_snapshots(snapshot: Snapshot) -> Iterator[Backup]:
-    for ref, item in of_kind(snapshot, ("snapshot.storage.k8s.io", "VolumeSnapshot")).items():
+    for ref, item in get_by_kind(snapshot, ("snapshot.storage.k8s.io", "VolumeSnapshot")).items():
         name = text_at(item, "spec.source.persistentVolumeClaimName")
-        is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in labels(item)
+        is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in get_labels(item)
         if name and not is_part_of_another:
-            pvc = Ref(CLAIM, ref.namespace, name)
-            backup = backup_of(snapshot, ref, [pvc], runs=[ref])
+            pvc = Ref(PVC_KIND, ref.namespace, name)
+            backup = build_backup(snapshot, ref, [pvc], runs=[ref])
             yield replace(
                 backup, is_snapshot=True, copied=tuple(run.copy_of(pvc) for run in backup.succeeded)
             )

@@ -7,37 +7,39 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.model import CLAIM, Backup, Copied
+from clusterspec.health.backups.model import PVC_KIND, Backup, Copied
 from clusterspec.health.backups.objects import (
-    backup_of,
-    entry_of,
+    build_backup,
+    get_by_kind,
+    get_last_success_time,
+    get_tool_entry,
     is_redacted,
-    last_success,
-    needs_of,
-    of_kind,
+    list_dependencies,
     resolve_ref,
     text_at,
     texts_at,
     time_at,
 )
-from clusterspec.health.fields import labels
+from clusterspec.health.fields import get_labels
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 
 _GROUP = "postgresql.cnpg.io"
-CLUSTER = (_GROUP, "Cluster")
+CLUSTER_KIND = (_GROUP, "Cluster")
 _BACKUP = (_GROUP, "Backup")
 _DEFAULT_METHOD = "barmanObjectStore"
 _STORE = ("barmancloud.cnpg.io", "ObjectStore")
 _SKIPS_WAL = "cnpg.io/skipWalArchiving"
 
 
-def claims(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
+def list_pvcs(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
     """Return the PVCs of a database's instances."""
-    in_namespace = snapshot.of(CLAIM, cluster.namespace)
-    return [ref for ref, pvc in in_namespace.items() if labels(pvc).get("cnpg.io/cluster") == cluster.name]
+    in_namespace = snapshot.of(PVC_KIND, cluster.namespace)
+    return [
+        ref for ref, pvc in in_namespace.items() if get_labels(pvc).get("cnpg.io/cluster") == cluster.name
+    ]
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
@@ -46,13 +48,15 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
     A ScheduledBackup is credited with all Backups that have the same database and backup method.
     """
     runs = defaultdict[tuple[Ref, str], list[Ref]](list)
-    for ref, item in of_kind(snapshot, _BACKUP).items():
+    for ref, item in get_by_kind(snapshot, _BACKUP).items():
         runs[_cluster_and_method(snapshot, ref, item)].append(ref)
     scheduled = set[tuple[Ref, str]]()
-    for ref, item in of_kind(snapshot, (_GROUP, "ScheduledBackup")).items():
+    for ref, item in get_by_kind(snapshot, (_GROUP, "ScheduledBackup")).items():
         cluster, method = _cluster_and_method(snapshot, ref, item)
         scheduled.add((cluster, method))
-        backup = backup_of(snapshot, ref, [cluster] if cluster.name else [], _BACKUP, runs[cluster, method])
+        backup = build_backup(
+            snapshot, ref, [cluster] if cluster.name else [], _BACKUP, runs[cluster, method]
+        )
         reported_success = _read_reported_success(snapshot, cluster, method)
         yield replace(
             backup,
@@ -60,7 +64,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             last_success=max(backup.last_success or "", reported_success) or backup.last_success,
             method=method,
             copied=tuple(_collect_evidence(snapshot, backup, cluster, method, reported_success)),
-            needs=() if method == "volumeSnapshot" else tuple(needs_of(snapshot, cluster)),
+            needs=() if method == "volumeSnapshot" else tuple(list_dependencies(snapshot, cluster)),
             no_destination=_explain_missing_destination(snapshot, cluster, method),
             is_snapshot=method == "volumeSnapshot",
             is_idle=idle.is_intentionally_idle(snapshot, cluster),
@@ -68,19 +72,21 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         )
     for (cluster, method), refs in runs.items():
         for ref in refs if (cluster, method) not in scheduled else ():
-            backup = backup_of(snapshot, ref, [cluster], runs=[ref])
+            backup = build_backup(snapshot, ref, [cluster], runs=[ref])
             evidence = tuple(_collect_evidence(snapshot, backup, cluster, method))
             yield replace(backup, method=method, is_snapshot=method == "volumeSnapshot", copied=evidence)
 
 
 def explain_unlisted_schedules(snapshot: Snapshot, cluster: Ref) -> str:
     """Explain that a database is set up for backups whose schedules were not listed; otherwise return ""."""
-    item = of_kind(snapshot, CLUSTER).get(cluster)
+    item = get_by_kind(snapshot, CLUSTER_KIND).get(cluster)
     if item is None or snapshot.knows("ScheduledBackup", cluster.namespace):
         return ""
-    if last := max(time_at(item, entry_of(item).last_success), _newest_in_store(snapshot, cluster) or ""):
+    if last := max(
+        time_at(item, get_tool_entry(item).last_success), _newest_in_store(snapshot, cluster) or ""
+    ):
         return f"the database's status reports a backup at {last}, but ScheduledBackups were not listed"
-    is_set_up = table(item, "spec", "backup") or table(item, "spec").get("plugins")
+    is_set_up = mapping_or_empty(item, "spec", "backup") or mapping_or_empty(item, "spec").get("plugins")
     return "ScheduledBackups were not listed" if is_set_up else ""
 
 
@@ -94,7 +100,7 @@ def _collect_evidence(
     """
     records = [*_read_run_evidence(snapshot, backup, cluster, method)]
     # Prefer Backup objects. A store's timestamp may belong to an earlier database with the same name.
-    if reported_success > last_success(backup.runs):
+    if reported_success > get_last_success_time(backup.runs):
         records.append(Copied(cluster, cluster, reported_success, reported_success))
     for record in records:
         yield (
@@ -127,11 +133,11 @@ def _read_run_evidence(snapshot: Snapshot, backup: Backup, cluster: Ref, method:
 def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, record: Copied) -> str:
     """Explain why a base backup may be missing the WAL written while it ran; "" if it is not."""
     item = snapshot.get(cluster)
-    if table(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
+    if mapping_or_empty(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
         return (
             f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
         )
-    since = time_at(condition(item, "ContinuousArchiving"), "lastTransitionTime")
+    since = time_at(get_condition(item, "ContinuousArchiving"), "lastTransitionTime")
     if _is_archiving_broken(snapshot, cluster) and since and since < record.ended:
         return f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
     return ""
@@ -147,41 +153,45 @@ def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
     store = resolve_ref(
         snapshot, _STORE, cluster.namespace, text_at(item, "spec.plugins.parameters.barmanObjectName")
     )
-    windows = table(snapshot.get(store), "status", "serverRecoveryWindow")
+    windows = mapping_or_empty(snapshot.get(store), "status", "serverRecoveryWindow")
     server = text_at(item, "spec.plugins.parameters.serverName") or cluster.name
     # Cluster snapshots saved by earlier clusterspec releases do not contain `serverName`.
-    return time_at(table(windows, server), "lastSuccessfulBackupTime") if server in windows else None
+    return (
+        time_at(mapping_or_empty(windows, server), "lastSuccessfulBackupTime") if server in windows else None
+    )
 
 
 def _cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple[Ref, str]:
-    cluster = resolve_ref(snapshot, CLUSTER, ref.namespace, text_at(item, "spec.cluster.name"))
+    cluster = resolve_ref(snapshot, CLUSTER_KIND, ref.namespace, text_at(item, "spec.cluster.name"))
     return cluster, text_at(item, "spec.method") or _DEFAULT_METHOD
 
 
 def _is_archiving_broken(snapshot: Snapshot, cluster: Ref) -> bool:
     """Whether WAL archiving fails, which leaves recent writes without a backup."""
-    return condition(snapshot.get(cluster), "ContinuousArchiving").get("status") == "False"
+    return get_condition(snapshot.get(cluster), "ContinuousArchiving").get("status") == "False"
 
 
 def _read_reported_success(snapshot: Snapshot, cluster: Ref, method: str) -> str:
     """Return the last successful backup time that the database or its ObjectStore reports."""
-    item = of_kind(snapshot, CLUSTER).get(cluster)
+    item = get_by_kind(snapshot, CLUSTER_KIND).get(cluster)
     if item is None:
         return ""
     if method == "plugin":
         return _newest_in_store(snapshot, cluster) or ""
-    by_method = table(item, "status", "lastSuccessfulBackupByMethod")
+    by_method = mapping_or_empty(item, "status", "lastSuccessfulBackupByMethod")
     if by_method and not is_redacted(method):
         return time_at(by_method, method)
-    return time_at(item, entry_of(item).last_success)
+    return time_at(item, get_tool_entry(item).last_success)
 
 
 def _explain_missing_destination(snapshot: Snapshot, cluster: Ref, method: str) -> str:
     """Name the missing backup setting, or return "". A reported success implies that the setting exists."""
-    spec = table(of_kind(snapshot, CLUSTER).get(cluster), "spec")
+    spec = mapping_or_empty(get_by_kind(snapshot, CLUSTER_KIND).get(cluster), "spec")
     if not spec or is_redacted(method):
         return ""
     if method == "plugin":
-        return "" if tables(spec.get("plugins")) else f"{cluster} has no spec.plugins"
-    is_set_up = method in table(spec, "backup") or _read_reported_success(snapshot, cluster, method)
+        return "" if filter_mappings(spec.get("plugins")) else f"{cluster} has no spec.plugins"
+    is_set_up = method in mapping_or_empty(spec, "backup") or _read_reported_success(
+        snapshot, cluster, method
+    )
     return "" if is_set_up else f"{cluster} has no spec.backup.{method}"

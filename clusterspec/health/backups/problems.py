@@ -17,27 +17,27 @@ from fnmatch import fnmatchcase
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import DESCRIBE, Rule
+from clusterspec.findings.rule import KUBECTL_DESCRIBE, Rule
 from clusterspec.health.backups import data, first_backup, inline_volumes, k8up, plans
 from clusterspec.health.backups.data import Data
-from clusterspec.health.backups.model import CLAIM, Backup, LeftOut, Run
-from clusterspec.health.backups.objects import Users
-from clusterspec.health.backups.tools import DECLARATION
-from clusterspec.health.fields import Pods, get_creation_time, labels, template
+from clusterspec.health.backups.model import PVC_KIND, Backup, LeftOut, Run
+from clusterspec.health.backups.objects import PvcUsers
+from clusterspec.health.backups.tools import BACKS_UP_ANNOTATION
+from clusterspec.health.fields import PodIndex, get_creation_time, get_labels, get_pod_template
 from clusterspec.health.operators import overdue
 from clusterspec.health.operators.overdue import OVERDUE
-from clusterspec.health.references.index import References
-from clusterspec.health.scheduling.node_fit import claims_of
+from clusterspec.health.references.index import ReferenceIndex
+from clusterspec.health.scheduling.node_fit import list_pvcs
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import CLAIM_LOST
 from clusterspec.health.workloads.schedules import longest_gap_seconds
-from clusterspec.jsonobjects import table
-from clusterspec.text import duration, join_with_and, sentence
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.text import ensure_full_stop, format_duration, join_with_and
 
 BACKUP_HANGS = Rule(
     "BackupHangs",
     summary="A backup has been running ten times longer than earlier runs, or for a day if their duration is unknown.",
-    remediation=f"Find out what the backup is waiting for: {DESCRIBE}",
+    remediation=f"Find out what the backup is waiting for: {KUBECTL_DESCRIBE}",
     failing="A nightly Velero Backup that normally takes five minutes is still in progress after twenty hours.",
     harmless="A nightly Velero Backup is still in progress after two hours.",
     check="backups",
@@ -180,7 +180,9 @@ def _check_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 
 def _check_annotation(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     """Report unknown names in a CronJob's annotation. This is a warning: no data is wrongly marked safe."""
-    mounted = claims_of(backup.plan.namespace, table(template(snapshot.get(backup.plan)), "spec"))
+    mounted = list_pvcs(
+        backup.plan.namespace, mapping_or_empty(get_pod_template(snapshot.get(backup.plan)), "spec")
+    )
     if absent := [
         data.format_name(ref)
         for ref in backup.data
@@ -189,7 +191,7 @@ def _check_annotation(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         yield Finding.of(
             BACKUP_SOURCE_MISSING,
             backup.plan,
-            f"its annotation {DECLARATION} names {join_with_and(absent)}, but no PVC or database has that name",
+            f"its annotation {BACKS_UP_ANNOTATION} names {join_with_and(absent)}, but no PVC or database has that name",
             level="warning",
             latent=True,
             young=_is_new(snapshot, backup, BACKUP_SOURCE_MISSING.grace),
@@ -204,7 +206,7 @@ def _check_retention(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
         else 0
     )
     if retention < gap:
-        message = f"backups expire after {duration(retention)}, but runs are up to {duration(gap)} apart"
+        message = f"backups expire after {format_duration(retention)}, but runs are up to {format_duration(gap)} apart"
         yield Finding.of(BACKUP_EXPIRES, backup.plan, message, latent=True, permanent=True)
     elif backup.last_start and not backup.runs and backup.last_success is not None:
         yield Finding.of(
@@ -246,7 +248,7 @@ def _check_destination(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -
                 f"the {need.what} of its backups, {need.target}, does not exist",
                 remediation=f"Create {need.target}, or correct its name in {need.by}.",
                 related=(need.target, backup.plan),
-                because=snapshot.derived(References).makers.get(need.target, ()),
+                because=snapshot.derived(ReferenceIndex).makers.get(need.target, ()),
                 latent=True,
                 young=young,
             )
@@ -298,13 +300,13 @@ def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     usual_seconds = backup.usual_seconds
     for run in backup.under_way:
         if is_run_stuck(snapshot, backup, run):
-            comparison = f"; earlier ones took {duration(usual_seconds)}" if usual_seconds else ""
+            comparison = f"; earlier ones took {format_duration(usual_seconds)}" if usual_seconds else ""
             yield Finding.of(
                 BACKUP_HANGS,
                 run.object,
                 f"a run of {backup.plan} has been in progress since {run.started}{comparison}",
                 level="warning" if first_backup.may_still_finish(snapshot, backup, run) else "problem",
-                because=snapshot.derived(Pods).owned.get(run.object, ()),
+                because=snapshot.derived(PodIndex).owned.get(run.object, ()),
                 latent=True,
                 since=run.started,
             )
@@ -312,9 +314,9 @@ def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 
 def _check_replaced_source(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
     """Report a backup of an old PVC whose application has moved to a PVC without a backup."""
-    users = snapshot.derived(Users).workloads
+    users = snapshot.derived(PvcUsers).workloads
     own_plans = [backup.plan for backup in dataset.plans if not backup.is_suspended]
-    if dataset.ref.kind != CLAIM or not own_plans or users.get(dataset.ref, {}).keys() - own_plans:
+    if dataset.ref.kind != PVC_KIND or not own_plans or users.get(dataset.ref, {}).keys() - own_plans:
         return
     for successor in data.list_data(snapshot):
         if successor.ref.namespace != dataset.ref.namespace or successor.plans or successor.doubt:
@@ -337,11 +339,14 @@ def _has_replaced_pvc(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, pla
     """Whether a workload replaced the old PVC, going by its revisions or else by names, labels and ages."""
     if workload.kind not in {"Deployment", "StatefulSet"}:
         return False
-    revisions = map(snapshot.get, snapshot.derived(Pods).owned.get(workload, ()))
-    earlier = [claims_of(workload.namespace, table(template(revision), "spec")) for revision in revisions]
+    revisions = map(snapshot.get, snapshot.derived(PodIndex).owned.get(workload, ()))
+    earlier = [
+        list_pvcs(workload.namespace, mapping_or_empty(get_pod_template(revision), "spec"))
+        for revision in revisions
+    ]
     if with_old := [pvcs for pvcs in earlier if old in pvcs]:
         return not any(new in pvcs for pvcs in with_old)
-    workload_labels, pvc_labels = labels(snapshot.get(workload)), labels(snapshot.get(old))
+    workload_labels, pvc_labels = get_labels(snapshot.get(workload)), get_labels(snapshot.get(old))
     belongs_to_workload = workload.name in {old.name, plan.name} or any(
         key in workload_labels and workload_labels[key] == pvc_labels.get(key) for key in _APPLICATION_LABELS
     )
@@ -390,7 +395,7 @@ def _check_required_age(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
     else:
         state = f"its backup contains only {parts[0]}" if parts else "it has no backup"
     if dataset.guess and not newest:
-        remediation = sentence(dataset.guess)
+        remediation = ensure_full_stop(dataset.guess)
     elif dataset.plans:
         remediation = (
             f"Find out why the backup is missing or outdated: `{dataset.plans[0].plan.kubectl('describe')}`"
@@ -424,12 +429,12 @@ def _check_unmatched_patterns(snapshot: Snapshot) -> Iterator[Finding]:
     data_names = [data.format_name(dataset.ref) for dataset in data.list_data(snapshot)]
     for pattern in snapshot.expectations.promised_backups if not snapshot.namespace else ():
         namespace, _, name = pattern.partition("/") if ":" in pattern else pattern.rpartition("/")
-        if snapshot.knows(CLAIM, namespace) and not any(
+        if snapshot.knows(PVC_KIND, namespace) and not any(
             fnmatchcase(data_name, pattern) for data_name in data_names
         ):
             yield Finding.of(
                 BACKUP_PROMISE_BROKEN,
-                Ref(CLAIM, namespace, name),
+                Ref(PVC_KIND, namespace, name),
                 "the inventory requires a backup, but no PVC or database has that name",
                 remediation="Correct the pattern in `cluster.promised_backups`.",
                 latent=True,

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports import codec
 from clusterspec.state.formats import Format, Newer
 
@@ -43,17 +43,17 @@ class Drilled:
 def _build_path(out: Path, inventory: str, scenario: str) -> Path:
     # Examples of a Scenario Outline may have the same slug, so a hash keeps the file names distinct.
     digest = hashlib.sha256(scenario.encode()).hexdigest()[:8]
-    return out / _FOLDER / text.slug(inventory) / f"{text.slug(scenario)[:80]}-{digest}.json"
+    return out / _FOLDER / text.make_slug(inventory) / f"{text.make_slug(scenario)[:80]}-{digest}.json"
 
 
 def _read(file: Path) -> Drilled | None:
     """Return None for a missing or damaged file. Raise ``Newer`` if a newer release wrote it."""
-    return FORMAT.recall(file, lambda document: codec.from_json(Drilled, table(document, "drill")))
+    return FORMAT.recall(file, lambda document: codec.from_json(Drilled, mapping_or_empty(document, "drill")))
 
 
 def load_results(out: Path, inventory: str = "") -> Iterator[Drilled]:
     """Yield the restore test results saved under `out`, optionally for one inventory file name."""
-    for file in sorted((out / _FOLDER).glob(f"{text.slug(inventory) if inventory else '*'}/*.json")):
+    for file in sorted((out / _FOLDER).glob(f"{text.make_slug(inventory) if inventory else '*'}/*.json")):
         try:
             if restore_test := _read(file):
                 yield restore_test

@@ -9,17 +9,21 @@ from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import own_addresses, tools
-from clusterspec.health.backups.cron_jobs import find_service_backends, list_nfs_destinations, named_hosts
-from clusterspec.health.backups.model import CLAIM, Backup, Copied
-from clusterspec.health.backups.objects import Users, is_redacted, needs_of, text_at, texts_at
-from clusterspec.health.fields import containers, owner, template
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.backups.cron_jobs import (
+    extract_hostnames,
+    find_service_backends,
+    list_nfs_destinations,
+)
+from clusterspec.health.backups.model import PVC_KIND, Backup, Copied
+from clusterspec.health.backups.objects import PvcUsers, is_redacted, list_dependencies, text_at, texts_at
+from clusterspec.health.fields import get_containers, get_owner, get_pod_template
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.service_names import resolve_service
-from clusterspec.health.references.index import ROUTES, References
+from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-DECLARATION = "clusterspec/backs-up-to"
+BACKS_UP_TO_ANNOTATION = "clusterspec/backs-up-to"
 """The annotation that declares a backup's destination URL when the real setting is in a Secret."""
 # Matches variables such as RESTIC_REPOSITORY, BORG_REPO and S3_ENDPOINT, but not monitoring URLs.
 _DESTINATION_VARIABLE = re.compile(
@@ -59,14 +63,16 @@ class Store:
 def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Store:
     """Return the destination of the completed run that `copied` records, or else of the next run."""
     if copied and copied.store:
-        config_objects = [copied.store, *(need.target for need in needs_of(snapshot, copied.store))]
+        config_objects = [copied.store, *(need.target for need in list_dependencies(snapshot, copied.store))]
     elif backup.is_snapshot:
         return Store(is_snapshot=True)
     else:
-        databases = [ref for ref in backup.data if ref.kind != CLAIM and backup.plan.kind != "CronJob"]
-        needs = (*backup.needs, *(need for ref in databases for need in needs_of(snapshot, ref)))
+        databases = [ref for ref in backup.data if ref.kind != PVC_KIND and backup.plan.kind != "CronJob"]
+        needs = (*backup.needs, *(need for ref in databases for need in list_dependencies(snapshot, ref)))
         config_objects = [backup.plan, *databases, *(need.target for need in needs)]
-    declared = _hosts_in(table(snapshot.get(backup.plan), "metadata", "annotations").get(DECLARATION))
+    declared = _hosts_in(
+        mapping_or_empty(snapshot.get(backup.plan), "metadata", "annotations").get(BACKS_UP_TO_ANNOTATION)
+    )
     hosts = [
         (*host, ref.namespace)
         for ref in config_objects
@@ -76,7 +82,7 @@ def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = Non
     targets = [*dict.fromkeys(target for host in hosts for target in _resolve_endpoint(snapshot, *host))]
     services = [target for target in targets if target.kind != "Node"]
     pvcs = (
-        *(ref for ref in config_objects if ref.kind == CLAIM),
+        *(ref for ref in config_objects if ref.kind == PVC_KIND),
         *(pvc for service in services for pvc in _list_server_pvcs(snapshot, service)),
     )
     is_external = any("." in host and not host.startswith("127.") for host, _, _ in hosts)
@@ -93,24 +99,24 @@ def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = Non
 
 def _hosts_in(value: object) -> Sequence[tuple[str, int]]:
     """Return the (host, port) pairs in a value. The port is 0 if none is given."""
-    return addresses(str(value or ""))
+    return extract_addresses(str(value or ""))
 
 
 def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Iterator[tuple[str, int]]:
     item = snapshot.get(ref)
-    if entry := tools.kinds().get(tools.group_kind(item)):
+    if entry := tools.load_kinds().get(tools.group_kind(item)):
         for text in texts_at(item, *entry.address):
             hosts = _hosts_in(text) or ([] if is_redacted(text) else [(text, 0)])
             # Longhorn's s3://bucket@region/ has a region in place of the host. The endpoint is in a Secret.
             yield from ((host, port) for host, port in hosts if "." in host or entry.tool != "Longhorn")
     elif ref.kind == "CronJob":
         yield from ((server, 0) for server in list_nfs_destinations(snapshot, backup))
-        for container in containers(template(item)):
-            for variable in tables(container.get("env")):
+        for container in get_containers(get_pod_template(item)):
+            for variable in filter_mappings(container.get("env")):
                 if _DESTINATION_VARIABLE.search(str(variable.get("name"))):
                     yield from _hosts_in(variable.get("value"))
         # Any in-cluster server that the CronJob calls but does not dump may be the destination.
-        for host in named_hosts(item):
+        for host in extract_hostnames(item):
             for service in _resolve_host(snapshot, host, ref.namespace):
                 pvcs = _list_server_pvcs(snapshot, service)
                 if (
@@ -123,11 +129,11 @@ def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Ite
 
 def _belongs_to_source(snapshot: Snapshot, pvcs: list[Ref], backup: Backup) -> bool:
     """Whether the PVCs belong to an operator-managed database that the backup dumps."""
-    return any(owner(snapshot, pvc) in backup.data for pvc in pvcs)
+    return any(get_owner(snapshot, pvc) in backup.data for pvc in pvcs)
 
 
 def _is_in_a_cloud(item: JsonObject) -> bool:
-    entry = tools.kinds().get(tools.group_kind(item))
+    entry = tools.load_kinds().get(tools.group_kind(item))
     if entry is None or texts_at(item, *entry.address):
         return False
     return any(
@@ -145,7 +151,7 @@ def _resolve_endpoint(snapshot: Snapshot, host: str, port: int, namespace: str) 
     services_on_port = [
         service
         for service in (snapshot.of("Service") if is_node else targets)
-        for entry in tables(table(snapshot.get(service), "spec").get("ports"))
+        for entry in filter_mappings(mapping_or_empty(snapshot.get(service), "spec").get("ports"))
         if (service in targets and entry.get("port") == port) or (is_node and entry.get("nodePort") == port)
     ]
     return services_on_port or (
@@ -177,14 +183,16 @@ def _find_host_owners(snapshot: Snapshot, host: str) -> list[Ref]:
 
     If there are none, return the first other object that has the address, such as a pod.
     """
-    owners = own_addresses.owners(snapshot).get(host, ())
+    owners = own_addresses.map_address_owners(snapshot).get(host, ())
     matching_routes = [
-        ref for ref in owners if ref.kind in ROUTES and host in own_addresses.names(snapshot.get(ref))
+        ref
+        for ref in owners
+        if ref.kind in ROUTE_KINDS and host in own_addresses.list_hostnames(snapshot.get(ref))
     ]
     targets = (
         reference.target
         for ref in matching_routes
-        for reference in snapshot.derived(References).of.get(ref, ())
+        for reference in snapshot.derived(ReferenceIndex).of.get(ref, ())
     )
     return [
         *(ref for ref in owners if ref.kind in {"Node", "Service"}),
@@ -194,12 +202,12 @@ def _find_host_owners(snapshot: Snapshot, host: str) -> list[Ref]:
 
 def _list_server_pvcs(snapshot: Snapshot, service: Ref) -> list[Ref]:
     """Return the PVCs on which the server behind a Service stores its data."""
-    parent = owner(snapshot, service)
+    parent = get_owner(snapshot, service)
     # The server of a ReplicationDestination runs only during a sync.
-    owner_dependencies = (need.target for need in needs_of(snapshot, parent)) if parent else ()
+    owner_dependencies = (need.target for need in list_dependencies(snapshot, parent)) if parent else ()
     mounted = (
         pvc
         for server in find_service_backends(snapshot, service)
-        for pvc in snapshot.derived(Users).claims(server)
+        for pvc in snapshot.derived(PvcUsers).claims(server)
     )
-    return [*(ref for ref in owner_dependencies if ref.kind == CLAIM), *mounted]
+    return [*(ref for ref in owner_dependencies if ref.kind == PVC_KIND), *mounted]

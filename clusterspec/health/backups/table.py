@@ -17,17 +17,17 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
 from clusterspec.health.backups import data, inline_volumes, longhorn, stores, tools
 from clusterspec.health.backups.data import Data
-from clusterspec.health.backups.model import CLAIM, Backup
-from clusterspec.health.backups.objects import Users, text_at
+from clusterspec.health.backups.model import PVC_KIND, Backup
+from clusterspec.health.backups.objects import PvcUsers, text_at
 from clusterspec.health.fields import get_creation_time
 from clusterspec.health.operators.descriptions import values_at
-from clusterspec.health.scenarios.selection import of_scenario
-from clusterspec.health.scheduling.node_fit import find_volume_nodes, volume_of
+from clusterspec.health.scenarios.selection import select_findings
+from clusterspec.health.scheduling.node_fit import find_volume_nodes, get_bound_pv
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import CLAIM_LOST
 from clusterspec.health.storage.lost_data import CLAIM_MADE_ANEW, VOLUME_DATA_GONE
-from clusterspec.jsonobjects import table
-from clusterspec.reports.backups import OBSERVATION
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.reports.backups import TABLE_OBSERVATION
 from clusterspec.reports.model import Observation, Verdict
 from clusterspec.text import join_with_and, pluralize
 
@@ -99,22 +99,26 @@ class Row:
     last_proven_restore: Restore | None = None
 
 
-def rows(snapshot: Snapshot) -> list[Row]:
+def build_rows(snapshot: Snapshot) -> list[Row]:
     """Return the rows, by namespace and name."""
     return [_build_row(snapshot, dataset) for dataset in data.list_data(snapshot)]
 
 
-def overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
+def build_overviews(snapshot: Snapshot, check: Check) -> list[Observation]:
     """Return the table as an observation for the report, if `check` is "backups"."""
     if check != "backups":
         return []
-    table_rows = rows(snapshot)
+    table_rows = build_rows(snapshot)
     return [
-        Observation(OBSERVATION, summary(table_rows), fact=json.loads(json.dumps([*map(asdict, table_rows)])))
+        Observation(
+            TABLE_OBSERVATION,
+            format_state_counts(table_rows),
+            fact=json.loads(json.dumps([*map(asdict, table_rows)])),
+        )
     ]
 
 
-def summary(table_rows: Sequence[Row]) -> str:
+def format_state_counts(table_rows: Sequence[Row]) -> str:
     """Return how many rows are in each state: "4 backed up, 1 no backup"."""
     states = Counter(row.state for row in table_rows)
     return ", ".join(f"{count} {state}" for state, count in states.most_common()) or "no PVC or database"
@@ -133,10 +137,10 @@ def format_headline(table_rows: Sequence[Row]) -> str:
     """Return "1 of 5 volumes has no backup; 4 backed up". Backup destinations are not counted as volumes."""
     total, missing = sum(row.state != "holds copies" for row in table_rows), count_without_backup(table_rows)
     if not missing:
-        return summary(table_rows)
+        return format_state_counts(table_rows)
     headline = f"{missing} of {pluralize(total, 'volume')} {'has' if missing == 1 else 'have'} no backup"
     other_rows = [row for row in table_rows if row.state != "no backup"]
-    return f"{headline}; {summary(other_rows)}" if other_rows else headline
+    return f"{headline}; {format_state_counts(other_rows)}" if other_rows else headline
 
 
 def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
@@ -166,7 +170,7 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
         if finding.level == "problem" and finding.object not in unrelated_failures
     ]
     usage = inline_volumes.find_all(snapshot).get(dataset.ref)
-    users = sorted(usage.writers) if usage else snapshot.derived(Users).workloads.get(dataset.ref, {})
+    users = sorted(usage.writers) if usage else snapshot.derived(PvcUsers).workloads.get(dataset.ref, {})
     backup_plans = {*dataset.destination_of, *(backup.plan for backup in dataset.backups)}
     restore_tests = [
         restore_test for restore_test in snapshot.expectations.drills if str(dataset.ref) in restore_test.data
@@ -208,7 +212,7 @@ def _describe_inline_volume(ref: Ref, usage: inline_volumes.Usage) -> str:
 
 
 def _list_backup_findings(snapshot: Snapshot) -> list[Finding]:
-    return of_scenario(snapshot, "backups")
+    return select_findings(snapshot, "backups")
 
 
 def _select_displayed_backups(dataset: Data) -> list[Backup]:
@@ -232,7 +236,7 @@ def _summarize_backup(snapshot: Snapshot, dataset: Data, backup: Backup) -> Copy
         backup.tool,
         str(backup.plan),
         ", ".join(backup.schedules),
-        data.last_copy(snapshot, dataset, backup),
+        data.get_last_backup_time(snapshot, dataset, backup),
         backup.is_suspended,
         f"the {where}{node and f', {node}'}" if where.startswith("same") else "",
         where,
@@ -307,8 +311,8 @@ def _find_single_storage_node(snapshot: Snapshot, pvcs: Sequence[Ref]) -> str:
     """Return the one node that has all these PVCs on its own disks; "" if there is none."""
     nodes = set[str]()
     for pvc in pvcs:
-        volume = volume_of(snapshot, pvc)
-        spec = table(snapshot.get(volume), "spec")
+        volume = get_bound_pv(snapshot, pvc)
+        spec = mapping_or_empty(snapshot.get(volume), "spec")
         if not spec.get("nodeAffinity") and "hostPath" not in spec:
             return ""
         nodes.update(node.name for node in find_volume_nodes(snapshot, volume))
@@ -340,16 +344,17 @@ def _classify_location(snapshot: Snapshot, dataset: Data, store: stores.Store) -
 
 
 def _count_replicas(snapshot: Snapshot, dataset: Data) -> int | None:
-    if dataset.ref.kind != CLAIM:
+    if dataset.ref.kind != PVC_KIND:
         counts = values_at(snapshot.get(dataset.ref), "spec.instances")
-    elif volume := longhorn.volumes(snapshot).get(dataset.ref):
+    elif volume := longhorn.map_pvcs_to_volumes(snapshot).get(dataset.ref):
         counts = values_at(snapshot.get(volume), "spec.numberOfReplicas")
-    elif text_at(snapshot.get(volume_of(snapshot, dataset.ref)), "spec.csi.driver").endswith(
+    elif text_at(snapshot.get(get_bound_pv(snapshot, dataset.ref)), "spec.csi.driver").endswith(
         "rbd.csi.ceph.com"
     ):
         # A snapshot does not say in which pool a volume is, so all pools must agree.
         counts = [
-            table(pool, "spec", "replicated").get("size") for pool in snapshot.of("CephBlockPool").values()
+            mapping_or_empty(pool, "spec", "replicated").get("size")
+            for pool in snapshot.of("CephBlockPool").values()
         ]
     else:
         counts = [1] if _find_single_storage_node(snapshot, dataset.claims) else []

@@ -18,12 +18,12 @@ from typing import Any, cast
 from clusterspec import userfiles
 from clusterspec.health.backups.model import INLINE_SOURCE_FIELDS
 from clusterspec.health.operators.descriptions import Patterns
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-SHIPPED = Path(__file__).with_name("tools.toml")
-VOLUME_LISTS = ("backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes")
+TOOLS_FILE = Path(__file__).with_name("tools.toml")
+VELERO_VOLUME_ANNOTATIONS = ("backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes")
 """The annotations of a pod that name the volumes whose files Velero copies, and those that it leaves out."""
-DECLARATION = "clusterspec/backs-up"
+BACKS_UP_ANNOTATION = "clusterspec/backs-up"
 """The annotation that declares which data a CronJob backs up."""
 # --exclude, -iExcludeFile, --filesFrom, RESTIC_EXCLUDE
 K8UP_FILTER = re.compile(r"(?i)(?:--?|RESTIC_)(?:i?exclude(?!_?caches)|files_?from)[a-z_]{0,20}")
@@ -93,9 +93,9 @@ class Kind:
 
 
 @cache
-def kinds() -> Mapping[GroupKind, Kind]:
+def load_kinds() -> Mapping[GroupKind, Kind]:
     """Return the entries by group and kind."""
-    entries = cast("list[JsonObject]", userfiles.toml(SHIPPED)["kind"])
+    entries = cast("list[JsonObject]", userfiles.read_toml(TOOLS_FILE)["kind"])
     with_needs: list[JsonObject] = [
         {**entry, "needs": [Need(**need) for need in entry.get("needs", ())]} for entry in entries
     ]
@@ -109,7 +109,7 @@ def is_tried(tool: str, method: str = "") -> bool:
 
 @cache
 def _load_tested_tools() -> Sequence[str]:
-    return cast("list[str]", userfiles.toml(SHIPPED)["tried"])
+    return cast("list[str]", userfiles.read_toml(TOOLS_FILE)["tried"])
 
 
 def group_kind(item: JsonObject) -> GroupKind:
@@ -117,20 +117,22 @@ def group_kind(item: JsonObject) -> GroupKind:
     return str(item.get("apiVersion") or "").rpartition("/")[0], str(item.get("kind"))
 
 
-def kept_values(item: JsonObject) -> list[tuple[tuple[str | int, ...], object]]:
+def extract_preserved_values(item: JsonObject) -> list[tuple[tuple[str | int, ...], object]]:
     """Return the (path, value) pairs that name a backup's sources and destinations. Call before scrubbing."""
     if item.get("kind") == "CronJob":
-        declared = table(item, "metadata", "annotations").get(DECLARATION)
+        declared = mapping_or_empty(item, "metadata", "annotations").get(BACKS_UP_ANNOTATION)
         is_plain = isinstance(declared, str) and _DATA_NAMES.fullmatch(declared)
-        return [(("metadata", "annotations", DECLARATION), declared)] if is_plain else []
-    if item.get("kind") == "Job" and "k8upjob" in table(item, "metadata", "labels"):
+        return [(("metadata", "annotations", BACKS_UP_ANNOTATION), declared)] if is_plain else []
+    if item.get("kind") == "Job" and "k8upjob" in mapping_or_empty(item, "metadata", "labels"):
         return [
             (("spec", "template", "spec", "containers", 0, "args", number), option[0])
-            for container in tables(table(item, "spec", "template", "spec").get("containers"))[:1]
+            for container in filter_mappings(
+                mapping_or_empty(item, "spec", "template", "spec").get("containers")
+            )[:1]
             for number, word in enumerate(container.get("args") or ())
             if (option := K8UP_FILTER.match(str(word)))
         ]
-    entry = kinds().get(group_kind(item))
+    entry = load_kinds().get(group_kind(item))
     paths = (*entry.kept, *(need.path for need in entry.needs)) if entry else ()
     return [path_and_value for path in paths for path_and_value in _names_at(item, path.split("."), ())]
 
@@ -152,14 +154,14 @@ def _names_at(
         ]
     return [
         path_and_value
-        for key, value in table(cast("object", node)).items()
+        for key, value in mapping_or_empty(cast("object", node)).items()
         if fnmatchcase(key, keys[0])
         for path_and_value in _names_at(value, keys[1:], (*location, key))
     ]
 
 
-def put_back(item: JsonObject, kept: Sequence[tuple[tuple[str | int, ...], object]]) -> None:
-    """Write the result of `kept_values` into the scrubbed object."""
+def restore_preserved_values(item: JsonObject, kept: Sequence[tuple[tuple[str | int, ...], object]]) -> None:
+    """Write the result of `extract_preserved_values` into the scrubbed object."""
     for (*parents, last), value in kept:
         node: Any = item
         for key in parents:

@@ -18,25 +18,25 @@ from clusterspec.durations import parse_go
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import inline_copies
 from clusterspec.health.backups import velero_selection as selection
-from clusterspec.health.backups.model import CLAIM, INLINE_VOLUME, Backup, Copied, LeftOut, Run
+from clusterspec.health.backups.model import INLINE_VOLUME, PVC_KIND, Backup, Copied, LeftOut, Run
 from clusterspec.health.backups.objects import (
-    Users,
-    backup_of,
-    by_plan,
+    PvcUsers,
+    build_backup,
     check_password_change,
     expand_dependency,
-    of_kind,
+    get_by_kind,
+    group_by_plan,
+    list_runs,
     resolve_ref,
-    runs_of,
     text_at,
     texts_at,
     time_at,
     uid_of,
 )
-from clusterspec.health.fields import get_creation_time, labels, owner
-from clusterspec.health.scheduling.node_fit import volume_of
+from clusterspec.health.fields import get_creation_time, get_labels, get_owner
+from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 _GROUP = "velero.io"
 _BACKUP, _LOCATION = (_GROUP, "Backup"), (_GROUP, "BackupStorageLocation")
@@ -55,10 +55,10 @@ Method = Literal["files", "snapshot", "objects", "unknown"]
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """Yield the Schedules, then the Backups without a Schedule, once for each backup method used."""
-    runs = dict(by_plan(snapshot, _BACKUP))
-    for ref, item in of_kind(snapshot, (_GROUP, "Schedule")).items():
-        backup = backup_of(snapshot, ref, (), _BACKUP, runs.pop((ref.namespace, ref.name), ()))
-        spec = table(item, "spec", "template")
+    runs = dict(group_by_plan(snapshot, _BACKUP))
+    for ref, item in get_by_kind(snapshot, (_GROUP, "Schedule")).items():
+        backup = build_backup(snapshot, ref, (), _BACKUP, runs.pop((ref.namespace, ref.name), ()))
+        spec = mapping_or_empty(item, "spec", "template")
         if not spec.get("storageLocation"):
             backup = _with_default_location(snapshot, backup)
         backup = replace(
@@ -69,20 +69,20 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         yield from _split_by_method(snapshot, backup, spec)
     for (_, schedule), refs in runs.items():
         # A deleted Schedule may leave hundreds of Backups behind.
-        succeeded = [run.object for run in runs_of(snapshot, refs) if run.state == "succeeded"]
+        succeeded = [run.object for run in list_runs(snapshot, refs) if run.state == "succeeded"]
         for ref in succeeded[-1:] if schedule else refs:
-            backup = backup_of(snapshot, ref, (), runs=[ref])
-            yield from _split_by_method(snapshot, backup, table(snapshot.get(ref), "spec"))
+            backup = build_backup(snapshot, ref, (), runs=[ref])
+            yield from _split_by_method(snapshot, backup, mapping_or_empty(snapshot.get(ref), "spec"))
 
 
 def _with_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
     """Add the default storage location. A server flag can also set it, so only having none is an error."""
     namespace = backup.plan.namespace
-    all_locations = of_kind(snapshot, _LOCATION)
+    all_locations = get_by_kind(snapshot, _LOCATION)
     locations = [ref for ref in all_locations if ref.namespace == namespace]
     if not locations and snapshot.knows("BackupStorageLocation", namespace):
         return replace(backup, no_destination=f"there is no BackupStorageLocation in {namespace}")
-    marked = [ref for ref in locations if table(all_locations[ref], "spec").get("default")]
+    marked = [ref for ref in locations if mapping_or_empty(all_locations[ref], "spec").get("default")]
     default = marked or [ref for ref in locations if ref.name == "default"]
     return replace(
         backup, needs=tuple(expand_dependency(snapshot, backup.plan, default[0])) if default else ()
@@ -112,11 +112,13 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
     last_backup = snapshot.get(last_run.object) if last_run else {}
     # The server has written its own defaults into the spec of the run.
     settings = {
-        key: value for key, value in table(last_backup, "spec").items() if key in _SERVER_DEFAULT_FIELDS
+        key: value
+        for key, value in mapping_or_empty(last_backup, "spec").items()
+        if key in _SERVER_DEFAULT_FIELDS
     } | spec
     pvcs_by_method = defaultdict[Method, list[Ref]](list)
     left_out: list[LeftOut] = []
-    for pvc in snapshot.of(CLAIM):
+    for pvc in snapshot.of(PVC_KIND):
         is_selected = selection.is_selected(snapshot, spec, pvc)
         if is_selected:
             pvcs_by_method[
@@ -124,9 +126,9 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
             ].append(pvc)
         if last_run is None or pvc in in_last_run or not _had_a_volume(snapshot, pvc, last_run):
             continue
-        if selection.is_selected(snapshot, table(last_backup, "spec"), pvc):
+        if selection.is_selected(snapshot, mapping_or_empty(last_backup, "spec"), pvc):
             evidence += _infer_uncertain_evidence(snapshot, last_run, pvc)
-            if is_selected and selection.asks_for_files(snapshot, settings, pvc):
+            if is_selected and selection.uses_fs_backup(snapshot, settings, pvc):
                 left_out += _explain_skipped_pvc(snapshot, last_run, pvc, ever_uploaded)
             elif (
                 is_selected
@@ -152,17 +154,17 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
 
 def _had_a_volume(snapshot: Snapshot, pvc: Ref, run: Run) -> bool:
     """Whether a PVC had a volume when the run started. A pending PVC has no data."""
-    item, volume = snapshot.get(pvc), snapshot.get(volume_of(snapshot, pvc))
-    is_provisioned = "pv.kubernetes.io/provisioned-by" in table(volume, "metadata", "annotations")
+    item, volume = snapshot.get(pvc), snapshot.get(get_bound_pv(snapshot, pvc))
+    is_provisioned = "pv.kubernetes.io/provisioned-by" in mapping_or_empty(volume, "metadata", "annotations")
     since = max(get_creation_time(item), get_creation_time(volume) if is_provisioned else "")
     return text_at(item, "status.phase") != "Pending" and since <= run.started
 
 
 def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, pvc: Ref) -> bool:
     """Whether both the run and its schedule use the data mover for a PVC, and DataUploads were listed."""
-    specs = (settings, table(snapshot.get(run.object), "spec"))
+    specs = (settings, mapping_or_empty(snapshot.get(run.object), "spec"))
     return snapshot.knows("DataUpload", run.object.namespace) and all(
-        selection.asks_for_files(snapshot, spec, pvc) is False
+        selection.uses_fs_backup(snapshot, spec, pvc) is False
         and _determine_method(snapshot, spec, pvc, {}) == "files"
         for spec in specs
     )
@@ -170,14 +172,16 @@ def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, pvc:
 
 def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, last: JsonObject) -> Method:
     """Return a PVC's backup method. `last` is the last successful run, which did not upload the PVC."""
-    took_no_snapshots = bool(last) and not any(table(last, "status").get(count) for count in _SNAPSHOT_COUNTS)
+    took_no_snapshots = bool(last) and not any(
+        mapping_or_empty(last, "status").get(count) for count in _SNAPSHOT_COUNTS
+    )
     # A resource policy's rules are in a ConfigMap, whose values the cluster snapshot omits.
-    wants_files = None if spec.get("resourcePolicy") else selection.asks_for_files(snapshot, spec, pvc)
+    wants_files = None if spec.get("resourcePolicy") else selection.uses_fs_backup(snapshot, spec, pvc)
     if wants_files is None:
         return "unknown"
     if wants_files:
         return "objects" if _name_unsupported_volume(snapshot, pvc) else "files"
-    volume = table(snapshot.get(volume_of(snapshot, pvc)), "spec")
+    volume = mapping_or_empty(snapshot.get(get_bound_pv(snapshot, pvc)), "spec")
     if (
         spec.get("snapshotVolumes") is False
         or took_no_snapshots
@@ -188,9 +192,9 @@ def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, last: Json
 
 
 def _name_unsupported_volume(snapshot: Snapshot, pvc: Ref) -> str:
-    if "hostPath" in table(snapshot.get(volume_of(snapshot, pvc)), "spec"):
+    if "hostPath" in mapping_or_empty(snapshot.get(get_bound_pv(snapshot, pvc)), "spec"):
         return "hostPath volume"
-    return "block volume" if table(snapshot.get(pvc), "spec").get("volumeMode") == "Block" else ""
+    return "block volume" if mapping_or_empty(snapshot.get(pvc), "spec").get("volumeMode") == "Block" else ""
 
 
 def _build_evidence(snapshot: Snapshot, run: Run, pvc: Ref) -> Copied:
@@ -200,25 +204,25 @@ def _build_evidence(snapshot: Snapshot, run: Run, pvc: Ref) -> Copied:
 def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """Yield evidence from a run's uploads. Files are restorable only if the run also has the PVC object."""
     item = snapshot.get(run.object)
-    spec, name = table(item, "spec"), text_at(item, "spec.storageLocation")
+    spec, name = mapping_or_empty(item, "spec"), text_at(item, "spec.storageLocation")
     location = resolve_ref(snapshot, _LOCATION, run.object.namespace, name) if name else None
-    if not selection.has_claims(spec) or (location and snapshot.lacks(location)):
+    if not selection.includes_pvcs(spec) or (location and snapshot.lacks(location)):
         return
     for pvc, upload in snapshot.derived(_index_uploads).get((run.object.namespace, run.object.name), ()):
         if selection.is_excluded(snapshot.get(pvc)):
             continue
         doubt = ""
-        volume = snapshot.get(volume_of(snapshot, pvc))
+        volume = snapshot.get(get_bound_pv(snapshot, pvc))
         if uploaded_bytes(upload) == 0:
             doubt = f"{run.object} found the volume empty and stored nothing"
         elif (
-            pvc.kind == CLAIM
+            pvc.kind == PVC_KIND
             and upload["kind"] == "PodVolumeBackup"
             and (selection.excludes_volumes(spec) or selection.is_excluded(volume))
         ):
             # pvsToProvision in pkg/restore/restore.go
             doubt = f"{run.object} excludes the PersistentVolume, so a restored PVC gets no new volume; test a restore"
-        uid = labels(upload).get("velero.io/pvc-uid", "")
+        uid = get_labels(upload).get("velero.io/pvc-uid", "")
         record = replace(_build_evidence(snapshot, run, pvc), uid=uid, store=location)
         password = Ref("Secret", run.object.namespace, "velero-repo-credentials")
         yield replace(
@@ -232,13 +236,13 @@ def uploaded_bytes(upload: JsonObject) -> int | None:
     Only restic explicitly reports an empty volume. Kopia snapshots the volume and omits the size of 0 from
     `status.progress`.
     """
-    status = table(upload, "status")
+    status = mapping_or_empty(upload, "status")
     is_blank = (
         status.get("snapshotID") and status.get("progress") == {} and not status.get("incrementalBytes")
     )
     if is_blank or "was empty" in text_at(upload, "status.message"):
         return 0
-    total = table(status, "progress").get("totalBytes")
+    total = mapping_or_empty(status, "progress").get("totalBytes")
     return total if isinstance(total, int) and total else None
 
 
@@ -251,19 +255,19 @@ def _read_partial_run_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]
     item = snapshot.get(run.object)
     if text_at(item, "status.phase") != "PartiallyFailed":
         return
-    hooks = table(item, "status", "hookStatus").get("hooksFailed", 0)
+    hooks = mapping_or_empty(item, "status", "hookStatus").get("hooksFailed", 0)
     uploads = snapshot.derived(_failed_uploads)[run.object.namespace, run.object.name]
-    if not 0 < table(item, "status").get("errors", 0) <= uploads + hooks:
+    if not 0 < mapping_or_empty(item, "status").get("errors", 0) <= uploads + hooks:
         return
     for record in _read_upload_evidence(snapshot, run):
-        if not (hooks and selection.may_have_hooks(snapshot, table(item, "spec"), record.data)):
+        if not (hooks and selection.may_have_hooks(snapshot, mapping_or_empty(item, "spec"), record.data)):
             yield record
 
 
 def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
     """Return the namespace and name of an upload's Backup. Prefer the owner: labels truncate long names."""
-    parent = owner(snapshot, upload)
-    return upload.namespace, parent.name if parent else labels(snapshot.get(upload)).get(
+    parent = get_owner(snapshot, upload)
+    return upload.namespace, parent.name if parent else get_labels(snapshot.get(upload)).get(
         "velero.io/backup-name", ""
     )
 
@@ -272,20 +276,20 @@ def _failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
     return Counter(
         _run_of(snapshot, ref)
         for kind in _UPLOADS
-        for ref, item in of_kind(snapshot, (_GROUP, kind)).items()
+        for ref, item in get_by_kind(snapshot, (_GROUP, kind)).items()
         if text_at(item, "status.phase") in {"Failed", "Canceled"}
     )
 
 
 def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, JsonObject]]]:
     """Return the completed uploads of existing volumes, by the namespace and the name of their run."""
-    by_uid = {uid_of(pvc): ref for ref, pvc in snapshot.of(CLAIM).items() if uid_of(pvc)}
+    by_uid = {uid_of(pvc): ref for ref, pvc in snapshot.of(PVC_KIND).items() if uid_of(pvc)}
     uploads_by_run = defaultdict[tuple[str, str], list[tuple[Ref, JsonObject]]](list)
     for kind in _UPLOADS:
-        for run in runs_of(snapshot, of_kind(snapshot, (_GROUP, kind))):
+        for run in list_runs(snapshot, get_by_kind(snapshot, (_GROUP, kind))):
             item = snapshot.get(run.object)
-            source_pvc = Ref(CLAIM, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
-            uid = labels(item).get("velero.io/pvc-uid")
+            source_pvc = Ref(PVC_KIND, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
+            uid = get_labels(item).get("velero.io/pvc-uid")
             if pvc := by_uid.get(uid) if uid else source_pvc:
                 uploads_by_run[_run_of(snapshot, run.object)].append((pvc, item))
             for volume in () if uid else inline_copies.find_uploaded(snapshot, item):
@@ -294,16 +298,16 @@ def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, 
 
 
 def _running_pods(snapshot: Snapshot, pvc: Ref) -> list[JsonObject]:
-    pods = map(snapshot.get, snapshot.derived(Users).pods.get(pvc, ()))
+    pods = map(snapshot.get, snapshot.derived(PvcUsers).pods.get(pvc, ()))
     return [pod for pod in pods if text_at(pod, "status.phase") == "Running"]
 
 
 def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, pvc: Ref) -> Iterator[Copied]:
     """Yield uncertain evidence for a PVC that a run may contain although no upload is visible."""
     item, namespace = snapshot.get(run.object), run.object.namespace
-    spec = table(item, "spec")
+    spec = mapping_or_empty(item, "spec")
     method, doubt = _determine_method(snapshot, spec, pvc, item), ""
-    by_node_agent = selection.asks_for_files(snapshot, spec, pvc)
+    by_node_agent = selection.uses_fs_backup(snapshot, spec, pvc)
     kind = "PodVolumeBackup" if by_node_agent else "DataUpload"
     if method == "snapshot":
         # Velero deletes each VolumeSnapshot when the run ends, and keeps only their number.
@@ -323,14 +327,14 @@ def _explain_skipped_pvc(
     snapshot: Snapshot, run: Run, pvc: Ref, in_earlier_runs: Collection[Ref]
 ) -> Iterator[LeftOut]:
     """Report a skipped PVC only if the reason is visible, since its pod may have been annotated later."""
-    spec = table(snapshot.get(run.object), "spec")
-    if spec.get("resourcePolicy") or not selection.asks_for_files(snapshot, spec, pvc):
+    spec = mapping_or_empty(snapshot.get(run.object), "spec")
+    if spec.get("resourcePolicy") or not selection.uses_fs_backup(snapshot, spec, pvc):
         return
     if volume := _name_unsupported_volume(snapshot, pvc):
         remediation = "Move the data to another kind of volume, or back it up with another tool."
         yield LeftOut(pvc, run.object, f"Velero does not copy the files of a {volume}", remediation)
         return
-    users = snapshot.derived(Users).workloads.get(pvc, ())
+    users = snapshot.derived(PvcUsers).workloads.get(pvc, ())
     existed = any(get_creation_time(snapshot.get(user)) <= run.started for user in users)
     if not (existed and snapshot.knows("PodVolumeBackup", run.object.namespace)):
         return
@@ -367,5 +371,5 @@ def _is_mounted(pod: JsonObject, pvc: Ref) -> bool:
     mounted = texts_at(pod, "spec.containers.volumeMounts.name")
     return not mounted or any(
         text_at(volume, "persistentVolumeClaim.claimName") == pvc.name and volume.get("name") in mounted
-        for volume in tables(table(pod, "spec").get("volumes"))
+        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
     )

@@ -9,18 +9,23 @@ from collections.abc import Sequence
 from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.objects import Users, is_redacted, text_at, texts_at
-from clusterspec.health.backups.tools import VOLUME_LISTS
-from clusterspec.health.fields import get_desired_replicas, labels, selects, template
+from clusterspec.health.backups.objects import PvcUsers, is_redacted, text_at, texts_at
+from clusterspec.health.backups.tools import VELERO_VOLUME_ANNOTATIONS
+from clusterspec.health.fields import (
+    get_desired_replicas,
+    get_labels,
+    get_pod_template,
+    matches_label_selector,
+)
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 _PVC_ALIASES = ("persistentvolumeclaims", "persistentvolumeclaim", "pvc")
 _POD_ALIASES = ("pods", "pod", "po")
 _PV_ALIASES = ("persistentvolumes", "persistentvolume", "pv")
 
 
-def has_claims(spec: JsonObject) -> bool:
+def includes_pvcs(spec: JsonObject) -> bool:
     """Whether the spec includes PVC objects."""
     return _has_resource(spec, _PVC_ALIASES)
 
@@ -31,7 +36,7 @@ def excludes_volumes(spec: JsonObject) -> bool:
     return spec.get("includeClusterResources") is False or _matches_any(_PV_ALIASES, patterns)
 
 
-def asks_for_files(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | None:
+def uses_fs_backup(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | None:
     """Whether file system backup is enabled for a PVC; None if unknown."""
     pod_settings = [_wants_files(spec, pod, claim) for pod in _selected_pods(snapshot, spec, claim)]
     return None if None in pod_settings else any(pod_settings)
@@ -39,12 +44,12 @@ def asks_for_files(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | N
 
 def may_have_hooks(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
     """Whether a backup hook, such as a database dump, may have run in a pod that mounts the PVC."""
-    pods = [*map(snapshot.get, snapshot.derived(Users).pods.get(claim, ()))]
+    pods = [*map(snapshot.get, snapshot.derived(PvcUsers).pods.get(claim, ()))]
     has_hook_in_spec = any(
         _is_included(hook, "Namespaces", claim.namespace)
-        for hook in tables(table(spec, "hooks").get("resources"))
+        for hook in filter_mappings(mapping_or_empty(spec, "hooks").get("resources"))
     )
-    keys = (key for pod in pods for key in table(pod, "metadata", "annotations"))
+    keys = (key for pod in pods for key in mapping_or_empty(pod, "metadata", "annotations"))
     return has_hook_in_spec or not pods or any("hook.backup.velero.io/" in key for key in keys)
 
 
@@ -66,19 +71,21 @@ def _has_resource(spec: JsonObject, names: Sequence[str]) -> bool:
 
 def is_excluded(item: JsonObject) -> bool:
     """Whether an object has the label that keeps it out of every backup."""
-    return labels(item).get("velero.io/exclude-from-backup") == "true"
+    return get_labels(item).get("velero.io/exclude-from-backup") == "true"
 
 
 def _matches(spec: JsonObject, item: JsonObject) -> bool:
-    selectors = tables(spec.get("orLabelSelectors")) or [table(spec, "labelSelector")]
-    return not is_excluded(item) and any(selects(selector, labels(item)) for selector in selectors)
+    selectors = filter_mappings(spec.get("orLabelSelectors")) or [mapping_or_empty(spec, "labelSelector")]
+    return not is_excluded(item) and any(
+        matches_label_selector(selector, get_labels(item)) for selector in selectors
+    )
 
 
 def _selected_pods(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> list[JsonObject]:
     """Return the selected pods that mount a PVC, or the pod templates if there are no pods."""
-    users = snapshot.derived(Users)
+    users = snapshot.derived(PvcUsers)
     pods = [*map(snapshot.get, users.pods.get(claim, ()))] or [
-        template(snapshot.get(workload))
+        get_pod_template(snapshot.get(workload))
         for workload in users.workloads.get(claim, ())
         if workload.kind != "CronJob" and not _is_left_over(snapshot, workload, claim)
     ]
@@ -90,7 +97,7 @@ def is_selected(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
     item, namespace = snapshot.get(claim), snapshot.get(Ref("Namespace", "", claim.namespace))
     return (
         _is_included(spec, "Namespaces", claim.namespace)
-        and has_claims(spec)
+        and includes_pvcs(spec)
         and not (is_excluded(namespace) or is_excluded(item))
         and (_matches(spec, item) or bool(_selected_pods(snapshot, spec, claim)))
     )
@@ -107,13 +114,15 @@ def _is_left_over(snapshot: Snapshot, workload: Ref, claim: Ref) -> bool:
 def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | None:
     """Whether this pod enables file system backup for a PVC; None if unknown."""
     is_default = bool(settings.get("defaultVolumesToFsBackup") or settings.get("defaultVolumesToRestic"))
-    opt_in, opt_out = VOLUME_LISTS
-    annotation = str(table(pod, "metadata", "annotations").get(opt_out if is_default else opt_in) or "")
+    opt_in, opt_out = VELERO_VOLUME_ANNOTATIONS
+    annotation = str(
+        mapping_or_empty(pod, "metadata", "annotations").get(opt_out if is_default else opt_in) or ""
+    )
     if is_redacted(annotation):
         return None
     names = [
         volume.get("name")
-        for volume in tables(table(pod, "spec").get("volumes"))
+        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
         if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
     ]
     # A StatefulSet's pod template omits the volume, but the PVC's name starts with the volume's name.

@@ -1,6 +1,6 @@
 """Find nearly full quotas, nodes, address pools and ConfigMaps. The run history tracks their growth.
 
-A `Level` is the measured usage of one resource. `without_ours` removes clusterspec's own test objects before
+A `Level` is the measured usage of one resource. `without_test_objects` removes clusterspec's own test objects before
 counting.
 """
 
@@ -16,8 +16,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.admission import quotas
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part, table
-from clusterspec.kube.objects import without_ours
+from clusterspec.jsonobjects import get_mapping, mapping_or_empty
+from clusterspec.kube.objects import without_test_objects
 from clusterspec.probes.capacity import counts
 from clusterspec.probes.capacity.levels import Level
 
@@ -48,7 +48,7 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterat
 
 def measure_quota_usage(snapshot: Snapshot) -> Iterable[Level]:
     """Return the usage of every resource in every ResourceQuota."""
-    return counts.quotas(snapshot.derived(without_ours))
+    return counts.measure_quotas(snapshot.derived(without_test_objects))
 
 
 def measure_address_usage(
@@ -58,7 +58,7 @@ def measure_address_usage(
 
     `pods` and `services` are the pod and Service CIDRs, if configured.
     """
-    objects, ranges = snapshot.derived(without_ours), _get_pod_cidrs(snapshot)
+    objects, ranges = snapshot.derived(without_test_objects), _get_pod_cidrs(snapshot)
     yield from counts.measure_nodes(objects, ranges)
     yield from counts.measure_networks(objects, pods, services, ranges)
     yield from counts.measure_pools(objects)
@@ -69,8 +69,10 @@ def _get_pod_cidrs(snapshot: Snapshot) -> dict[str, list[str]]:
     """Return the IPv4 pod CIDRs by node. By default Cilium uses its own pool and ignores the Node's CIDRs."""
     ranges: dict[str, list[str]] = {}
     for ref, node in snapshot.of("Node").items():
-        cilium_cidrs = table(snapshot.get(Ref("CiliumNode", "", ref.name)), "spec", "ipam").get("podCIDRs")
-        spec = part(node, "spec")
+        cilium_cidrs = mapping_or_empty(snapshot.get(Ref("CiliumNode", "", ref.name)), "spec", "ipam").get(
+            "podCIDRs"
+        )
+        spec = get_mapping(node, "spec")
         ranges[ref.name] = []
         for cidr in cilium_cidrs or spec.get("podCIDRs") or [spec.get("podCIDR")]:
             with suppress(ValueError):

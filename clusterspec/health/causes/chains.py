@@ -14,8 +14,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import CORDONED, NOT_FOUND, QUOTA_EXCEEDED, QUOTA_NEARLY_FULL
 from clusterspec.health.analysis import collect_findings
-from clusterspec.health.causes.graph import Request, edges, routes
-from clusterspec.health.logs.quotes import log_quotes
+from clusterspec.health.causes.graph import Request, find_routes_for_host, iter_dependencies
+from clusterspec.health.logs.quotes import list_log_evidence
 from clusterspec.health.network import policies
 from clusterspec.health.network.load_balancers import NO_ADDRESS, NOT_ADVERTISED
 from clusterspec.health.network.services import NO_READY_ENDPOINTS
@@ -27,13 +27,13 @@ from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.availability import NODE_NOT_READY
 
-Chain = tuple[Finding, ...]
+CauseChain = tuple[Finding, ...]
 """A finding, then the one that explains it, and so on."""
 _LONGEST_CHAIN = 16
 _MAX_BRANCHES = 8
 
 
-def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
+def list_findings_affecting(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]:
     """Return the findings of `ref` that affect the dependent object `user`; all of them if `user` is None."""
     return [
         finding
@@ -42,7 +42,7 @@ def findings_at(snapshot: Snapshot, ref: Ref, user: Ref | None) -> list[Finding]
     ]
 
 
-def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
+def extend_to_root_causes(snapshot: Snapshot, chain: CauseChain) -> list[CauseChain]:
     """Extend a chain until no further explanation is found, and return one chain per root cause."""
     last = chain[-1]
     candidates = [
@@ -55,7 +55,9 @@ def chains_from(snapshot: Snapshot, chain: Chain) -> list[Chain]:
     chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == best_rank]
     chosen = chosen[:_MAX_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
     by_root = {
-        longer[-1]: longer for finding in chosen for longer in chains_from(snapshot, (*chain, finding))
+        longer[-1]: longer
+        for finding in chosen
+        for longer in extend_to_root_causes(snapshot, (*chain, finding))
     }
     if by_root:
         return list(by_root.values())[:_MAX_BRANCHES]
@@ -72,20 +74,20 @@ def _rank_uncertainty(finding: Finding) -> int:
 def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterator[Finding]:
     """Yield the findings of `ref` that can explain `effect`. For a host, search its routes' dependencies."""
     if ref.kind == "Host":
-        for route in routes(snapshot, ref.name):
-            for edge in edges(snapshot, route, Request.of(ref, "http")):
+        for route in find_routes_for_host(snapshot, ref.name):
+            for edge in iter_dependencies(snapshot, route, Request.of(ref, "http")):
                 if edge.firm:
                     yield from _find_explanations(snapshot, replace(effect, object=route), edge.target)
         return
     if effect.rule is QUOTA_NEARLY_FULL:
         yield from (
             candidate
-            for candidate in findings_at(snapshot, ref, None)
+            for candidate in list_findings_affecting(snapshot, ref, None)
             if candidate.rule in {QUOTA_EXCEEDED, NOT_FOUND}
         )
         return
     same_object = ref == effect.object
-    for finding in findings_at(snapshot, ref, None if same_object else effect.object):
+    for finding in list_findings_affecting(snapshot, ref, None if same_object else effect.object):
         if (same_object and finding.check != "workloads") or not _can_explain(finding, effect):
             continue
         # A missing optional Secret or ConfigMap is a confirmed cause once an error message names it.
@@ -106,7 +108,7 @@ def _can_explain(finding: Finding, effect: Finding) -> bool:
 
 def _blocking_policies(snapshot: Snapshot, finding: Finding) -> Iterator[Finding]:
     """Yield the NetworkPolicies that block a connection that the log reports as unanswered."""
-    log = "\n".join(quote.text for quote in log_quotes(finding))
+    log = "\n".join(quote.text for quote in list_log_evidence(finding))
     if messages.NO_RESPONSE.search(log) or messages.DNS_FAILURE.search(log):
         for service in (ref for ref in finding.because if ref.kind == "Service"):
             yield from policies.find_blocking_policies(snapshot, finding.object, service)

@@ -13,20 +13,42 @@ from urllib.parse import urlsplit
 
 from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers, is_ready, labels, selects, template
+from clusterspec.health.fields import (
+    PodIndex,
+    get_containers,
+    get_labels,
+    get_pod_template,
+    is_ready,
+    matches_label_selector,
+)
 from clusterspec.health.gitops.appliers import list_applied_objects
-from clusterspec.health.ingress.routes import find_controller_services, routes
+from clusterspec.health.ingress.routes import find_controller_services, find_routes_for_host
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import ROUTES, References
-from clusterspec.health.references.model import SUPPLIERS, Reference
+from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
+from clusterspec.health.references.model import SUPPLIER_ROLES, Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.objects import ref_of
-from clusterspec.kube.routes import certificates, covers, declared_listeners, hosts, list_status_addresses
+from clusterspec.kube.routes import (
+    declared_listeners,
+    list_certificate_refs,
+    list_hostnames,
+    list_status_addresses,
+    matches_hostname,
+)
 
-__all__ = ["Edge", "Request", "backends", "edges", "endpoints", "find_controller_services", "hosts", "routes"]
+__all__ = [
+    "Edge",
+    "Request",
+    "find_controller_services",
+    "find_routes_for_host",
+    "iter_dependencies",
+    "iter_ready_endpoints",
+    "list_hostnames",
+    "list_ready_backends",
+]
 _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 
@@ -76,54 +98,56 @@ class Edge:
     port: int | str = 0
 
 
-def edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
+def iter_dependencies(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
     """Yield an object's dependencies, nearest first."""
     if ref.kind == "Host":
         yield from _list_host_edges(snapshot, ref.name, request)
-    elif ref.kind in {*ROUTES, "Gateway"}:
+    elif ref.kind in {*ROUTE_KINDS, "Gateway"}:
         yield from _list_route_edges(snapshot, ref, request)
     elif ref.kind == "Service":
         yield from (Edge(workload, firm=True) for workload in Service(snapshot, ref).workloads())
         yield from (Edge(reference.target, firm=True) for reference in _references(snapshot, ref))
-    elif ref.kind == "Pod" and (workload := snapshot.derived(Pods).top(ref)) != ref:
+    elif ref.kind == "Pod" and (workload := snapshot.derived(PodIndex).top(ref)) != ref:
         yield Edge(workload, firm=True)
     elif ref.kind == "Namespace":
         yield from (Edge(member, firm=False) for member in snapshot.objects if member.namespace == ref.name)
     elif ref.kind == "Node":
-        if part(snapshot.get(ref), "spec").get("unschedulable"):
+        if get_mapping(snapshot.get(ref), "spec").get("unschedulable"):
             yield from (Edge(pdb, firm=False) for pdb in snapshot.of("PodDisruptionBudget"))
     else:
         yield from _list_object_edges(snapshot, ref, request)
 
 
 def _references(snapshot: Snapshot, ref: Ref) -> tuple[Reference, ...]:
-    return snapshot.derived(References).of.get(ref, ())
+    return snapshot.derived(ReferenceIndex).of.get(ref, ())
 
 
 def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterator[Edge]:
-    item, pods, references = snapshot.get(ref), snapshot.derived(Pods), snapshot.derived(References)
+    item, pods, references = snapshot.get(ref), snapshot.derived(PodIndex), snapshot.derived(ReferenceIndex)
     yield from (Edge(producer, request.symptom == "tls") for producer in references.makers.get(ref, ()))
     for reference in _references(snapshot, ref):
         # When tracing a Certificate itself, its issuer is a hard dependency even if its Secret is still valid.
-        supplies_start = ref == request.start and reference.role in SUPPLIERS
+        supplies_start = ref == request.start and reference.role in SUPPLIER_ROLES
         yield Edge(reference.target, reference.need == "now" or supplies_start, reference.port)
     owned = (child for child in pods.owned.get(ref, ()) if child.kind not in {"Pod", "ReplicaSet"})
-    node_names = {part(pod, "spec").get("nodeName", "") for _, pod in pods.alive(ref)}
+    node_names = {get_mapping(pod, "spec").get("nodeName", "") for _, pod in pods.alive(ref)}
     nodes = (Ref("Node", "", name) for name in sorted(node_names) if name)
     autoscalers = (user for user, use in references.to.get(ref, ()) if use.role == "scale-target")
     yield from (
         Edge(other, firm=False)
         for other in (*list_applied_objects(snapshot, ref, item), *owned, *nodes, *autoscalers)
     )
-    if ref == request.start and template(item):
+    if ref == request.start and get_pod_template(item):
         for pdb, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
-            if selects(part(declared, "spec", "selector"), labels(template(item))):
+            if matches_label_selector(
+                get_mapping(declared, "spec", "selector"), get_labels(get_pod_template(item))
+            ):
                 yield Edge(pdb, firm=False)
 
 
 def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterator[Edge]:
     is_dns_failure = request.symptom == "dns"
-    host_routes = routes(snapshot, host)
+    host_routes = find_routes_for_host(snapshot, host)
     if not host_routes and (service := resolve_service(snapshot, host, "")):
         yield Edge(service, firm=True)
         yield from (
@@ -143,8 +167,8 @@ def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterato
 
 def _name_servers(snapshot: Snapshot) -> Iterator[Ref]:
     for service, item in snapshot.of("Service").items():
-        spec = part(item, "spec")
-        ports = {(port["port"], port.get("protocol")) for port in parts(spec, "ports")}
+        spec = get_mapping(item, "spec")
+        ports = {(port["port"], port.get("protocol")) for port in get_list(spec, "ports")}
         if spec.get("type") == "LoadBalancer" and (53, "UDP") in ports:
             yield service
 
@@ -153,7 +177,10 @@ def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_name = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
         for name in (
-            part(item, "metadata", "annotations").get(_HOSTNAME_ANNOTATION, "").replace(",", " ").split()
+            get_mapping(item, "metadata", "annotations")
+            .get(_HOSTNAME_ANNOTATION, "")
+            .replace(",", " ")
+            .split()
         ):
             by_name[name.rstrip(".")].append(service)
     return by_name
@@ -163,14 +190,14 @@ def _index_by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     """Return the Services that request each address, and the nodes that have it."""
     owners_by_address = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
-        annotations = part(item, "metadata", "annotations")
+        annotations = get_mapping(item, "metadata", "annotations")
         requested_addresses = (
             value for key, value in annotations.items() if key.endswith("/loadBalancerIPs")
         )
-        for address in filter(None, {part(item, "spec").get("loadBalancerIP"), *requested_addresses}):
+        for address in filter(None, {get_mapping(item, "spec").get("loadBalancerIP"), *requested_addresses}):
             owners_by_address[address].append(service)
     for node, item in snapshot.of("Node").items():
-        for address in {entry.get("address", "") for entry in parts(item, "status", "addresses")} | {
+        for address in {entry.get("address", "") for entry in get_list(item, "status", "addresses")} | {
             *list_status_addresses(item)
         }:
             owners_by_address[address].append(node)
@@ -181,7 +208,7 @@ def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Itera
     for_host = [
         reference
         for reference in _references(snapshot, route)
-        if not (request.host and reference.host) or covers(reference.host, request.host)
+        if not (request.host and reference.host) or matches_hostname(reference.host, request.host)
     ]
     # The backends come first, unless it is the certificate that has failed.
     for_host.sort(key=lambda reference: (reference.target.kind == "Service") == (request.symptom == "tls"))
@@ -208,9 +235,9 @@ def _longest_matching_path(snapshot: Snapshot, request: Request) -> str:
     """Return the path of the rule that gets the request, among all Ingresses of its host."""
     paths = (
         reference.path
-        for route in routes(snapshot, request.host)
+        for route in find_routes_for_host(snapshot, request.host)
         for reference in _references(snapshot, route)
-        if reference.path and covers(reference.host, request.host)
+        if reference.path and matches_hostname(reference.host, request.host)
     )
     return max(
         (path for path in paths if (request.path or "/").startswith(path.rstrip("/"))), key=len, default=""
@@ -219,37 +246,37 @@ def _longest_matching_path(snapshot: Snapshot, request: Request) -> str:
 
 def _serves_host_with(gateway: JsonObject, host: str, secret: Ref) -> bool:
     return any(
-        (not host or covers(listener.get("hostname") or host, host))
+        (not host or matches_hostname(listener.get("hostname") or host, host))
         and secret.name
-        in (certificate_ref.name for certificate_ref in certificates(ref_of(gateway), listener))
+        in (certificate_ref.name for certificate_ref in list_certificate_refs(ref_of(gateway), listener))
         for listener in declared_listeners(gateway)
     )
 
 
-def backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
+def list_ready_backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
     """Return each ready pod behind a host or a URL, with its address and port."""
     request = Request.of(host, "http")
     return tuple(
         dict.fromkeys(
             endpoint
-            for route in routes(snapshot, request.host)
+            for route in find_routes_for_host(snapshot, request.host)
             for edge in _list_route_edges(snapshot, route, request)
             if edge.port and edge.firm
-            for endpoint in endpoints(Service(snapshot, edge.target), edge.port)
+            for endpoint in iter_ready_endpoints(Service(snapshot, edge.target), edge.port)
         )
     )
 
 
-def endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:
+def iter_ready_endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:
     """Yield each ready pod of a Service with its IP address and the target port for `service_port`."""
     targets = [
         port.get("targetPort") or port["port"]
-        for port in parts(service.spec, "ports")
+        for port in get_list(service.spec, "ports")
         if service_port in {port["port"], port.get("name")}
     ]
     for pod, item in service.pods().items():
-        if is_ready(item) and (address := part(item, "status").get("podIP")):
-            declared = (port for container in containers(item) for port in parts(container, "ports"))
+        if is_ready(item) and (address := get_mapping(item, "status").get("podIP")):
+            declared = (port for container in get_containers(item) for port in get_list(container, "ports"))
             by_name = {port.get("name"): port["containerPort"] for port in declared}
             numbers = (by_name.get(target, target) for target in targets)
             yield from ((pod, address, number) for number in numbers if isinstance(number, int))

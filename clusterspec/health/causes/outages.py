@@ -7,32 +7,32 @@ from collections.abc import Mapping, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.health.causes import walk
-from clusterspec.health.causes.graph import Request, edges, hosts, routes
+from clusterspec.health.causes.graph import Request, find_routes_for_host, iter_dependencies, list_hostnames
 from clusterspec.health.causes.model import Cause
 from clusterspec.health.fields import is_scratch
-from clusterspec.health.references.index import ROUTES
+from clusterspec.health.references.index import ROUTE_KINDS
 from clusterspec.health.snapshot import Snapshot
 
 
-def websites(snapshot: Snapshot) -> Mapping[str, tuple[Cause, ...]]:
+def map_hosts_to_causes(snapshot: Snapshot) -> Mapping[str, tuple[Cause, ...]]:
     """Map each hostname of an Ingress or other route to the root causes of its outage.
 
     A healthy host has a single `Cause` without a finding, which holds the dependency path to its workload.
     """
     names = {
         host
-        for kind in ROUTES
+        for kind in ROUTE_KINDS
         for route, item in snapshot.of(kind).items()
         if snapshot.namespace in {"", route.namespace} and not is_scratch(snapshot, route)
-        for host in hosts(item)
+        for host in list_hostnames(item)
     }
     return {host: walk.find_host_problems(snapshot, host) for host in sorted(names)}
 
 
-def hosts_down(snapshot: Snapshot) -> Mapping[Finding, tuple[str, ...]]:
+def map_findings_to_down_hosts(snapshot: Snapshot) -> Mapping[Finding, tuple[str, ...]]:
     """Return the hosts that each finding takes down."""
     down = defaultdict[Finding, list[str]](list)
-    for host, causes in snapshot.derived(websites).items():
+    for host, causes in snapshot.derived(map_hosts_to_causes).items():
         broken = [cause for cause in causes if cause.finding]
         if broken and not _has_working_backend(snapshot, host, broken):
             for finding in dict.fromkeys(cause.finding for cause in broken if cause.finding):
@@ -45,8 +45,8 @@ def _has_working_backend(snapshot: Snapshot, host: str, causes: Sequence[Cause])
     request = Request.of(host)
     backends = {
         edge.target
-        for route in routes(snapshot, host)
-        for edge in edges(snapshot, route, request)
+        for route in find_routes_for_host(snapshot, host)
+        for edge in iter_dependencies(snapshot, route, request)
         if edge.firm and edge.port
     }
     broken = [backends.intersection(cause.path) for cause in causes]

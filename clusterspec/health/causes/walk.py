@@ -21,29 +21,44 @@ from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.analysis import collect_findings
-from clusterspec.health.causes.chains import Chain, chains_from, findings_at
-from clusterspec.health.causes.graph import Edge, Request, edges, find_controller_services, hosts, routes
+from clusterspec.health.causes.chains import CauseChain, extend_to_root_causes, list_findings_affecting
+from clusterspec.health.causes.graph import (
+    Edge,
+    Request,
+    find_controller_services,
+    find_routes_for_host,
+    iter_dependencies,
+    list_hostnames,
+)
 from clusterspec.health.causes.model import Cause
-from clusterspec.health.fields import Pods, is_ready, is_scratch
-from clusterspec.health.gitops.appliers import last_change
+from clusterspec.health.fields import PodIndex, is_ready, is_scratch
+from clusterspec.health.gitops.appliers import find_last_change
 from clusterspec.health.ingress.routes import HOST_NOT_ROUTED
 from clusterspec.health.network import policies
 from clusterspec.health.network.services import NO_READY_ENDPOINTS, Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import ROUTES, References
+from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND
-from clusterspec.health.references.model import SUPPLIERS
+from clusterspec.health.references.model import SUPPLIER_ROLES
 from clusterspec.health.snapshot import Snapshot
 
-__all__ = ["Chain", "explain", "find_host_problems", "findings", "roots", "trace", "within_grace"]
-Path = tuple[Ref, ...]
+__all__ = [
+    "CauseChain",
+    "explain",
+    "find_host_problems",
+    "find_root_causes",
+    "list_confirmed_findings",
+    "list_findings_in_grace",
+    "trace_root_cause",
+]
+DependencyPath = tuple[Ref, ...]
 _MAX_SOFT_EDGES = 3
 """Maximum number of soft dependencies between the start and a suspect."""
 _MAX_OTHER_CAUSES = 8
 _DNS_PORT = 53
 
 
-def findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...]:
+def list_confirmed_findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...]:
     """Return the findings that are neither transient nor possibly intended.
 
     With `scratch`, also include findings about the temporary objects of scenarios.
@@ -51,7 +66,7 @@ def findings(snapshot: Snapshot, *, scratch: bool = False) -> tuple[Finding, ...
     return snapshot.derived(_list_persistent if scratch else _list_persistent_without_scratch)
 
 
-def within_grace(snapshot: Snapshot) -> tuple[Finding, ...]:
+def list_findings_in_grace(snapshot: Snapshot) -> tuple[Finding, ...]:
     """Return the findings within their grace period, which may be due to a normal startup or rollout."""
     findings = snapshot.derived(_list_reportable)
     return tuple(finding for finding in findings if finding.young and not _is_scratch(snapshot, finding))
@@ -85,7 +100,8 @@ def _is_transient(snapshot: Snapshot, finding: Finding) -> bool:
     if finding.young or finding.rule not in {NO_READY_ENDPOINTS, NOT_FOUND}:
         return finding.young
     return all(
-        len(chain) > 1 and chain[1].young and chain[-1].young for chain in chains_from(snapshot, (finding,))
+        len(chain) > 1 and chain[1].young and chain[-1].young
+        for chain in extend_to_root_causes(snapshot, (finding,))
     )
 
 
@@ -98,15 +114,15 @@ def _is_scratch(snapshot: Snapshot, finding: Finding) -> bool:
 
 def explain(snapshot: Snapshot, finding: Finding) -> Cause:
     """Return the root cause of a finding, which may be the finding itself. Unrelated findings are not listed."""
-    chains = chains_from(snapshot, (finding,))
+    chains = extend_to_root_causes(snapshot, (finding,))
     first, *others = (_build_cause(snapshot, (finding.object,), chain, firm=True) for chain in chains)
     return replace(first, others=tuple(others))
 
 
-def roots(snapshot: Snapshot) -> tuple[Cause, ...]:
+def find_root_causes(snapshot: Snapshot) -> tuple[Cause, ...]:
     """Return one cause for each independent failure, with all the findings that it explains as its symptoms."""
     by_root: dict[Finding | None, Cause] = {}
-    for finding in findings(snapshot):
+    for finding in list_confirmed_findings(snapshot):
         first = explain(snapshot, finding)
         for cause in (first, *first.others):
             earlier = by_root.get(cause.finding, cause)
@@ -120,7 +136,7 @@ def _rank_by_severity(cause: Cause) -> tuple[bool, int]:
     return bool(cause.finding and cause.finding.latent), -len(cause.symptoms)
 
 
-def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
+def trace_root_cause(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
     """Return why something fails.
 
     Args:
@@ -141,14 +157,14 @@ def trace(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
     confirmed = [cause for cause in nearest.values() if cause.certainty == "cause"]
     first, *others = confirmed or [*nearest.values()] or [Cause(request.start, "unknown", path=healthy_path)]
     explained = {finding for cause in (first, *others) for finding in (cause.finding, *cause.symptoms)}
-    unexplained = (finding for finding in findings(snapshot) if finding not in explained)
+    unexplained = (finding for finding in list_confirmed_findings(snapshot) if finding not in explained)
     return replace(
         first,
         others=tuple(others[:_MAX_OTHER_CAUSES]),
         apart=tuple(
             finding for finding in unexplained if explain(snapshot, finding).finding not in explained
         ),
-        change=first.change or last_change(snapshot, first.path, ""),
+        change=first.change or find_last_change(snapshot, first.path, ""),
     )
 
 
@@ -169,29 +185,33 @@ def find_host_problems(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
 
 
 def _problems(snapshot: Snapshot) -> set[Finding]:
-    return {finding for finding in findings(snapshot) if finding.level == "problem" and not finding.latent}
+    return {
+        finding
+        for finding in list_confirmed_findings(snapshot)
+        if finding.level == "problem" and not finding.latent
+    }
 
 
-def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
+def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], DependencyPath]:
     """Search the dependencies breadth-first.
 
     Return the causes and suspects, nearest first, and the first path of hard dependencies that reaches a workload.
     """
     candidates: list[Cause] = []
-    healthy_path: Path = ()
-    queue = deque[tuple[Path, int]]([((request.start,), 0)])
+    healthy_path: DependencyPath = ()
+    queue = deque[tuple[DependencyPath, int]]([((request.start,), 0)])
     visited = set[tuple[Ref, Ref | None, bool]]()
     while queue:
         path, soft_edges = queue.popleft()
         ref = path[-1]
         causes, broken = _causes_at(snapshot, path, request, firm_path=not soft_edges)
         candidates += causes
-        if not healthy_path and not soft_edges and ref in snapshot.derived(Pods).of:
+        if not healthy_path and not soft_edges and ref in snapshot.derived(PodIndex).of:
             healthy_path = path
         # A route has several backends, and a finding may be about only one of them.
-        if broken and ref.kind not in ROUTES:
+        if broken and ref.kind not in ROUTE_KINDS:
             continue
-        for edge in edges(snapshot, ref, request):
+        for edge in iter_dependencies(snapshot, ref, request):
             next_soft_edges = soft_edges + (not edge.firm)
             # A finding about one of these kinds may affect only some of its users.
             user = ref if edge.target.kind in {"Secret", "ConfigMap", "Service"} else None
@@ -207,44 +227,46 @@ def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Path]:
 
 
 def _causes_at(
-    snapshot: Snapshot, path: Path, request: Request, *, firm_path: bool
+    snapshot: Snapshot, path: DependencyPath, request: Request, *, firm_path: bool
 ) -> tuple[list[Cause], bool]:
     """Return the causes and suspects at the end of a path, and whether one of them breaks it."""
     causes: list[Cause] = []
     broken = False
-    for finding in findings_at(snapshot, path[-1], path[-2] if len(path) > 1 else None):
+    for finding in list_findings_affecting(snapshot, path[-1], path[-2] if len(path) > 1 else None):
         breaks = firm_path and _breaks_path(snapshot, finding, path, request)
         # A mere risk on a working object cannot be the cause of a failure.
         only_a_risk = finding.latent and finding.aside
         if breaks or finding.suspect or (finding.check != "other" and not finding.young and not only_a_risk):
             causes += (
                 _build_cause(snapshot, path, chain, firm=breaks)
-                for chain in chains_from(snapshot, (finding,))
+                for chain in extend_to_root_causes(snapshot, (finding,))
             )
         broken |= breaks
     return causes, broken
 
 
-def _breaks_path(snapshot: Snapshot, finding: Finding, path: Path, request: Request) -> bool:
+def _breaks_path(snapshot: Snapshot, finding: Finding, path: DependencyPath, request: Request) -> bool:
     """Whether a finding at the end of a path of hard dependencies makes the start fail."""
     if finding.suspect or finding.aside:
         return False
     if len(path) == 1:
         return True
     if finding.rule is SERVICE_PORT_NOT_FOUND and request.host:
-        backends = edges(snapshot, finding.object, request)
+        backends = iter_dependencies(snapshot, finding.object, request)
         return any(edge.firm and edge.target in finding.related for edge in backends)
     previous = path[-2]
     if previous.kind == "Service" and finding.object.kind != "Service":
         return not _has_healthy_pod(snapshot, previous)
     blocks_renewal = request.symptom == "tls" and finding.check == "conditions"
     supplies_start = previous == request.start and any(
-        reference.target == finding.object and reference.role in SUPPLIERS
-        for reference in snapshot.derived(References).of.get(request.start, ())
+        reference.target == finding.object and reference.role in SUPPLIER_ROLES
+        for reference in snapshot.derived(ReferenceIndex).of.get(request.start, ())
     )
     # A possibly intended state does not break a workload that has pods.
     may_be_intended = (
-        finding.check == "other" and finding.object in snapshot.derived(Pods).of and previous.kind != "Pod"
+        finding.check == "other"
+        and finding.object in snapshot.derived(PodIndex).of
+        and previous.kind != "Pod"
     )
     return blocks_renewal or supplies_start or not (finding.latent or may_be_intended)
 
@@ -255,7 +277,7 @@ def _has_healthy_pod(snapshot: Snapshot, ref: Ref) -> bool:
     unhealthy_pods = {
         pod
         for workload in service.workloads()
-        for finding in findings_at(snapshot, workload, None)
+        for finding in list_findings_affecting(snapshot, workload, None)
         for pod in finding.related
     }
     return any(is_ready(item) and pod not in unhealthy_pods for pod, item in service.pods().items())
@@ -265,8 +287,8 @@ def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[
     """Yield the NetworkPolicies between a route's controller or a workload, and the Service that it calls."""
     if edge.target.kind != "Service" or not snapshot.of("NetworkPolicy"):
         return
-    if client.kind in ROUTES and edge.port:
-        references = snapshot.derived(References).of.get(client, ())
+    if client.kind in ROUTE_KINDS and edge.port:
+        references = snapshot.derived(ReferenceIndex).of.get(client, ())
         gateways = [reference.target for reference in references if reference.target.kind == "Gateway"]
         controllers = (
             workload
@@ -275,7 +297,7 @@ def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[
             for workload in Service(snapshot, controller_service).workloads()
         )
         yield from policies.find_blocking_policies(snapshot, next(controllers, None), edge.target, edge.port)
-    elif client in snapshot.derived(Pods).of:
+    elif client in snapshot.derived(PodIndex).of:
         yield from policies.find_blocking_policies(snapshot, client, edge.target, edge.port)
         for resolver in messages.find_dns_services(snapshot):
             yield from policies.find_blocking_policies(snapshot, client, resolver, _DNS_PORT)
@@ -285,9 +307,13 @@ def _suspect_missing_route(snapshot: Snapshot, request: Request) -> Iterator[Cau
     """Suspect a missing route if the host has none but other hosts in its domain do."""
     domain = request.host.partition(".")[2]
     got_response = request.symptom in {"http", "tls"}
-    if not (domain and got_response and snapshot.knows("Ingress")) or routes(snapshot, request.host):
+    if not (domain and got_response and snapshot.knows("Ingress")) or find_routes_for_host(
+        snapshot, request.host
+    ):
         return
-    routed = (host for kind in ROUTES for item in snapshot.of(kind).values() for host in hosts(item))
+    routed = (
+        host for kind in ROUTE_KINDS for item in snapshot.of(kind).values() for host in list_hostnames(item)
+    )
     if any(host.partition(".")[2] == domain for host in routed):
         finding = Finding.of(
             HOST_NOT_ROUTED, request.start, "no Ingress or route serves this host", suspect=True
@@ -295,9 +321,9 @@ def _suspect_missing_route(snapshot: Snapshot, request: Request) -> Iterator[Cau
         yield Cause(request.start, "suspect", finding, (request.start,))
 
 
-def _build_cause(snapshot: Snapshot, path: Path, chain: Chain, *, firm: bool) -> Cause:
+def _build_cause(snapshot: Snapshot, path: DependencyPath, chain: CauseChain, *, firm: bool) -> Cause:
     root = chain[-1]
-    references = snapshot.derived(References).of.get(root.object, ())
+    references = snapshot.derived(ReferenceIndex).of.get(root.object, ())
     settings = (
         reference.target for reference in references if reference.target.kind in {"Secret", "ConfigMap"}
     )
@@ -309,5 +335,5 @@ def _build_cause(snapshot: Snapshot, path: Path, chain: Chain, *, firm: bool) ->
         finding=root,
         path=tuple(dict.fromkeys((*path, *(finding.object for finding in chain)))),
         symptoms=chain[:-1],
-        change=last_change(snapshot, nearest_first, since),
+        change=find_last_change(snapshot, nearest_first, since),
     )

@@ -11,14 +11,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from clusterspec import text
-from clusterspec.durations import duration
+from clusterspec.durations import extract_timedelta
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import DESCRIBE, Rule
+from clusterspec.findings.rule import KUBECTL_DESCRIBE, Rule
 from clusterspec.health.fields import get_creation_time
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
 RENEWAL_LOOP = Rule(
     "RenewalLoop",
@@ -33,7 +33,7 @@ RENEWAL_LOOP = Rule(
 REISSUED_OFTEN = Rule(
     "ReissuedOften",
     summary="A Certificate is reissued far more often than scheduled, for example because its Secret is overwritten.",
-    remediation=f"Check its Events for the reason it is reissued: {DESCRIBE}",
+    remediation=f"Check its Events for the reason it is reissued: {KUBECTL_DESCRIBE}",
     failing="A two-day-old Certificate that renews every 60 days has just reached revision 40.",
     harmless="A Certificate that renews daily has reached revision 40 in 40 days.",
     check="references",
@@ -81,20 +81,23 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _get_validity_period(snapshot: Snapshot, ref: Ref, certificate: JsonObject) -> _Term | None:
-    spec, status = table(certificate, "spec"), table(certificate, "status")
+    spec, status = mapping_or_empty(certificate, "spec"), mapping_or_empty(certificate, "status")
     secret = snapshot.get(Ref("Secret", ref.namespace, str(spec.get("secretName"))))
-    validity = status if status.get("notBefore") else table(secret, "status")
-    start, end = (text.moment(str(validity.get(field))) for field in ("notBefore", "notAfter"))
-    if not (start and end and start < end) or table(spec, "renewal").get("policy") == "Disabled":
+    validity = status if status.get("notBefore") else mapping_or_empty(secret, "status")
+    start, end = (text.parse_utc_time(str(validity.get(field))) for field in ("notBefore", "notAfter"))
+    if not (start and end and start < end) or mapping_or_empty(spec, "renewal").get("policy") == "Disabled":
         return None
     lifetime = (end - start).total_seconds()
-    renewal = text.moment(str(status.get("renewalTime")))
+    renewal = text.parse_utc_time(str(status.get("renewalTime")))
     due = (renewal - start).total_seconds() if renewal else lifetime - _renew_before(spec, lifetime)
     return _Term(lifetime, due, snapshot.age(validity["notBefore"]))
 
 
 def _renew_before(spec: JsonObject, lifetime: float) -> float:
-    before, percentage = duration(spec.get("renewBefore")).total_seconds(), spec.get("renewBeforePercentage")
+    before, percentage = (
+        extract_timedelta(spec.get("renewBefore")).total_seconds(),
+        spec.get("renewBeforePercentage"),
+    )
     if 0 < before < lifetime:
         return before
     return lifetime * percentage / 100 if isinstance(percentage, int) else lifetime / 3
@@ -103,10 +106,10 @@ def _renew_before(spec: JsonObject, lifetime: float) -> float:
 def _check_renewal_loop(
     snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Term
 ) -> Iterator[Finding]:
-    references = snapshot.derived(References).of.get(ref, ())
+    references = snapshot.derived(ReferenceIndex).of.get(ref, ())
     issuer = next((reference.target for reference in references if reference.role == "issuer"), None)
-    issuer_spec = table(snapshot.get(issuer), "spec") if issuer else {}
-    is_acme, server = "acme" in issuer_spec, str(table(issuer_spec, "acme").get("server"))
+    issuer_spec = mapping_or_empty(snapshot.get(issuer), "spec") if issuer else {}
+    is_acme, server = "acme" in issuer_spec, str(mapping_or_empty(issuer_spec, "acme").get("server"))
     renews_very_early = period.due <= _MIN_LIFETIME_FRACTION * period.lifetime
     renewal_interval = period.due - (_BACKDATED_SECONDS if is_acme or not issuer_spec else 0)
     is_rate_limited = (
@@ -121,7 +124,7 @@ def _check_renewal_loop(
         or (renews_very_early and renewal_interval <= (_HOUR if issuer_spec else _DAY))
     ):
         return
-    spec = table(certificate, "spec")
+    spec = mapping_or_empty(certificate, "spec")
     field = next((name for name in ("renewBefore", "renewBeforePercentage") if spec.get(name)), "")
     setting_note = f" ({field}: {spec[field]})" if field else ""
     limit = f", which exhausts the rate limit of {issuer}" if exceeds_rate_limit else ""
@@ -147,7 +150,7 @@ def _check_reissue_rate(
 
     Each issuance increments the revision. Each edit increments the generation and explains one issuance.
     """
-    revision = table(certificate, "status").get("revision")
+    revision = mapping_or_empty(certificate, "status").get("revision")
     if (
         not (isinstance(revision, int) and get_creation_time(certificate))
         or period.age > _BACKDATED_SECONDS + _HOUR
@@ -167,4 +170,4 @@ def _check_reissue_rate(
 
 
 def _format_duration(seconds: float) -> str:
-    return f"{seconds / _DAY:.0f} days" if seconds >= 2 * _DAY else text.duration(max(seconds, 0))
+    return f"{seconds / _DAY:.0f} days" if seconds >= 2 * _DAY else text.format_duration(max(seconds, 0))

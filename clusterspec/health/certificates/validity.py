@@ -11,13 +11,13 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods
-from clusterspec.health.references.index import References
+from clusterspec.health.fields import PodIndex
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.missing import KEY_NOT_FOUND
-from clusterspec.health.references.model import Reference, Role
+from clusterspec.health.references.model import Reference, ReferenceRole
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.routes import covers
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.routes import matches_hostname
 from clusterspec.text import join_with_and
 
 CERTIFICATE_EXPIRED = Rule(
@@ -86,38 +86,38 @@ Uses = Sequence[tuple[Ref, Reference]]
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the certificate validity findings. Most rules require Secrets in the snapshot."""
-    for secret, uses in snapshot.derived(References).to.items():
+    for secret, uses in snapshot.derived(ReferenceIndex).to.items():
         if secret.kind in {"Secret", "ConfigMap"} and "data" in snapshot.get(secret):
             yield from _check_used_certificate(snapshot, secret, uses)
     for certificate, item in snapshot.of("Certificate").items():
-        secret = Ref("Secret", certificate.namespace, str(table(item, "spec").get("secretName")))
+        secret = Ref("Secret", certificate.namespace, str(mapping_or_empty(item, "spec").get("secretName")))
         for issuer in _get_reference_targets(snapshot, certificate, "issuer"):
             for ca_secret in _get_reference_targets(snapshot, issuer, "authority"):
                 replaced = list(_check_ca_replaced(snapshot, certificate, secret, issuer, ca_secret))
                 yield from replaced or _check_ca_expiry(snapshot, certificate, ca_secret)
     for secret, item in snapshot.of("Secret").items():
-        if issued := table(item, "status").get("notBefore"):
+        if issued := mapping_or_empty(item, "status").get("notBefore"):
             yield from _check_stale_mounts(snapshot, secret, issued)
 
 
-def _get_reference_targets(snapshot: Snapshot, ref: Ref, role: Role) -> list[Ref]:
-    references = snapshot.derived(References).of.get(ref, ())
+def _get_reference_targets(snapshot: Snapshot, ref: Ref, role: ReferenceRole) -> list[Ref]:
+    references = snapshot.derived(ReferenceIndex).of.get(ref, ())
     return [reference.target for reference in references if reference.role == role]
 
 
 def _check_used_certificate(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iterator[Finding]:
     """Yield the most severe problem of a Secret's certificate."""
     item = snapshot.get(secret)
-    certificate = table(item, "status")
+    certificate = mapping_or_empty(item, "status")
     names: list[str] = certificate.get("dnsNames") or []
     required = [(user, reference) for user, reference in uses if reference.need != "perhaps"]
     served = [(user, reference) for user, reference in uses if reference.role == "certificate"]
     uncovered = [
         (user, reference)
         for user, reference in served
-        if reference.host and not any(covers(name, reference.host) for name in names)
+        if reference.host and not any(matches_hostname(name, reference.host) for name in names)
     ]
-    issued_for = table(item, "metadata", "annotations").get("cert-manager.io/certificate-name")
+    issued_for = mapping_or_empty(item, "metadata", "annotations").get("cert-manager.io/certificate-name")
     if certificate and required and snapshot.age(certificate["notAfter"]) > 0:
         message = f"its certificate expired at {certificate['notAfter']}"
         yield _build_secret_finding(snapshot, CERTIFICATE_EXPIRED, secret, message, required)
@@ -126,18 +126,18 @@ def _check_used_certificate(snapshot: Snapshot, secret: Ref, uses: Uses) -> Iter
         yield _build_secret_finding(snapshot, CERTIFICATE_FOR_OTHER_NAMES, secret, message, uncovered)
     elif (
         issued_for
-        and not snapshot.derived(References).makers.get(secret)
+        and not snapshot.derived(ReferenceIndex).makers.get(secret)
         and _is_orphan(snapshot, secret, issued_for)
     ):
         message = f"nothing renews it, because its Certificate {issued_for} is gone or writes another Secret"
         yield _build_secret_finding(snapshot, NOT_RENEWED, secret, message, uses)
-    elif served and not all(table(item, "data").get(key) for key in ("tls.crt", "tls.key")):
+    elif served and not all(mapping_or_empty(item, "data").get(key) for key in ("tls.crt", "tls.key")):
         yield _build_secret_finding(snapshot, KEY_NOT_FOUND, secret, "it lacks tls.crt or tls.key", served)
 
 
 def _build_secret_finding(snapshot: Snapshot, rule: Rule, secret: Ref, message: str, uses: Uses) -> Finding:
     users = tuple(dict.fromkeys(user for user, _ in uses))
-    producers = snapshot.derived(References).makers.get(secret, ())
+    producers = snapshot.derived(ReferenceIndex).makers.get(secret, ())
     return Finding.of(
         rule,
         secret,
@@ -161,8 +161,8 @@ def _is_orphan(snapshot: Snapshot, secret: Ref, certificate: str) -> bool:
 def _check_ca_replaced(
     snapshot: Snapshot, certificate: Ref, secret: Ref, issuer: Ref, ca_secret: Ref
 ) -> Iterator[Finding]:
-    leaf = table(snapshot.get(secret), "status")
-    root = table(snapshot.get(ca_secret), "status")
+    leaf = mapping_or_empty(snapshot.get(secret), "status")
+    root = mapping_or_empty(snapshot.get(ca_secret), "status")
     for attribute, signer, current in (
         ("key", leaf.get("authorityKeyId"), root.get("subjectKeyId")),
         ("name", leaf.get("issuer"), root.get("subject")),
@@ -187,8 +187,8 @@ def _check_ca_expiry(snapshot: Snapshot, certificate: Ref, ca_secret: Ref) -> It
     cert-manager schedules renewal from the leaf certificate's expiry alone. `CertificateExpired` covers a CA that has
     already expired.
     """
-    expiry = table(snapshot.get(ca_secret), "status").get("notAfter")
-    renewal = table(snapshot.get(certificate), "status").get("renewalTime")
+    expiry = mapping_or_empty(snapshot.get(ca_secret), "status").get("notAfter")
+    renewal = mapping_or_empty(snapshot.get(certificate), "status").get("renewalTime")
     if expiry and renewal and expiry < renewal and -_MONTH_SECONDS < snapshot.age(expiry) <= 0:
         message = (
             f"its certificate expires at {expiry}, "
@@ -199,13 +199,13 @@ def _check_ca_expiry(snapshot: Snapshot, certificate: Ref, ca_secret: Ref) -> It
 
 def _check_stale_mounts(snapshot: Snapshot, secret: Ref, issued: str) -> Iterator[Finding]:
     """Report containers that still have an old certificate: the kubelet never updates subPath mounts."""
-    for workload in dict.fromkeys(user for user, _ in snapshot.derived(References).to.get(secret, ())):
-        for pod, item in snapshot.derived(Pods).alive(workload):
+    for workload in dict.fromkeys(user for user, _ in snapshot.derived(ReferenceIndex).to.get(secret, ())):
+        for pod, item in snapshot.derived(PodIndex).alive(workload):
             started = {
-                status["name"]: table(status, "state", "running").get("startedAt", issued)
-                for status in tables(table(item, "status").get("containerStatuses"))
+                status["name"]: mapping_or_empty(status, "state", "running").get("startedAt", issued)
+                for status in filter_mappings(mapping_or_empty(item, "status").get("containerStatuses"))
             }
-            for container in tables(table(item, "spec").get("containers")):
+            for container in filter_mappings(mapping_or_empty(item, "spec").get("containers")):
                 files = _list_subpath_mounts(item, container, secret)
                 if files and started.get(container["name"], issued) < issued:
                     yield Finding.of(
@@ -224,11 +224,11 @@ def _list_subpath_mounts(pod: JsonObject, container: JsonObject, secret: Ref) ->
     """Return the subPath mount paths of a Secret, except ca.crt, which a renewal does not change."""
     volumes = {
         volume["name"]
-        for volume in tables(table(pod, "spec").get("volumes"))
-        if table(volume, "secret").get("secretName") == secret.name
+        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
+        if mapping_or_empty(volume, "secret").get("secretName") == secret.name
     }
     return [
         mount["mountPath"]
-        for mount in tables(container.get("volumeMounts"))
+        for mount in filter_mappings(container.get("volumeMounts"))
         if mount["name"] in volumes and mount.get("subPath", "ca.crt") != "ca.crt"
     ]

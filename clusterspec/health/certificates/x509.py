@@ -11,7 +11,7 @@ from clusterspec.jsonobjects import JsonObject
 _KEY_ID_BYTES = 8
 
 
-def public_facts(pem: str) -> JsonObject:
+def parse_public_fields(pem: str) -> JsonObject:
     """Return the public fields of a PEM certificate; empty if the text is not a certificate."""
     with suppress(ValueError, x509.InvalidVersion, x509.DuplicateExtension):
         leaf = x509.load_pem_x509_certificate(pem.encode())

@@ -10,12 +10,12 @@ from collections.abc import Iterable, Iterator
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.causes.model import Change
-from clusterspec.health.fields import Pods, containers, get_creation_time, template
+from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_pod_template
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, get_mapping
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.gitops import AppliedObject
-from clusterspec.kube.objects import kind_of
+from clusterspec.kube.objects import qualify_kind
 from clusterspec.text import join_with_and
 
 _CHANGE_WINDOW_SECONDS = 900
@@ -27,28 +27,38 @@ _SLACK_SECONDS = 30
 def _index_by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
     by_applier = defaultdict[Ref, list[Ref]](list)
     for ref, item in snapshot.objects.items():
-        if (applier := flux.applier(item)) and applier != ref and not item["metadata"].get("ownerReferences"):
+        if (
+            (applier := flux.get_flux_owner(item))
+            and applier != ref
+            and not item["metadata"].get("ownerReferences")
+        ):
             by_applier[applier].append(ref)
     return by_applier
 
 
-def inventory(item: JsonObject) -> list[Ref]:
+def list_status_inventory(item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization or a HelmRelease lists in its status."""
-    return [*map(_to_ref, flux.inventory(item))]
+    return [*map(_to_ref, flux.list_applied_objects(item))]
 
 
 def _to_ref(entry: AppliedObject) -> Ref:
-    return Ref(kind_of(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name)
+    return Ref(
+        qualify_kind(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name
+    )
 
 
 def list_applied_objects(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization, HelmRelease or Argo CD Application has applied."""
-    argocd_refs = map(_to_ref, argocd.resources(item))
-    applied_refs = (*inventory(item), *argocd_refs, *snapshot.derived(_index_by_applier).get(ref, ()))
+    argocd_refs = map(_to_ref, argocd.list_managed_objects(item))
+    applied_refs = (
+        *list_status_inventory(item),
+        *argocd_refs,
+        *snapshot.derived(_index_by_applier).get(ref, ()),
+    )
     return [other for other in dict.fromkeys(applied_refs) if other != ref]
 
 
-def last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change | None:
+def find_last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change | None:
     """Return the latest change to these objects shortly before `since` (or now, if `since` is empty).
 
     The change has no Git revision, because Flux reports only its latest revision, not the one that changed the
@@ -68,7 +78,7 @@ def last_change(snapshot: Snapshot, refs: Iterable[Ref], since: str) -> Change |
 
 def _list_changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
     item = snapshot.get(ref)
-    for write in tables(part(item, "metadata").get("managedFields")):
+    for write in filter_mappings(get_mapping(item, "metadata").get("managedFields")):
         fields = [
             str(field)
             for field in write.get("fields") or ()
@@ -83,13 +93,13 @@ def _list_changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
             else _describe_rollout(snapshot, ref, time) or f"written ({join_with_and(fields)})"
         )
         yield Change(ref, time, description, manager)
-    if ref.kind in flux.APPLIERS and (time := flux.last_change(item)):
+    if ref.kind in flux.APPLIER_KINDS and (time := flux.last_change_time(item)):
         yield Change(ref, time, "reconciled")
 
 
 def _describe_rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
     """Describe how a Deployment's last two pod templates differ, if the latest was created at `time`."""
-    owned = snapshot.derived(Pods).owned.get(ref, ())
+    owned = snapshot.derived(PodIndex).owned.get(ref, ())
     replica_sets = sorted(
         (snapshot.get(child) for child in owned if child.kind == "ReplicaSet"), key=get_creation_time
     )
@@ -98,13 +108,13 @@ def _describe_rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
         or abs(snapshot.age(get_creation_time(replica_sets[-1])) - snapshot.age(time)) > _SLACK_SECONDS
     ):
         return ""
-    old, new = template(replica_sets[-2]), template(replica_sets[-1])
+    old, new = get_pod_template(replica_sets[-2]), get_pod_template(replica_sets[-1])
     differences = [
         key
-        for key in _find_changed_keys(part(old, "spec"), part(new, "spec"))
+        for key in _find_changed_keys(get_mapping(old, "spec"), get_mapping(new, "spec"))
         if key not in {"containers", "initContainers"}
     ]
-    for before, after in zip(containers(old), containers(new), strict=False):
+    for before, after in zip(get_containers(old), get_containers(new), strict=False):
         differences += (
             f"image {before.get(key)} to {after.get(key)}"
             if key == "image"

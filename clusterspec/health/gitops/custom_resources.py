@@ -14,11 +14,11 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.operators.reconciliation import NOT_RECONCILED
 from clusterspec.health.operators.status_conditions import CONDITION_FAILED
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.flux import GROUP
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.flux import FLUX_GROUP
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.gitops import flux
 
 if TYPE_CHECKING:
@@ -26,9 +26,9 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.cluster.kubeapi import Api
 
-TERRAFORM = "infra.contrib.fluxcd.io"
+TERRAFORM_API_GROUP = "infra.contrib.fluxcd.io"
 """The API group of tofu-controller. Its objects are checked even if no Kustomization applies them."""
-_GROUPS_CHECKED_ELSEWHERE = (GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
+_GROUPS_CHECKED_ELSEWHERE = (FLUX_GROUP, ".k8s.io", "cert-manager.io", "external-secrets.io")
 """Suffixes of the API groups that have their own scenarios."""
 _READY_CONDITION_TYPES = ("Ready", "Available")
 
@@ -55,7 +55,7 @@ class Conditions:
         return "; ".join((*map(str, self.unready), f"{len(self.ready)} ready"))
 
 
-def conditions(
+def read_resource_conditions(
     api: Api,
     kustomizations: Collection[flux.Kustomization],
     without: tuple[str, ...] = _GROUPS_CHECKED_ELSEWHERE,
@@ -66,22 +66,24 @@ def conditions(
     """
     applied = {key for kustomization in kustomizations for key in kustomization.objects}
     kinds = {key.partition(" ")[0] for key in applied}
-    groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM}
+    groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM_API_GROUP}
     finding_by_name: dict[str, Finding | None] = {}
     suspended: list[str] = []
-    for group in sorted(groups & objects.versions(api).keys()):
-        for kind in objects.kinds(api, group) if "." in group and not group.endswith(without) else ():
-            if group == TERRAFORM or f"{kind.name}.{group}" in kinds:
+    for group in sorted(groups & objects.discover_group_versions(api).keys()):
+        for kind in (
+            objects.list_stored_kinds(api, group) if "." in group and not group.endswith(without) else ()
+        ):
+            if group == TERRAFORM_API_GROUP or f"{kind.name}.{group}" in kinds:
                 for item in api.list(
-                    f"the {kind.plural}", f"{kind.group}/{kind.plural}", labelSelector=NOT_OURS
+                    f"the {kind.plural}", f"{kind.group}/{kind.plural}", labelSelector=NON_TEST_SELECTOR
                 ):
                     namespaced_name = item["metadata"].get("namespace", ""), item["metadata"]["name"]
-                    if group == TERRAFORM or (
+                    if group == TERRAFORM_API_GROUP or (
                         flux.object_key(kind.name, group, *namespaced_name) in applied
                         and _get_ready_condition(item)
                     ):
                         name = flux.object_key(kind.name, "", *namespaced_name)
-                        if part(item, "spec").get("suspend") is True:
+                        if get_mapping(item, "spec").get("suspend") is True:
                             suspended.append(name)
                         else:
                             finding_by_name[name] = _check_readiness(Ref(kind.name, *namespaced_name), item)
@@ -93,7 +95,9 @@ def conditions(
 
 def _get_ready_condition(item: JsonObject) -> JsonObject:
     """Return the object's Ready or Available condition; empty if it has neither."""
-    return next(filter(None, (condition(item, name) for name in _READY_CONDITION_TYPES)), dict[str, object]())
+    return next(
+        filter(None, (get_condition(item, name) for name in _READY_CONDITION_TYPES)), dict[str, object]()
+    )
 
 
 def _check_readiness(subject: Ref, item: JsonObject) -> Finding | None:
@@ -105,7 +109,7 @@ def _check_readiness(subject: Ref, item: JsonObject) -> Finding | None:
     # During each retry Ready is only "Progressing"; the condition of the step that failed stays.
     failed = (
         candidate
-        for candidate in parts(item, "status", "conditions")
+        for candidate in get_list(item, "status", "conditions")
         if "Fail" in str(candidate.get("reason"))
     )
     failure = ready if ready.get("status") == "False" else next(failed, ready)

@@ -13,9 +13,9 @@ from clusterspec.health.gitops.ownership_conflicts import APPLIED_TWICE
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import argocd
-from clusterspec.kube.conditions import condition
+from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.gitops import AppliedObject
-from clusterspec.kube.objects import kind_of
+from clusterspec.kube.objects import qualify_kind
 from clusterspec.text import join_with_and
 
 NEVER_HEALED = Rule(
@@ -41,7 +41,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report objects that several Applications overwrite, and Applications whose self-heal has no effect."""
     healing = {
         ref: argocd.Application(item)
-        for kind in argocd.KINDS
+        for kind in argocd.APPLICATION_KINDS
         for ref, item in snapshot.of(kind).items()
         if argocd.is_application(item) and _has_just_healed(snapshot, argocd.Application(item))
     }
@@ -80,7 +80,7 @@ def _find_conflicts(healing: dict[Ref, argocd.Application]) -> dict[tuple[Ref, .
     """Return the objects that several Applications declare, keyed by those Applications."""
     declaring = defaultdict[AppliedObject, list[Ref]](list)
     for ref, application in sorted(healing.items()):
-        for entry in dict.fromkeys(argocd.resources(application.item)):
+        for entry in dict.fromkeys(argocd.list_managed_objects(application.item)):
             declaring[entry].append(ref)
     conflicts = defaultdict[tuple[Ref, ...], list[Ref]](list)
     for entry, refs in declaring.items():
@@ -93,7 +93,7 @@ def _find_conflicts(healing: dict[Ref, argocd.Application]) -> dict[tuple[Ref, .
 
 
 def _get_shared_resource_warning(application: argocd.Application) -> JsonObject:
-    return condition(application.item, "SharedResourceWarning")
+    return get_condition(application.item, "SharedResourceWarning")
 
 
 def _build_conflict_finding(
@@ -119,4 +119,6 @@ def _build_conflict_finding(
 
 
 def _to_ref(entry: AppliedObject) -> Ref:
-    return Ref(kind_of(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name)
+    return Ref(
+        qualify_kind(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name
+    )

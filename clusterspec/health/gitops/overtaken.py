@@ -17,7 +17,7 @@ def is_overtaken(snapshot: Snapshot, ref: Ref, edited: str) -> bool:
     """
     item = snapshot.get(ref)
     resource = flux.Resource(item)
-    if flux.GROUP not in str(item.get("apiVersion")) or resource.is_suspended or not resource.has_failed:
+    if flux.FLUX_GROUP not in str(item.get("apiVersion")) or resource.is_suspended or not resource.has_failed:
         return False
     if not resource.has_seen_its_spec:
         return bool(edited) and snapshot.age(edited) < _NEXT_ATTEMPT_SECONDS

@@ -8,10 +8,10 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.gitops.appliers import inventory
-from clusterspec.health.references.index import References
+from clusterspec.health.gitops.appliers import list_status_inventory
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table, tables
+from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
 from clusterspec.kube import flux
 from clusterspec.text import join_with_and
 
@@ -46,7 +46,7 @@ Applying identical manifests does not increase the generation.
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report objects applied by two Kustomizations, and Secrets written by two Certificates."""
     yield from _check_applied_twice(snapshot)
-    for secret, producers in snapshot.derived(References).makers.items():
+    for secret, producers in snapshot.derived(ReferenceIndex).makers.items():
         # An ExternalSecret may merge into a Secret, and reports ownership conflicts itself.
         certificates = [producer for producer in producers if producer.kind == "Certificate"]
         if len(certificates) > 1:
@@ -59,10 +59,10 @@ def _check_applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
     appliers = defaultdict[Ref, list[Ref]](list)
     for kustomization, item in snapshot.of("Kustomization").items():
         if not flux.Resource(item).is_suspended:
-            for applied in dict.fromkeys(inventory(item)):
+            for applied in dict.fromkeys(list_status_inventory(item)):
                 appliers[applied].append(kustomization)
     for ref, kustomizations in appliers.items():
-        generation = table(snapshot.get(ref), "metadata").get("generation", 0)
+        generation = mapping_or_empty(snapshot.get(ref), "metadata").get("generation", 0)
         is_contested = len(kustomizations) > 1 and generation >= _MIN_CONFLICT_GENERATION
         if is_contested and _was_just_written(snapshot, ref, kustomizations):
             yield Finding.of(
@@ -78,7 +78,7 @@ def _check_applied_twice(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _was_just_written(snapshot: Snapshot, ref: Ref, kustomizations: Sequence[Ref]) -> bool:
     """Whether the object was last changed within two intervals of the slowest Kustomization."""
-    writes = tables(table(snapshot.get(ref), "metadata").get("managedFields"))
+    writes = filter_mappings(mapping_or_empty(snapshot.get(ref), "metadata").get("managedFields"))
     ages = (snapshot.age(write.get("time")) for write in writes if not write.get("subresource"))
     intervals = (flux.Resource(snapshot.get(kustomization)).interval for kustomization in kustomizations)
     return min(ages, default=0) < 2 * max(intervals).total_seconds()

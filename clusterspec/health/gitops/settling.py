@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.health.gitops import custom_resources
 from clusterspec.health.workloads import readiness
-from clusterspec.kube.flux import GROUP
+from clusterspec.kube.flux import FLUX_GROUP
 from clusterspec.probes.gitops import flux
 
 if TYPE_CHECKING:
@@ -39,16 +39,16 @@ def observe(api: Api, root: str = "", *, helm: bool = False) -> Settling:
     """
     # Read the Flux objects first, so that the workload list includes everything that a Ready object created.
     flux_state = _observe_flux(api, root, helm=helm) if root else Settling((), 0)
-    workloads = readiness.availability(api)
+    workloads = readiness.check_availability(api)
     return Settling(
         (*flux_state.pending, *map(str, workloads.unavailable)), flux_state.objects + workloads.objects
     )
 
 
 def _observe_flux(api: Api, root: str, *, helm: bool) -> Settling:
-    kustomizations = flux.kustomizations(api)
-    flux_objects = (*kustomizations, *flux.sources(api), *(flux.helm_releases(api) if helm else ()))
-    custom = custom_resources.conditions(api, kustomizations, without=(GROUP, ".k8s.io"))
+    kustomizations = flux.list_kustomizations(api)
+    flux_objects = (*kustomizations, *flux.list_sources(api), *(flux.list_helm_releases(api) if helm else ()))
+    custom = custom_resources.read_resource_conditions(api, kustomizations, without=(FLUX_GROUP, ".k8s.io"))
     waiting = [resource for resource in flux_objects if not resource.ready and not resource.suspended]
     # List likely causes first. A custom resource reports errors that its Kustomization omits, and objects with
     # DependencyNotReady are only waiting for others.

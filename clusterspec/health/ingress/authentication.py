@@ -9,10 +9,10 @@ from ipaddress import ip_network
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import labels, selects
+from clusterspec.health.fields import get_labels, matches_label_selector
 from clusterspec.health.ingress.listeners import Listener
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 Middlewares = Mapping[Ref, JsonObject]
 """Traefik middlewares and their specs, including members of chains."""
@@ -79,7 +79,7 @@ def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
     """Return the Traefik middlewares listed in an Ingress's annotation."""
     if not snapshot.of("Middleware"):
         return {}
-    annotation = table(snapshot.get(ingress), "metadata", "annotations").get(
+    annotation = mapping_or_empty(snapshot.get(ingress), "metadata", "annotations").get(
         "traefik.ingress.kubernetes.io/router.middlewares", ""
     )
     return resolve_middlewares(snapshot, "", [{"name": name.strip()} for name in str(annotation).split(",")])
@@ -87,7 +87,7 @@ def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
 
 def middlewares_of_filters(snapshot: Snapshot, route: Ref, filters: Iterable[JsonObject]) -> Middlewares:
     """Return the Traefik middlewares referenced by the filters of an HTTPRoute rule."""
-    extensions = (table(entry, "extensionRef") for entry in filters)
+    extensions = (mapping_or_empty(entry, "extensionRef") for entry in filters)
     named_reference = [extension for extension in extensions if extension.get("kind") == "Middleware"]
     return resolve_middlewares(snapshot, route.namespace, named_reference)
 
@@ -102,9 +102,10 @@ def resolve_middlewares(snapshot: Snapshot, namespace: str, references: Iterable
         plain = Ref("Middleware", str(reference.get("namespace") or default_namespace), name)
         middleware = snapshot.derived(_index_by_qualified_name).get(name, plain)
         if middleware in snapshot.objects and middleware not in resolved:
-            resolved[middleware] = spec = table(snapshot.get(middleware), "spec")
+            resolved[middleware] = spec = mapping_or_empty(snapshot.get(middleware), "spec")
             pending += (
-                (middleware.namespace, link) for link in tables(table(spec, "chain").get("middlewares"))
+                (middleware.namespace, link)
+                for link in filter_mappings(mapping_or_empty(spec, "chain").get("middlewares"))
             )
     return resolved
 
@@ -116,11 +117,20 @@ def _index_by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
 def read_middleware_guards(middlewares: Middlewares) -> Iterator[Guard]:
     """Yield the access controls that Traefik middlewares enforce."""
     for middleware, spec in middlewares.items():
-        if not _BOT_FILTER.search(f"{middleware.name} {table(spec, 'forwardAuth').get('address')}"):
+        if not _BOT_FILTER.search(
+            f"{middleware.name} {mapping_or_empty(spec, 'forwardAuth').get('address')}"
+        ):
             yield from (Guard(middleware, field) for field in _LOGIN_MIDDLEWARES if field in spec)
-        yield from (Guard(middleware, name) for name in table(spec, "plugin") if _LOGIN_PLUGIN.search(name))
         yield from (
-            Guard(middleware, field, "address", _parse_cidrs(table(spec, field).get("sourceRange") or ()))
+            Guard(middleware, name) for name in mapping_or_empty(spec, "plugin") if _LOGIN_PLUGIN.search(name)
+        )
+        yield from (
+            Guard(
+                middleware,
+                field,
+                "address",
+                _parse_cidrs(mapping_or_empty(spec, field).get("sourceRange") or ()),
+            )
             for field in _ADDRESS_MIDDLEWARES
             if field in spec
         )
@@ -136,7 +146,7 @@ def read_filter_guards(route: Ref, filters: Iterable[JsonObject]) -> Iterator[Gu
     for entry in filters:
         if entry.get("type") == "ExternalAuth" and not _BOT_FILTER.search(str(entry)):
             yield Guard(route, "the filter ExternalAuth")
-        elif (extension := table(entry, "extensionRef")).get("kind") == "AuthenticationFilter":
+        elif (extension := mapping_or_empty(entry, "extensionRef")).get("kind") == "AuthenticationFilter":
             yield Guard(
                 Ref("AuthenticationFilter", route.namespace, str(extension.get("name"))), "the filter"
             )
@@ -160,7 +170,7 @@ def _read_most_specific_guards(
 ) -> Iterator[Guard]:
     for target, section in dict.fromkeys(targets):
         policies = {
-            policy: table(item, "spec")
+            policy: mapping_or_empty(item, "spec")
             for policy, item in snapshot.of(kind).items()
             if target and _is_attached(snapshot, policy, target, section)
         }
@@ -171,7 +181,7 @@ def _read_most_specific_guards(
 
 
 def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> bool:
-    spec = table(snapshot.get(policy), "spec")
+    spec = mapping_or_empty(snapshot.get(policy), "spec")
     by_name = any(
         Ref(
             str(named_reference.get("kind")),
@@ -180,23 +190,27 @@ def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> 
         )
         == target
         and (named_reference.get("sectionName") or "") == section
-        for named_reference in tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
+        for named_reference in filter_mappings(
+            [spec.get("targetRef"), *filter_mappings(spec.get("targetRefs"))]
+        )
     )
     selectable = not section and policy.namespace == target.namespace
     return by_name or any(
-        selectable and selector.get("kind") == target.kind and selects(selector, labels(snapshot.get(target)))
-        for selector in tables(spec.get("targetSelectors"))
+        selectable
+        and selector.get("kind") == target.kind
+        and matches_label_selector(selector, get_labels(snapshot.get(target)))
+        for selector in filter_mappings(spec.get("targetSelectors"))
     )
 
 
 def _parse_policy(policy: Ref, spec: JsonObject) -> Iterator[Guard]:
     for field in _LOGIN_POLICIES[policy.kind]:
-        setting = table(spec, field)
+        setting = mapping_or_empty(spec, field)
         is_off = setting.get("optional") or "disable" in setting
         if setting and not is_off and not (field == "extAuth" and _BOT_FILTER.search(str(setting))):
             yield Guard(policy, field)
-    authorization = table(spec, "authorization")
-    principals = (table(rule, "principal") for rule in tables(authorization.get("rules")))
+    authorization = mapping_or_empty(spec, "authorization")
+    principals = (mapping_or_empty(rule, "principal") for rule in filter_mappings(authorization.get("rules")))
     cidrs = [text for principal in principals for text in principal.get("clientCIDRs") or ()]
     if cidrs and authorization.get("defaultAction") != "Allow":
         yield Guard(policy, "authorization", "address", _parse_cidrs(cidrs))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import routes
 
 _CERTIFICATES_ELSEWHERE = {
@@ -24,9 +24,11 @@ def uses_tls_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
 
     The class name is used only when the IngressClass object is unavailable.
     """
-    name = routes.class_name(ingress)
+    name = routes.get_ingress_class(ingress)
     classes = [snapshot.get(Ref("IngressClass", "", name))] if name else _list_default_classes(snapshot)
-    if controllers := {table(ingress_class, "spec").get("controller") for ingress_class in classes} - {None}:
+    if controllers := {
+        mapping_or_empty(ingress_class, "spec").get("controller") for ingress_class in classes
+    } - {None}:
         return not controllers <= _CERTIFICATES_ELSEWHERE.keys()
     return name not in _CERTIFICATES_ELSEWHERE.values()
 

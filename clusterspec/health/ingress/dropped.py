@@ -8,21 +8,21 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import DESCRIBE, Rule
-from clusterspec.health.fields import containers, get_creation_time, is_ready, quote_event, to_single_line
+from clusterspec.findings.rule import KUBECTL_DESCRIBE, Rule
+from clusterspec.health.fields import get_containers, get_creation_time, is_ready, quote_event, to_single_line
 from clusterspec.health.logs import controllers, lines
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.operators.failure_words import camel_case
-from clusterspec.health.operators.reconciliation import last_edit
-from clusterspec.health.references.index import References
+from clusterspec.health.operators.reconciliation import get_spec_write_time
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
-from clusterspec.kube.routes import class_name, list_status_addresses
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.routes import get_ingress_class, list_status_addresses
 
 INGRESS_DROPPED = Rule(
     "IngressDropped",
     summary="An Ingress has no address although others of its class have one, or its controller rejects an annotation.",
-    remediation=f"Search the ingress controller's log for this Ingress, and read its Events: {DESCRIBE}",
+    remediation=f"Search the ingress controller's log for this Ingress, and read its Events: {KUBECTL_DESCRIBE}",
     failing="After an upgrade, ingress-nginx ignores an Ingress that has a `configuration-snippet`.",
     harmless="The Ingress was created a minute ago and has no address yet.",
     check="references",
@@ -44,8 +44,12 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     ingresses_by_class = defaultdict[str, list[Ref]](list)
     for ref, item in snapshot.of("Ingress").items():
         # A manifest that was never applied has no creation time.
-        if class_name(item) and get_creation_time(item) and "deletionTimestamp" not in item["metadata"]:
-            ingresses_by_class[class_name(item)].append(ref)
+        if (
+            get_ingress_class(item)
+            and get_creation_time(item)
+            and "deletionTimestamp" not in item["metadata"]
+        ):
+            ingresses_by_class[get_ingress_class(item)].append(ref)
     for ingresses in ingresses_by_class.values():
         served = [ref for ref in ingresses if list_status_addresses(snapshot.get(ref))]
         unserved = [ref for ref in ingresses if served and _is_address_overdue(snapshot, ref)]
@@ -58,7 +62,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _is_address_overdue(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
-    age_seconds = snapshot.age(max(get_creation_time(item), last_edit(item)))
+    age_seconds = snapshot.age(max(get_creation_time(item), get_spec_write_time(item)))
     return not list_status_addresses(item) and age_seconds > INGRESS_DROPPED.grace
 
 
@@ -74,7 +78,7 @@ def _report_missing_address(
     may_not_publish = len(unserved) > 1 and all(
         get_creation_time(snapshot.get(other)) > newest_served for other in unserved
     )
-    targets = (reference.target for reference in snapshot.derived(References).of.get(ref, ()))
+    targets = (reference.target for reference in snapshot.derived(ReferenceIndex).of.get(ref, ()))
     is_uncertain = may_not_publish and not evidence
     return Finding.of(
         INGRESS_DROPPED,
@@ -91,11 +95,13 @@ def _report_missing_address(
 def _check_snippets(snapshot: Snapshot, ref: Ref, *, is_unserved: bool) -> Finding | None:
     """Report a snippet that ingress-nginx rejects. The Ingress keeps any address that it had before."""
     item = snapshot.get(ref)
-    controller = table(snapshot.get(Ref("IngressClass", "", class_name(item))), "spec").get("controller")
-    is_nginx = "ingress-nginx" in controller if controller else "nginx" in class_name(item)
+    controller = mapping_or_empty(snapshot.get(Ref("IngressClass", "", get_ingress_class(item))), "spec").get(
+        "controller"
+    )
+    is_nginx = "ingress-nginx" in controller if controller else "nginx" in get_ingress_class(item)
     if not is_nginx:
         return None
-    for annotation in table(item, "metadata", "annotations"):
+    for annotation in mapping_or_empty(item, "metadata", "annotations"):
         if not (annotation.startswith(_NGINX_PREFIX) and annotation.endswith("-snippet")):
             continue
         name = annotation.removeprefix(_NGINX_PREFIX)
@@ -118,7 +124,7 @@ def _check_snippets(snapshot: Snapshot, ref: Ref, *, is_unserved: bool) -> Findi
 def _index_rejections(snapshot: Snapshot) -> dict[str, Evidence]:
     """Return the last logged rejection of each annotation group."""
     return {
-        match[1]: of_log(log.pod, log.container, to_single_line(line.text))
+        match[1]: quote_log(log.pod, log.container, to_single_line(line.text))
         for log in snapshot.logs
         for line in lines.parse_timestamped(log.errors)
         if (match := _RISKY_GROUP.search(line.text))
@@ -130,12 +136,14 @@ def _quote_strict_settings(snapshot: Snapshot) -> list[Evidence]:
     installations = {
         (ref.namespace, (int(match[1]), int(match[2])))
         for ref, pod in snapshot.of("Pod").items()
-        for container in containers(pod)
+        for container in get_containers(pod)
         if (match := _NGINX_IMAGE.search(str(container.get("image")))) and is_ready(pod)
     }
     evidence: list[Evidence] = []
     for namespace, version in sorted(installations):
-        settings = {ref: table(item, "data") for ref, item in snapshot.of("ConfigMap", namespace).items()}
+        settings = {
+            ref: mapping_or_empty(item, "data") for ref, item in snapshot.of("ConfigMap", namespace).items()
+        }
         config_maps = [ref for ref, keys in settings.items() if "allow-snippet-annotations" in keys]
         has_risk_level = any("annotations-risk-level" in keys for keys in settings.values())
         if version < _STRICT_NGINX_VERSION or has_risk_level or not config_maps:

@@ -13,14 +13,14 @@ from datetime import UTC, datetime
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import is_scratch, labels
+from clusterspec.health.fields import get_labels, is_scratch
 from clusterspec.health.ingress import authentication, listeners
 from clusterspec.health.ingress.authentication import Guard
 from clusterspec.health.ingress.listeners import Listener
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import routes
-from clusterspec.kube.routes import Backend, Match, RouteRule
+from clusterspec.kube.routes import Backend, PathMatchType, RouteRule
 
 ROUTE_KINDS = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "IngressRoute")
 Protocol = Literal["http", "grpc", "tls"]
@@ -53,7 +53,7 @@ class Path:
 
     route: Ref
     value: str = "/"
-    match: Match = "prefix"
+    match: PathMatchType = "prefix"
     protocol: Protocol = "http"
     backends: tuple[Backend, ...] = ()
     listeners: tuple[Listener, ...] = ()
@@ -167,7 +167,7 @@ def find_hosts_in_objects(items: Iterable[JsonObject]) -> Mapping[str, Published
 
 def find_host(hosts: Mapping[str, PublishedHost], name: str) -> PublishedHost | None:
     """Return the host with this name, or else the most specific wildcard for it."""
-    wildcards = (host for host in hosts.values() if routes.includes(host.name, name))
+    wildcards = (host for host in hosts.values() if routes.matches_gateway_hostname(host.name, name))
     return hosts.get(name) or max(wildcards, key=lambda host: len(host.name), default=None)
 
 
@@ -185,8 +185,8 @@ def list_route_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path
 def _index_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     by_host = defaultdict[str, list[Path]](list)
     for route, item in sorted(entry for kind in ROUTE_KINDS for entry in snapshot.of(kind).items()):
-        is_terminating = "deletionTimestamp" in table(item, "metadata")
-        if is_terminating or _ACME_SOLVER_LABEL in labels(item) or is_scratch(snapshot, route):
+        is_terminating = "deletionTimestamp" in mapping_or_empty(item, "metadata")
+        if is_terminating or _ACME_SOLVER_LABEL in get_labels(item) or is_scratch(snapshot, route):
             continue
         for host, path in list_route_paths(snapshot, route):
             if _HOST_NAME.fullmatch(name := host.lower().rstrip(".")):
@@ -196,7 +196,7 @@ def _index_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
 
 def _list_ingress_paths(snapshot: Snapshot, ingress: Ref) -> Iterator[tuple[str, Path]]:
     item = snapshot.get(ingress)
-    annotations = table(item, "metadata", "annotations")
+    annotations = mapping_or_empty(item, "metadata", "annotations")
     rewrites = f"{_NGINX}rewrite-target" in annotations
     by_pattern = rewrites or annotations.get(f"{_NGINX}use-regex") == "true"
     protocol: Protocol = "http"

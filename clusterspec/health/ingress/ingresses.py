@@ -13,21 +13,21 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.causes.graph import routes
-from clusterspec.health.fields import containers, get_creation_time, quote_event, template
+from clusterspec.health.causes.graph import find_routes_for_host
+from clusterspec.health.fields import get_containers, get_creation_time, get_pod_template, quote_event
 from clusterspec.health.logs import controllers as operators
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.routes import (
     CLASS_ANNOTATION,
-    class_name,
-    declared_class,
+    get_ingress_class,
+    get_issuer_name,
+    get_spec_ingress_class,
     is_default_class,
-    issuer,
     list_status_addresses,
 )
 from clusterspec.text import join_with_and
@@ -105,7 +105,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if snapshot.of("IngressClass"):
             yield from (
                 _check_class(snapshot, ingress)
-                if class_name(manifest)
+                if get_ingress_class(manifest)
                 else _check_missing_class(snapshot, ingress)
             )
         yield from _check_auth_hosts(snapshot, ingress, manifest)
@@ -114,7 +114,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _get_annotations(manifest: JsonObject) -> JsonObject:
-    return part(manifest, "metadata", "annotations")
+    return get_mapping(manifest, "metadata", "annotations")
 
 
 def _check_duplicate_hosts(snapshot: Snapshot) -> Iterator[Finding]:
@@ -126,10 +126,10 @@ def _check_duplicate_hosts(snapshot: Snapshot) -> Iterator[Finding]:
         # A canary shares its host on purpose, and Traefik's routers may differ in entry point or priority.
         if any(key.endswith("/canary") or "/router." in key for key in _get_annotations(manifest)):
             continue
-        for backend in snapshot.derived(References).of.get(ingress, ()):
+        for backend in snapshot.derived(ReferenceIndex).of.get(ingress, ()):
             if not (backend.host and backend.path):
                 continue
-            route_key = (class_name(manifest), backend.host, backend.path)
+            route_key = (get_ingress_class(manifest), backend.host, backend.path)
             older, service = claimed.setdefault(route_key, (ingress, backend.target))
             if older != ingress and service != backend.target:
                 message = (
@@ -142,20 +142,20 @@ def _check_duplicate_hosts(snapshot: Snapshot) -> Iterator[Finding]:
 def _check_auth_hosts(snapshot: Snapshot, ingress: Ref, manifest: JsonObject) -> Iterator[Finding]:
     """Report unknown auth-url hosts, but only as suspects: the server may be outside the cluster."""
     urls = (value for key, value in _get_annotations(manifest).items() if key.endswith("/auth-url"))
-    for host, _ in (address for url in urls for address in addresses(url)):
-        if not resolve_service(snapshot, host, "") and not routes(snapshot, host):
+    for host, _ in (address for url in urls for address in extract_addresses(url)):
+        if not resolve_service(snapshot, host, "") and not find_routes_for_host(snapshot, host):
             message = f"its auth-url points to {host}, which matches no Ingress or Service"
             yield Finding.of(UNKNOWN_AUTH_HOST, ingress, message, suspect=True)
 
 
 def _check_certificate_created(snapshot: Snapshot, ingress: Ref, manifest: JsonObject) -> Iterator[Finding]:
     """Report an Ingress for which cert-manager created no Certificate. The reason is in an Event or log."""
-    references = snapshot.derived(References)
+    references = snapshot.derived(ReferenceIndex)
     secrets = [
         reference.target for reference in references.of.get(ingress, ()) if reference.role == "certificate"
     ]
     absent = [secret for secret in secrets if snapshot.lacks(secret) and not references.makers.get(secret)]
-    if not (absent and issuer(manifest) and snapshot.knows("Certificate", ingress.namespace)):
+    if not (absent and get_issuer_name(manifest) and snapshot.knows("Certificate", ingress.namespace)):
         return
     events = (quote_event(ingress, event) for event in snapshot.events(ingress)[:1])
     evidence = (*events, *operators.find_errors_about(snapshot, ingress))
@@ -176,7 +176,7 @@ def _check_certificate_created(snapshot: Snapshot, ingress: Ref, manifest: JsonO
 
 def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
     return {
-        class_name(manifest)
+        get_ingress_class(manifest)
         for manifest in snapshot.of("Ingress").values()
         if list_status_addresses(manifest)
     }
@@ -185,7 +185,11 @@ def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
 def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
     """Return the container arguments of the workloads that have a controller-class option."""
     arguments = {
-        ref: [str(arg) for container in containers(template(manifest)) for arg in container.get("args") or ()]
+        ref: [
+            str(arg)
+            for container in get_containers(get_pod_template(manifest))
+            for arg in container.get("args") or ()
+        ]
         for kind in ("Deployment", "StatefulSet", "DaemonSet")
         for ref, manifest in snapshot.of(kind).items()
     }
@@ -199,7 +203,7 @@ def _is_class_unserved(snapshot: Snapshot, manifest: JsonObject) -> bool:
     """
     served = snapshot.derived(_classes_with_an_address)
     is_past_grace = snapshot.age(get_creation_time(manifest)) > CLASS_NOT_SERVED.grace
-    return bool(served) and class_name(manifest) not in served and is_past_grace
+    return bool(served) and get_ingress_class(manifest) not in served and is_past_grace
 
 
 def _has_own_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
@@ -223,11 +227,13 @@ def _has_lost_its_class(snapshot: Snapshot, manifest: JsonObject) -> bool:
 
     A controller leaves the old address in the status when the class is removed.
     """
-    writes = sorted(parts(manifest, "metadata", "managedFields"), key=lambda write: write.get("time") or "")
+    writes = sorted(
+        get_list(manifest, "metadata", "managedFields"), key=lambda write: write.get("time") or ""
+    )
     edited = (
         manifest["metadata"].get("generation", 1) > 1 and bool(writes) and not writes[-1].get("subresource")
     )
-    classes = [class_name(other) for other in snapshot.of("Ingress").values() if other is not manifest]
+    classes = [get_ingress_class(other) for other in snapshot.of("Ingress").values() if other is not manifest]
     return edited and bool(classes) and all(classes)
 
 
@@ -241,7 +247,7 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
         return
     has_default = any(map(is_default_class, classes.values()))
     only_nginx = bool(controllers) and all(
-        part(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
+        get_mapping(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
     )
     confirmed = only_nginx or _is_class_unserved(snapshot, manifest)
     class_was_removed = _has_lost_its_class(snapshot, manifest)
@@ -277,16 +283,17 @@ def _check_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     The class annotation works without an IngressClass, and an IngressClass does not prove that its controller runs.
     """
     manifest = snapshot.get(ingress)
-    name = class_name(manifest)
+    name = get_ingress_class(manifest)
     declared = [ref.name for ref in snapshot.of("IngressClass")]
     is_unserved = _is_class_unserved(snapshot, manifest)
     if name in declared:
         if is_unserved:
             message = f"no controller has assigned an address to any Ingress of its class {name}"
             yield Finding.of(CLASS_NOT_SERVED, ingress, message, suspect=True)
-    elif not declared_class(manifest):
+    elif not get_spec_ingress_class(manifest):
         confirmed = (
-            is_unserved and sum(class_name(other) == name for other in snapshot.of("Ingress").values()) == 1
+            is_unserved
+            and sum(get_ingress_class(other) == name for other in snapshot.of("Ingress").values()) == 1
         )
         yield Finding.of(
             UNKNOWN_INGRESS_CLASS,

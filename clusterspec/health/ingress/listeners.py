@@ -8,13 +8,19 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers, labels, selects
+from clusterspec.health.fields import get_containers, get_labels, matches_label_selector
 from clusterspec.health.ingress.routes import find_controller_services
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import routes
-from clusterspec.kube.routes import covers, includes, is_named_by, list_status_addresses, parents
+from clusterspec.kube.routes import (
+    is_named_by,
+    iter_parent_refs,
+    list_status_addresses,
+    matches_gateway_hostname,
+    matches_hostname,
+)
 
 HTTP_PORT, HTTPS_PORT = 80, 443
 _TRAEFIK = "traefik.ingress.kubernetes.io/router."
@@ -56,9 +62,10 @@ class Listener:
 def get_ingress_listener(snapshot: Snapshot, ingress: Ref, host: str) -> Listener:
     """Return the listener that serves one host of an Ingress."""
     item = snapshot.get(ingress)
-    annotations = table(item, "metadata", "annotations")
+    annotations = mapping_or_empty(item, "metadata", "annotations")
     tls = annotations.get(f"{_TRAEFIK}tls") == "true" or any(
-        not entry.hosts or any(covers(name, host) for name in entry.hosts) for entry in routes.tls(item)
+        not entry.hosts or any(matches_hostname(name, host) for name in entry.hosts)
+        for entry in routes.list_tls_entries(item)
     )
     services = (snapshot.get(service) for service in find_controller_services(snapshot, ingress))
     addresses = list_status_addresses(item) or [
@@ -76,10 +83,10 @@ def get_traefik_listener(snapshot: Snapshot, route: Ref) -> Listener:
     traefik_addresses = {
         tuple(list_status_addresses(service))
         for service in snapshot.of("Service").values()
-        if labels(service).get("app.kubernetes.io/name") == "traefik" and list_status_addresses(service)
+        if get_labels(service).get("app.kubernetes.io/name") == "traefik" and list_status_addresses(service)
     }
     addresses = traefik_addresses.pop() if len(traefik_addresses) == 1 else ()
-    tls = routes.tls(item)
+    tls = routes.list_tls_entries(item)
     listener = _build_controller_listener(snapshot, item, addresses, tls=bool(tls))
     secret = tls[0].secret if tls else ""
     return replace(listener, certificate=Ref("Secret", route.namespace, secret) if secret else None)
@@ -88,13 +95,13 @@ def get_traefik_listener(snapshot: Snapshot, route: Ref) -> Listener:
 def _build_controller_listener(
     snapshot: Snapshot, item: JsonObject, addresses: Iterable[str], *, tls: bool
 ) -> Listener:
-    annotations = table(item, "metadata", "annotations")
+    annotations = mapping_or_empty(item, "metadata", "annotations")
     defaults = (
         ref.name
         for ref, ingress_class in snapshot.of("IngressClass").items()
         if routes.is_default_class(ingress_class)
     )
-    name = routes.class_name(item) or next(defaults, "")
+    name = routes.get_ingress_class(item) or next(defaults, "")
     return Listener(
         Ref("IngressClass", "", name) if name else None,
         tls=tls,
@@ -126,10 +133,10 @@ def get_route_listeners(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Li
     A route without hostnames inherits them from its listeners.
     """
     item = snapshot.get(route)
-    hostnames = routes.hosts(item)
+    hostnames = routes.list_hostnames(item)
     by_host = defaultdict[str, list[Listener]](list)
     accepted_names = set[str]()
-    for parent, reference in parents(route, item):
+    for parent, reference in iter_parent_refs(route, item):
         for declared in routes.declared_listeners(snapshot.get(parent)):
             if not is_named_by(reference, declared) or explain_rejection(snapshot, route, parent, declared):
                 continue
@@ -137,15 +144,17 @@ def get_route_listeners(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Li
             for name in hostnames or [""]:
                 if (
                     host := name
-                    if includes(listener_hostname, name)
+                    if matches_gateway_hostname(listener_hostname, name)
                     else listener_hostname
-                    if includes(name, listener_hostname)
+                    if matches_gateway_hostname(name, listener_hostname)
                     else ""
                 ):
                     by_host[host].append(_build_gateway_listener(snapshot, parent, declared))
                     accepted_names.add(name)
     unaccepted = (
-        [name for name in hostnames if name not in accepted_names] if any(parents(route, item)) else []
+        [name for name in hostnames if name not in accepted_names]
+        if any(iter_parent_refs(route, item))
+        else []
     )
     return {
         **dict.fromkeys(unaccepted, ()),
@@ -155,19 +164,19 @@ def get_route_listeners(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Li
 
 def explain_rejection(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:
     """Return why the listener spec `declared` rejects the route's kind or namespace; "" if it accepts the route."""
-    allowed = table(declared, "allowedRoutes")
-    kinds = [entry.get("kind") for entry in tables(allowed.get("kinds"))]
+    allowed = mapping_or_empty(declared, "allowedRoutes")
+    kinds = [entry.get("kind") for entry in filter_mappings(allowed.get("kinds"))]
     if declared.get("protocol") not in _PROTOCOLS.get(route.kind, ()) or (kinds and route.kind not in kinds):
         return f"accepts no {route.kind}"
-    source = table(allowed, "namespaces").get("from") or "Same"
+    source = mapping_or_empty(allowed, "namespaces").get("from") or "Same"
     if source == "Same" and route.namespace != parent.namespace:
         return f"only accepts routes from namespace {parent.namespace}"
     namespace = snapshot.get(Ref("Namespace", "", route.namespace))
-    own_labels = {"kubernetes.io/metadata.name": route.namespace, **labels(namespace)}
+    own_labels = {"kubernetes.io/metadata.name": route.namespace, **get_labels(namespace)}
     if (
         source == "Selector"
         and namespace
-        and not selects(table(allowed, "namespaces", "selector"), own_labels)
+        and not matches_label_selector(mapping_or_empty(allowed, "namespaces", "selector"), own_labels)
     ):
         return f"does not select the namespace {route.namespace}"
     return ""
@@ -175,18 +184,21 @@ def explain_rejection(snapshot: Snapshot, route: Ref, parent: Ref, declared: Jso
 
 def _build_gateway_listener(snapshot: Snapshot, parent: Ref, declared: JsonObject) -> Listener:
     gateway = parent
-    if parent_ref := table(snapshot.get(parent), "spec", "parentRef"):
+    if parent_ref := mapping_or_empty(snapshot.get(parent), "spec", "parentRef"):
         gateway = Ref(
             "Gateway", str(parent_ref.get("namespace") or parent.namespace), str(parent_ref.get("name"))
         )
     item = snapshot.get(gateway)
-    spec = table(item, "spec")
+    spec = mapping_or_empty(item, "spec")
     name, port = str(declared.get("name") or ""), declared.get("port")
     names = (name, gateway.name, str(spec.get("gatewayClassName")))
     addresses = list_status_addresses(item) or [
-        str(entry.get("value")) for entry in tables(spec.get("addresses"))
+        str(entry.get("value")) for entry in filter_mappings(spec.get("addresses"))
     ]
-    annotations = {**table(item, "metadata", "annotations"), **table(spec, "infrastructure", "annotations")}
+    annotations = {
+        **mapping_or_empty(item, "metadata", "annotations"),
+        **mapping_or_empty(spec, "infrastructure", "annotations"),
+    }
     internal = _is_internal(names, annotations)
     return Listener(
         gateway,
@@ -196,7 +208,7 @@ def _build_gateway_listener(snapshot: Snapshot, parent: Ref, declared: JsonObjec
         addresses=tuple(addresses),
         internal=internal,
         public=not internal and any(map(_PUBLIC_NAME.search, names)),
-        certificate=next(iter(routes.certificates(parent, declared)), None),
+        certificate=next(iter(routes.list_certificate_refs(parent, declared)), None),
     )
 
 
@@ -212,11 +224,16 @@ def _index_exposed_ports(snapshot: Snapshot) -> Mapping[tuple[str, int | str], i
     """Map each (load balancer address, container port) pair to the Service port that exposes it."""
     exposed_ports: dict[tuple[str, int | str], int] = {}
     for service, item in snapshot.of("Service").items():
-        addresses = [*list_status_addresses(item), *(table(item, "spec").get("externalIPs") or ())]
+        addresses = [*list_status_addresses(item), *(mapping_or_empty(item, "spec").get("externalIPs") or ())]
         pods = Service(snapshot, service).pods().values() if addresses else ()
-        declared = (port for pod in pods for entry in containers(pod) for port in tables(entry.get("ports")))
+        declared = (
+            port
+            for pod in pods
+            for entry in get_containers(pod)
+            for port in filter_mappings(entry.get("ports"))
+        )
         numbers = {port.get("name"): port["containerPort"] for port in declared}
-        for port in tables(table(item, "spec").get("ports")):
+        for port in filter_mappings(mapping_or_empty(item, "spec").get("ports")):
             target = port.get("targetPort") or port["port"]
             exposed_ports.update(
                 {(address, numbers.get(target, target)): port["port"] for address in addresses}

@@ -8,13 +8,13 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import containers, template
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.fields import get_containers, get_pod_template
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.services import Service
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 PREFIX_STRIPPED = Rule(
     "PrefixStripped",
@@ -53,11 +53,11 @@ _PUBLIC_URL_VARIABLE = re.compile(
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report stripped path prefixes, and public URLs that point inside the cluster."""
     for ingress in snapshot.of("Ingress"):
-        for backend in snapshot.derived(References).of.get(ingress, ()):
+        for backend in snapshot.derived(ReferenceIndex).of.get(ingress, ()):
             if not (backend.host and backend.path):
                 continue
             for workload in Service(snapshot, backend.target).workloads():
-                for container in containers(template(snapshot.get(workload))):
+                for container in get_containers(get_pod_template(snapshot.get(workload))):
                     yield from _check_stripped_prefix(snapshot, ingress, backend, workload, container)
                     yield from _check_public_urls(ingress, backend, workload, container)
 
@@ -69,9 +69,9 @@ def _check_stripped_prefix(
 
     A probe of the prefix itself confirms that pages are served there. A probe of a subpath may be a coincidence.
     """
-    target = table(snapshot.get(ingress), "metadata", "annotations").get(_REWRITE_ANNOTATION, "")
+    target = mapping_or_empty(snapshot.get(ingress), "metadata", "annotations").get(_REWRITE_ANNOTATION, "")
     prefix = _PREFIX.match(backend.path)
-    probed = str(table(container, "readinessProbe", "httpGet").get("path", ""))
+    probed = str(mapping_or_empty(container, "readinessProbe", "httpGet").get("path", ""))
     if prefix and _TARGET_WITHOUT_PREFIX.fullmatch(target) and f"{probed}/".startswith(f"{prefix[0]}/"):
         serves_at_prefix = probed.rstrip("/") == prefix[0]
         yield Finding.of(
@@ -89,10 +89,10 @@ def _check_public_urls(
 ) -> Iterator[Finding]:
     service = backend.target
     qualified = f"{service.name}.{service.namespace}.svc"
-    for variable in tables(container.get("env")):
+    for variable in filter_mappings(container.get("env")):
         if not _PUBLIC_URL_VARIABLE.fullmatch(variable.get("name", "")):
             continue
-        hosts = [host for host, _ in addresses(str(variable.get("value", "")))]
+        hosts = [host for host, _ in extract_addresses(str(variable.get("value", "")))]
         if hosts and all(host in {"localhost", service.name} or host.startswith(qualified) for host in hosts):
             yield Finding.of(
                 PUBLIC_URL_INTERNAL,

@@ -13,7 +13,7 @@ from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ def list_route_backends(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Itera
         yield from _list_istio_backends(snapshot, ref, item)
     elif layout := _BY_GROUP_AND_KIND.get(kind):
         for backend in (
-            table(entry) for path in layout.paths for entry in descriptions.values_at(item, path)
+            mapping_or_empty(entry) for path in layout.paths for entry in descriptions.values_at(item, path)
         ):
             name, port = backend.get(layout.name), backend.get(layout.port)
             # A Traefik name such as database@file is not a Kubernetes object.

@@ -7,18 +7,18 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import labels
-from clusterspec.health.references.index import ROUTES
+from clusterspec.health.fields import get_labels
+from clusterspec.health.references.index import ROUTE_KINDS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.routes import (
-    declared_class,
     declared_listeners,
     gateway_rules,
-    hosts,
+    get_spec_ingress_class,
     is_named_by,
+    iter_parent_refs,
+    list_hostnames,
     list_status_addresses,
-    parents,
 )
 
 HOST_NOT_ROUTED = Rule(
@@ -36,7 +36,7 @@ _WEB_PORTS = {80, 443}
 _CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")
 
 
-def routes(snapshot: Snapshot, host: str) -> list[Ref]:
+def find_routes_for_host(snapshot: Snapshot, host: str) -> list[Ref]:
     """Return the Ingresses and routes for a host, falling back to wildcard routes."""
     by_host = snapshot.derived(_routes_by_host)
     return list(by_host.get(host) or by_host.get(f"*.{host.partition('.')[2]}", ()))
@@ -44,8 +44,8 @@ def routes(snapshot: Snapshot, host: str) -> list[Ref]:
 
 def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_host = defaultdict[str, list[Ref]](list)
-    for route, item in (entry for kind in ROUTES for entry in snapshot.of(kind).items()):
-        for host in dict.fromkeys(hosts(item) or _list_inherited_hostnames(snapshot, route, item)):
+    for route, item in (entry for kind in ROUTE_KINDS for entry in snapshot.of(kind).items()):
+        for host in dict.fromkeys(list_hostnames(item) or _list_inherited_hostnames(snapshot, route, item)):
             by_host[host].append(route)
     return by_host
 
@@ -53,7 +53,7 @@ def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
 def _list_inherited_hostnames(snapshot: Snapshot, route: Ref, item: JsonObject) -> Iterator[str]:
     """Yield the hostnames that a Gateway API route inherits from listeners; none if it only redirects."""
     serves = any(rule.forwards for rule in gateway_rules(item))
-    for parent, reference in parents(route, item) if serves else ():
+    for parent, reference in iter_parent_refs(route, item) if serves else ():
         for listener in declared_listeners(snapshot.get(parent)):
             if listener.get("hostname") and is_named_by(reference, listener):
                 yield str(listener["hostname"])
@@ -69,12 +69,12 @@ def find_controller_services(snapshot: Snapshot, route: Ref) -> list[Ref]:
         if {*list_status_addresses(exposed[service])} & {*list_status_addresses(item)}
     ]:
         return same_address
-    class_labels = labels(snapshot.get(Ref("IngressClass", "", declared_class(item))))
+    class_labels = get_labels(snapshot.get(Ref("IngressClass", "", get_spec_ingress_class(item))))
     chart_labels = {key: class_labels[key] for key in _CHART_LABELS if key in class_labels}
     return [
         service
         for service in exposed
-        if chart_labels and chart_labels.items() <= labels(exposed[service]).items()
+        if chart_labels and chart_labels.items() <= get_labels(exposed[service]).items()
     ]
 
 
@@ -82,6 +82,9 @@ def _exposed_web_services(snapshot: Snapshot) -> Mapping[Ref, JsonObject]:
     return {
         service: item
         for service, item in snapshot.of("Service").items()
-        if _WEB_PORTS & {port["port"] for port in parts(item, "spec", "ports")}
-        and (list_status_addresses(item) or part(item, "spec").get("type") in {"LoadBalancer", "NodePort"})
+        if _WEB_PORTS & {port["port"] for port in get_list(item, "spec", "ports")}
+        and (
+            list_status_addresses(item)
+            or get_mapping(item, "spec").get("type") in {"LoadBalancer", "NodePort"}
+        )
     }

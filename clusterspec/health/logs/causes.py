@@ -8,15 +8,15 @@ from dataclasses import dataclass, replace
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Level, Rule
+from clusterspec.findings.rule import CONTAINER_LOGS, Level, Rule
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.access import rights, subjects
-from clusterspec.health.fields import containers, to_single_line
-from clusterspec.health.ingress.routes import routes
+from clusterspec.health.fields import get_containers, to_single_line
+from clusterspec.health.ingress.routes import find_routes_for_host
 from clusterspec.health.logs import crashes, retries
-from clusterspec.health.logs.lines import FULL, rule_of
-from clusterspec.health.logs.quotes import of_log
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.logs.lines import NO_SPACE_PATTERN, match_rule
+from clusterspec.health.logs.quotes import quote_log
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.name_servers import describe_custom_dns
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.pods import restarts
@@ -24,7 +24,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 INIT_CONTAINER_HANGS = Rule(
     "InitContainerHangs",
@@ -45,7 +45,7 @@ FORBIDDEN = Rule(
     harmless="The error was logged once, before its RoleBinding was applied.",
     check="references",
     level="warning",
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 VOLUME_FULL = Rule(
     "VolumeFull",
@@ -55,7 +55,7 @@ VOLUME_FULL = Rule(
     harmless="The path that is full is not on the PVC.",
     check="references",
     level="warning",
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 
 _QUOTED_LINES = 8
@@ -81,7 +81,7 @@ class ContainerLog:
 
     @property
     def _spec(self) -> JsonObject:
-        specs = containers(self.snapshot.get(self.pod))
+        specs = get_containers(self.snapshot.get(self.pod))
         return next((spec for spec in specs if spec["name"] == self.container), {"name": self.container})
 
     def last_errors(self) -> str:
@@ -98,11 +98,15 @@ class ContainerLog:
     def classify_retried_error(self) -> Rule | None:
         """Return the rule for the log's main error, if the program kept retrying until the end of the log."""
         key_line = crashes.find_raw_key_line(self.text)
-        return rule_of(key_line) if key_line in retries.find_last_attempts(self.text) else None
+        return match_rule(key_line) if key_line in retries.find_last_attempts(self.text) else None
 
     def list_called_services(self) -> list[Ref]:
         """Return the Services that the container's settings name."""
-        spec = {**part(self.snapshot.get(self.pod), "spec"), "containers": [self._spec], "initContainers": []}
+        spec = {
+            **get_mapping(self.snapshot.get(self.pod), "spec"),
+            "containers": [self._spec],
+            "initContainers": [],
+        }
         references = list_pod_references(self.snapshot, self.pod.namespace, {"spec": spec})
         return [
             *dict.fromkeys(reference.target for reference in references if reference.target.kind == "Service")
@@ -113,7 +117,7 @@ class ContainerLog:
         lines = [to_single_line(text) for text in self.text.splitlines() if text.strip()][-_QUOTED_LINES:]
         key_line = crashes.find_key_line(self.text)
         chosen = dict.fromkeys(lines if key_line in lines or not key_line else (key_line, *lines))
-        quote = of_log(
+        quote = quote_log(
             self.pod, self.container, "\n".join(chosen), is_termination_message=self.is_termination_message
         )
         return [quote] if lines else []
@@ -137,7 +141,7 @@ class ContainerLog:
         proven_findings = [*errors.find_rbac_denials(level), *errors.find_full_pvcs(level)]
         for quote in replace(self, text=errors.text or key_line).quote_tail():
             proven_findings += values.find_blamed_variables(snapshot, self.pod, self.container, quote)
-            if not rights.FORBIDDEN.search(quote.text):
+            if not rights.FORBIDDEN_PATTERN.search(quote.text):
                 proven_findings += subjects.find_misdirected_bindings(snapshot, self.pod, quote, level)
         unresolved = bool(messages.DNS_FAILURE.search(errors.text))
         if unresolved or hangs:
@@ -159,9 +163,10 @@ class ContainerLog:
 
     def _names_external_host(self, error: str) -> bool:
         """Whether a failed connection went to a host outside the cluster, and so to no Service."""
-        hosts = [host for host, _ in addresses(error) if "." in host and host[-1].isalpha()]
+        hosts = [host for host, _ in extract_addresses(error) if "." in host and host[-1].isalpha()]
         inside = (
-            resolve_service(self.snapshot, host, self.pod.namespace) or routes(self.snapshot, host)
+            resolve_service(self.snapshot, host, self.pod.namespace)
+            or find_routes_for_host(self.snapshot, host)
             for host in hosts
         )
         return bool(hosts and messages.NO_CONNECTION.search(error)) and not any(inside)
@@ -172,7 +177,7 @@ class ContainerLog:
 
     def _with_name_servers(self, finding: Finding, name_servers: str, unresolved: Sequence[Ref]) -> Finding:
         """Add the pod's custom DNS servers to a finding if they can explain the failure."""
-        spec = part(self.snapshot.get(self.pod), "spec")
+        spec = get_mapping(self.snapshot.get(self.pod), "spec")
         if existing := [service for service in unresolved if service in self.snapshot.objects]:
             policy = "ClusterFirstWithHostNet" if spec.get("hostNetwork") else "ClusterFirst"
             return replace(
@@ -199,9 +204,9 @@ class ContainerLog:
     def find_rbac_denials(self, level: Level) -> Iterator[Finding]:
         """Report a ServiceAccount whose request was denied, unless a role now grants the permission."""
         for text in reversed(self.text.splitlines()):
-            match = rights.FORBIDDEN.search(text)
+            match = rights.FORBIDDEN_PATTERN.search(text)
             if match and (denial := rights.verify_denial(self.snapshot, text)) != "granted":
-                quote = of_log(self.pod, self.container, to_single_line(text))
+                quote = quote_log(self.pod, self.container, to_single_line(text))
                 level = "problem" if denial == "confirmed" else level
                 if bindings := [*subjects.find_misdirected_bindings(self.snapshot, self.pod, quote, level)]:
                     yield from bindings
@@ -217,14 +222,15 @@ class ContainerLog:
 
     def find_full_pvcs(self, level: Level) -> Iterator[Finding]:
         """Report the full PVC: the one mounted at the error's path, or the only PVC if there is no path."""
-        error_line = next(filter(FULL.search, self.text.splitlines()), "")
+        error_line = next(filter(NO_SPACE_PATTERN.search, self.text.splitlines()), "")
         if not error_line:
             return
-        volumes = parts(self.snapshot.get(self.pod), "spec", "volumes")
+        volumes = get_list(self.snapshot.get(self.pod), "spec", "volumes")
         pvc_by_volume = {
-            volume["name"]: part(volume, "persistentVolumeClaim").get("claimName") for volume in volumes
+            volume["name"]: get_mapping(volume, "persistentVolumeClaim").get("claimName")
+            for volume in volumes
         }
-        mounts = [mount for mount in parts(self._spec, "volumeMounts") if pvc_by_volume.get(mount["name"])]
+        mounts = [mount for mount in get_list(self._spec, "volumeMounts") if pvc_by_volume.get(mount["name"])]
         if len(mounts) > 1 or _ABSOLUTE_PATH.search(error_line):
             mounts = [mount for mount in mounts if mount["mountPath"] in error_line]
         for mount in mounts:
@@ -245,12 +251,14 @@ def read_final_log(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObje
     """Return a terminated container's log, or its termination message if that is more informative."""
     name, is_running, termination = (
         status["name"],
-        "running" in part(status, "state"),
+        "running" in get_mapping(status, "state"),
         restarts.get_last_termination(status),
     )
     text = snapshot.log(pod, name, previous=is_running) or snapshot.log(pod, name, previous=not is_running)
     message = (
-        "" if termination.get("reason") in restarts.NOT_EXECUTED else str(termination.get("message") or "")
+        ""
+        if termination.get("reason") in restarts.START_ERROR_REASONS
+        else str(termination.get("message") or "")
     )
     is_lost = not text.strip() or text.startswith(_LOG_UNAVAILABLE_MESSAGE)
     only_message_has_errors = crashes.error_lines(message) and not crashes.error_lines(text)

@@ -16,8 +16,8 @@ from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Log, Snapshot, last_seen
-from clusterspec.jsonobjects import table
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 
 _MIN_PROBE_FAILURES = 3
 _RECENT_SECONDS = 120
@@ -25,15 +25,15 @@ _RECENT_SECONDS = 120
 
 def escalate_if_confirmed(snapshot: Snapshot, log: Log, finding: Finding) -> Finding:
     """Escalate a recurring error to a problem if a broken Service or failing probe confirms it."""
-    for text in filter(origins.cannot_connect, finding.evidence[0].text.splitlines()):
+    for text in filter(origins.is_connection_failure, finding.evidence[0].text.splitlines()):
         for service in messages.find_unreachable_services(snapshot, text, log.pod.namespace, anywhere=False):
             if explanation := _explain_unreachable(snapshot, service, text):
                 return replace(
                     finding, level="problem", message=f"{finding.message}; {service} {explanation}"
                 )
-    ready_seconds = snapshot.age(condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
+    ready_seconds = snapshot.age(get_condition(snapshot.get(log.pod), "Ready").get("lastTransitionTime"))
     for event in snapshot.events(log.pod, "Unhealthy"):
-        is_same_container = table(event, "involvedObject").get("fieldPath", "") in {
+        is_same_container = mapping_or_empty(event, "involvedObject").get("fieldPath", "") in {
             "",
             f"spec.containers{{{log.container}}}",
         }
@@ -52,7 +52,7 @@ def _explain_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
         qualified = f"{service.name}.{service.namespace}" in text
         return "does not exist" if qualified and messages.DNS_FAILURE.search(text) else ""
     # Pods that are not ready have a finding of their own, or are still starting.
-    can_check_pods = table(snapshot.get(service), "spec", "selector") and snapshot.knows(
+    can_check_pods = mapping_or_empty(snapshot.get(service), "spec", "selector") and snapshot.knows(
         "Pod", service.namespace
     )
     if can_check_pods and not any(map(is_alive, Service(snapshot, service).pods().values())):
@@ -60,7 +60,7 @@ def _explain_unreachable(snapshot: Snapshot, service: Ref, text: str) -> str:
     return ""
 
 
-def with_causes(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Finding]:
+def add_implicated_findings(snapshot: Snapshot, log: Log, finding: Finding) -> Iterator[Finding]:
     """Yield a finding, then findings about the Secrets and Services that its log implicates."""
     causes = [
         *values.find_blamed_variables(snapshot, log.pod, log.container, finding.evidence[0]),

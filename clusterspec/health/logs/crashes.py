@@ -8,7 +8,7 @@ from itertools import takewhile
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import to_single_line
 from clusterspec.health.logs import levels, lines, origins, retries, signatures
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
 _STACK_FRAME = re.compile(
     r"\s*at [\w$.<>/\[\] -]+(?:\(.*\)|:\d+)|"  # Java, .NET, Node.js: at a.B.fail(B.java:12)
@@ -61,7 +61,7 @@ def find_raw_key_line(log: str) -> str:
     if fatal := [text for text in errors if levels.is_fatal(text[:_MAX_LINE_LENGTH])]:
         return fatal[-1]
     exceptions = [text for text in errors if _EXCEPTION.match(text)]
-    severe_errors = [text for text in errors if lines.level(text) != "warning"]
+    severe_errors = [text for text in errors if lines.parse_level(text) != "warning"]
     attempts = retries.find_last_attempts(log)
     if attempts and not exceptions and _outranks(attempts[-1], severe_errors, texts):
         return attempts[-1]
@@ -72,23 +72,23 @@ def find_raw_key_line(log: str) -> str:
 
 def _outranks(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:
     """Whether an error that is retried explains a failure better than the log's last severe errors."""
-    is_specific = not origins.cannot_connect(retried_error)
+    is_specific = not origins.is_connection_failure(retried_error)
     final_lines = texts[-_SAME_FAILURE_LINES:]
     return all(
-        is_specific and origins.cannot_connect(text)
+        is_specific and origins.is_connection_failure(text)
         for text in severe_errors
-        if text in final_lines or lines.rule_of(text)
+        if text in final_lines or lines.match_rule(text)
     )
 
 
 def _last_line(texts: list[str], log: str) -> str:
     """Return the last line, or the first line of the usage text if the log has nothing else."""
-    return texts[-1] if texts else next(filter(_HELP.match, clean(log).splitlines()), "")
+    return texts[-1] if texts else next(filter(_HELP.match, sanitize_text(log).splitlines()), "")
 
 
 def _find_option_error(log: str) -> str:
     """Return the error about a command-line option that precedes a usage text; "" if there is none."""
-    texts = clean(log).splitlines()
+    texts = sanitize_text(log).splitlines()
     before = [*takewhile(lambda text: not _HELP.match(text), texts)]
     last = before[-_SAME_FAILURE_LINES:] if len(before) < len(texts) else []
     return next((text for text in reversed(last) if _OPTION.search(text[:_MAX_LINE_LENGTH])), "")
@@ -102,14 +102,14 @@ def error_lines(log: str) -> list[str]:
 
 def classify_failure_line(text: str) -> Rule | None:
     """Return the rule for the kind of failure in a line; None if it is unclear."""
-    rule = lines.rule_of(text)
-    return rule if lines.level(text) != "info" and not lines.fails_request(text) else None
+    rule = lines.match_rule(text)
+    return rule if lines.parse_level(text) != "info" and not lines.is_failed_request(text) else None
 
 
 def _without_frames(log: str) -> list[str]:
     texts: list[str] = []
     in_block = False
-    for text in filter(str.strip, clean(log).splitlines()):
+    for text in filter(str.strip, sanitize_text(log).splitlines()):
         # Skip indented blocks that could look like errors: the source lines in a Python traceback, and usage text,
         # which describes options with words such as "required" and "invalid".
         in_block = bool(_PYTHON_FRAME.match(text) or _HELP.match(text)) or (in_block and text[0].isspace())
@@ -119,11 +119,11 @@ def _without_frames(log: str) -> list[str]:
 
 
 def _is_error_line(text: str) -> bool:
-    level, words = lines.level(text), levels.without_zero_counts(text[:_MAX_LINE_LENGTH])
+    level, words = lines.parse_level(text), levels.without_zero_counts(text[:_MAX_LINE_LENGTH])
     if _CAUSED_BY.match(text) or _PANIC.match(text) or _EXCEPTION.match(text):
         return True
     if level == "info" or not (
-        level == "error" or signatures.failure_in(words) or _FAILURE_KEYWORD.search(words)
+        level == "error" or signatures.match_failure(words) or _FAILURE_KEYWORD.search(words)
     ):
         return False
     # A lost connection or a cancellation can make a program exit, but a client's error does not.
@@ -143,4 +143,4 @@ def _last_failure(texts: list[str]) -> list[str]:
 def _rank_vagueness(text: str) -> tuple[bool, bool]:
     """Return a sort key that puts known failure phrases first, then lines with failure keywords."""
     message = _LEVEL_WORD.sub("", text[:_MAX_LINE_LENGTH])
-    return not signatures.failure_in(message), not _FAILURE_KEYWORD.search(message)
+    return not signatures.match_failure(message), not _FAILURE_KEYWORD.search(message)

@@ -8,16 +8,16 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.fields import SCRATCH, Pods, is_ready, to_single_line
+from clusterspec.findings.rule import CONTAINER_LOGS, Rule
+from clusterspec.health.fields import SCRATCH_NAME_PATTERN, PodIndex, is_ready, to_single_line
 from clusterspec.health.logs import confirmations, controllers, final_errors, harmless_errors
 from clusterspec.health.logs import lines as loglines
 from clusterspec.health.logs.lines import Line
-from clusterspec.health.logs.quotes import log_quotes, of_log
+from clusterspec.health.logs.quotes import list_log_evidence, quote_log
 from clusterspec.health.logs.rules import ERROR_LOGGED, JOB_HANGS
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Log, Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 
 JOB_HIDES_ERROR = Rule(
     "JobHidesError",
@@ -27,10 +27,10 @@ JOB_HIDES_ERROR = Rule(
     harmless="A script waits for its database, and logs a refused connection before it succeeds.",
     check="jobs",
     level="warning",
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 
-Times = Sequence[Line]
+Occurrences = Sequence[Line]
 """The occurrences of one error."""
 
 # psql: error: connection refused, retrying    Fatal: repository master key and config already initialized
@@ -48,7 +48,7 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
     """Report recurring errors and errors in successful Jobs, unless a known finding explains them."""
     explained = _collect_explained_objects(known)
     for log in (log for log in snapshot.logs if log.errors):
-        workload, pod = snapshot.derived(Pods).top(log.pod), snapshot.get(log.pod)
+        workload, pod = snapshot.derived(PodIndex).top(log.pod), snapshot.get(log.pod)
         if workload in explained:
             continue
         errors = [
@@ -63,24 +63,24 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
             since = min(occurrences[0].at for occurrences in recurring_errors)
             state = f"is ready, but has been logging errors since {since:%H:%M} UTC"
             finding = _build_finding(snapshot, log, recurring_errors, state)
-            yield from confirmations.with_causes(
+            yield from confirmations.add_implicated_findings(
                 snapshot, log, confirmations.escalate_if_confirmed(snapshot, log, finding)
             )
         elif is_ready(pod) and log.ends_in_error:
             yield from _check_final_error(snapshot, log, severe_errors)
-        elif table(pod, "status").get("phase") == "Succeeded" and severe_errors:
+        elif mapping_or_empty(pod, "status").get("phase") == "Succeeded" and severe_errors:
             finding = _build_finding(
                 snapshot, log, severe_errors, "ended with exit code 0 after an error", JOB_HIDES_ERROR
             )
             yield replace(finding, because=())
 
 
-def last_logged(snapshot: Snapshot, pod: Ref) -> Finding | None:
+def find_last_logged_errors(snapshot: Snapshot, pod: Ref) -> Finding | None:
     """Return the errors logged by a ready pod or a sibling replica after a request to it failed.
 
     The failed request confirms a recent error, which is therefore a problem. An older error is only a possible cause.
     """
-    find_workload = snapshot.derived(Pods).top
+    find_workload = snapshot.derived(PodIndex).top
     logs = [
         (log, _list_errors(snapshot, log))
         for log in snapshot.logs
@@ -103,7 +103,7 @@ def _collect_explained_objects(known: Collection[Finding]) -> set[Ref]:
     for finding in (
         finding for finding in known if finding.check in _CHECKS_OF_FAILURES and not finding.suspect
     ):
-        from_log = bool(log_quotes(finding))
+        from_log = bool(list_log_evidence(finding))
         if from_log:
             explained.update(finding.needed_by)
         if from_log or finding.level == "problem":
@@ -121,9 +121,9 @@ def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
     ]
 
 
-def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) -> Iterator[Finding]:
+def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Occurrences]) -> Iterator[Finding]:
     """Report an error at the very end of a ready container's log, if other evidence shows that it matters."""
-    workload, lines = snapshot.derived(Pods).top(log.pod), loglines.parse_timestamped(log.errors)
+    workload, lines = snapshot.derived(PodIndex).top(log.pod), loglines.parse_timestamped(log.errors)
     final_error_groups = [
         occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1
     ]
@@ -143,18 +143,18 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Times]) ->
             for occurrences in final_error_groups
         )
         if state := next(filter(None, states), ""):
-            yield from confirmations.with_causes(
+            yield from confirmations.add_implicated_findings(
                 snapshot, log, _build_finding(snapshot, log, final_error_groups, state)
             )
 
 
 def _is_severe(text: str) -> bool:
-    return loglines.level(text) != "warning" and not _EXPECTED_BY_SCRIPT.search(text)
+    return loglines.parse_level(text) != "warning" and not _EXPECTED_BY_SCRIPT.search(text)
 
 
 def _concerns_pod_itself(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) -> bool:
     """Whether an error concerns the pod itself, not an object it reconciles or a backend it proxies."""
-    if SCRATCH.search(text):
+    if SCRATCH_NAME_PATTERN.search(text):
         return False
     reconciled = _RECONCILED_OBJECT.search(text)
     if (
@@ -166,26 +166,26 @@ def _concerns_pod_itself(snapshot: Snapshot, pod: Ref, text: str, broken: Collec
     if not controllers.is_cluster_controller(snapshot, pod):
         return True
     others = {ref.name for ref in (*snapshot.of("Namespace"), *broken)} - {pod.namespace}
-    return others.isdisjoint(_WORD.findall(text)) and not loglines.fails_request(text)
+    return others.isdisjoint(_WORD.findall(text)) and not loglines.is_failed_request(text)
 
 
 def _build_finding(
-    snapshot: Snapshot, log: Log, errors: Sequence[Times], state: str, rule: Rule | None = None
+    snapshot: Snapshot, log: Log, errors: Sequence[Occurrences], state: str, rule: Rule | None = None
 ) -> Finding:
     """Build a finding that quotes all errors. A recognized error comes first and sets the default rule."""
     occurrences = min(
         errors,
         key=lambda occurrences: (
-            loglines.fails_request(occurrences[-1].text),
-            not loglines.rule_of(occurrences[-1].text),
+            loglines.is_failed_request(occurrences[-1].text),
+            not loglines.match_rule(occurrences[-1].text),
         ),
     )
     quoted = "\n".join(to_single_line(occurrences[-1].text) for occurrences in reversed(errors))
     return Finding.of(
-        rule or loglines.rule_of(occurrences[-1].text) or ERROR_LOGGED,
-        snapshot.derived(Pods).top(log.pod),
+        rule or loglines.match_rule(occurrences[-1].text) or ERROR_LOGGED,
+        snapshot.derived(PodIndex).top(log.pod),
         f"container {log.container} {state}: {to_single_line(occurrences[-1].text)}",
-        of_log(log.pod, log.container, quoted),
+        quote_log(log.pod, log.container, quoted),
         because=dict.fromkeys(messages.find_unreachable_services(snapshot, quoted, log.pod.namespace)),
         since=f"{occurrences[0].at:%Y-%m-%dT%H:%M:%SZ}",
         aside=True,

@@ -11,7 +11,7 @@ from datetime import datetime
 from functools import partial
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.access.rights import FORBIDDEN
+from clusterspec.health.access.rights import FORBIDDEN_PATTERN
 from clusterspec.health.fields import is_ready
 from clusterspec.health.logs import controllers, crashes, k8up, listen_ports, reloads, retries, selection
 from clusterspec.health.logs import lines as loglines
@@ -21,9 +21,9 @@ from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.snapshot import Log, Snapshot, UnreadLog
 from clusterspec.probes.cluster.objects import MAX_CONCURRENT_REQUESTS
 from clusterspec.probes.together import map_concurrently
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
-TAIL = 40
+TAIL_LINES = 40
 """Number of log lines kept for a failing container."""
 _MAX_EXCERPT_LENGTH = 32_000
 _FAILING_LOG_OPTIONS = {"tailLines": 400, "limitBytes": 400_000}
@@ -40,7 +40,7 @@ _RECENT_LINES = 20
 _LAST_ERRORS = 3
 
 
-def gather(
+def collect_excerpts(
     snapshot: Snapshot, source: LogSource, present: Collection[Run] | None = None
 ) -> tuple[list[Log], list[UnreadLog]]:
     """Return the unredacted log excerpts, and the containers whose logs could not be checked.
@@ -105,8 +105,10 @@ class _Reader:
         read = partial(self._source.read, run)
         tail, evidence_lines, errors, ends_in_error, failure = "", [""], "", False, None
         try:
-            if run.pod in k8up.last_pods(self._snapshot):
-                return Log(run.pod, run.container, k8up.excerpt(clean(read(**k8up.TAIL)))), None
+            if run.pod in k8up.find_latest_backup_pods(self._snapshot):
+                return Log(
+                    run.pod, run.container, k8up.excerpt_log(sanitize_text(read(**k8up.LOG_TAIL_PARAMS)))
+                ), None
             if run in self._failing:
                 tail = _excerpt_failure(read(**_FAILING_LOG_OPTIONS))
             now = self._source.read_at(run) if run in self._working or run in self._changed else None
@@ -115,7 +117,7 @@ class _Reader:
             elif run in self._working:
                 evidence_lines[0], failure = self._read_without_timestamps(run.pod, read)
             if run in self._working and (ports := self._undeclared_ports.get(run.pod)):
-                startup_log = clean(read(**_STARTUP_LOG_OPTIONS))
+                startup_log = sanitize_text(read(**_STARTUP_LOG_OPTIONS))
                 announcements = [
                     *filter(
                         None, (listen_ports.find_announcement(startup_log, port) for port in sorted(ports))
@@ -124,7 +126,7 @@ class _Reader:
                 evidence_lines += announcements
                 tail = "\n".join((*(text for text in announcements if text not in tail), tail))
             if run in self._changed and run not in self._failing:
-                evidence_lines += reloads.rejection(
+                evidence_lines += reloads.find_rejection_lines(
                     read(sinceTime=self._changed[run], **_RECONFIGURED_LOG_OPTIONS)
                 )
         except NotRead as error:
@@ -136,10 +138,16 @@ class _Reader:
         """Return the evidence for other checks, the error excerpt, and whether the log ends with an error."""
         if not is_ready(self._snapshot.get(pod)):
             log_tail = read(timestamps="true", **_JOB_LOG_OPTIONS)
-            return loglines.omissions(loglines.parse_timestamped(log_tail)), last_errors(log_tail, now), False
+            return (
+                loglines.find_omitted_data_line(loglines.parse_timestamped(log_tail)),
+                extract_last_errors(log_tail, now),
+                False,
+            )
         lines = loglines.read_tail(partial(read, timestamps="true"), now)
         recent = "\n".join(line.text for line in lines if (now - line.at).total_seconds() < _RECENT_SECONDS)
-        errors = loglines.excerpt(lines, now, operator=controllers.is_cluster_controller(self._snapshot, pod))
+        errors = loglines.excerpt_errors(
+            lines, now, operator=controllers.is_cluster_controller(self._snapshot, pod)
+        )
         return (
             extract_dependency_errors(self._snapshot, pod, recent),
             errors,
@@ -149,18 +157,18 @@ class _Reader:
     def _read_without_timestamps(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
         """Excerpt a log without timestamps. Recurrence is unknown, so keep only errors about other objects."""
         ready = is_ready(self._snapshot.get(pod))
-        texts = clean(read(**(_UNTIMED_LOG_OPTIONS if ready else _JOB_LOG_OPTIONS))).splitlines()
+        texts = sanitize_text(read(**(_UNTIMED_LOG_OPTIONS if ready else _JOB_LOG_OPTIONS))).splitlines()
         if ready:
             excerpt = extract_dependency_errors(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
         else:
-            excerpt = next(filter(loglines.OMITTED.search, reversed(texts)), "")
+            excerpt = next(filter(loglines.OMITTED_DATA_PATTERN.search, reversed(texts)), "")
         return excerpt, NotRead(Why.NO_TIMES) if not excerpt and any(map(loglines.is_error, texts)) else None
 
 
 def _excerpt_failure(log: str) -> str:
     """Return the tail of a log, preceded by important earlier errors."""
-    texts = clean(log).splitlines()
-    tail = texts[-TAIL:]
+    texts = sanitize_text(log).splitlines()
+    tail = texts[-TAIL_LINES:]
     while len(tail) > 1 and sum(map(len, tail)) > _MAX_EXCERPT_LENGTH:
         del tail[0]
     wanted = {
@@ -172,10 +180,10 @@ def _excerpt_failure(log: str) -> str:
     return "\n".join((*earlier_errors, *tail))
 
 
-def last_errors(log: str, now: datetime) -> str:
+def extract_last_errors(log: str, now: datetime) -> str:
     """Return the errors at the end of a Job's log, except connection failures that it recovered from."""
     lines = loglines.parse_timestamped(log)
-    return loglines.excerpt(
+    return loglines.excerpt_errors(
         [
             line
             for line in lines
@@ -187,10 +195,13 @@ def last_errors(log: str, now: datetime) -> str:
 
 def extract_dependency_errors(snapshot: Snapshot, pod: Ref, log: str) -> str:
     """Return the log lines of a ready container that can prove a finding about another object."""
-    calls = {text for _, texts in clients.failed_calls(snapshot, pod, log) for text in texts}
+    calls = {text for _, texts in clients.find_failed_calls(snapshot, pod, log) for text in texts}
     return "\n".join(
         text
         for text in log.splitlines()
         if text in calls
-        or ((FORBIDDEN.search(text) or loglines.FULL.search(text)) and loglines.level(text) != "info")
+        or (
+            (FORBIDDEN_PATTERN.search(text) or loglines.NO_SPACE_PATTERN.search(text))
+            and loglines.parse_level(text) != "info"
+        )
     )

@@ -9,14 +9,14 @@ import re
 from collections.abc import Mapping
 from datetime import datetime, timedelta
 
-from clusterspec.health.fields import containers
+from clusterspec.health.fields import get_containers
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.sources import NotRead, Run, Why
 from clusterspec.health.logs.timestamps import parse_timestamp
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshot import parse_timestamp as parse_api_timestamp
-from clusterspec.jsonobjects import tables
-from clusterspec.text import clean
+from clusterspec.jsonobjects import filter_mappings
+from clusterspec.text import sanitize_text
 
 _KUBELET_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")
 _STREAM = re.compile(r"std(?:out|err) ([FP])(?: |$)")
@@ -65,7 +65,9 @@ class FileLogs:
         if run not in self._texts:
             raise NotRead(Why.NOT_IN_FILE)
         if run not in self._parsed:
-            texts = [text for text in clean(self._texts[run]).splitlines()[-_MAX_LINES:] if text.strip()]
+            texts = [
+                text for text in sanitize_text(self._texts[run]).splitlines()[-_MAX_LINES:] if text.strip()
+            ]
             lines = _parse_kubelet_timestamps(texts)
             if lines is None:
                 self._parsed[run] = texts, self._parse_application_timestamps(run, texts)
@@ -91,8 +93,12 @@ class FileLogs:
 
     def _has_own_zone(self, run: Run) -> bool:
         """Whether the container sets TZ. Otherwise its clock is UTC."""
-        specs = (spec for spec in containers(self._snapshot.get(run.pod)) if spec["name"] == run.container)
-        return any(variable.get("name") == "TZ" for spec in specs for variable in tables(spec.get("env")))
+        specs = (
+            spec for spec in get_containers(self._snapshot.get(run.pod)) if spec["name"] == run.container
+        )
+        return any(
+            variable.get("name") == "TZ" for spec in specs for variable in filter_mappings(spec.get("env"))
+        )
 
 
 def _parse_kubelet_timestamps(texts: list[str]) -> list[Line] | None:

@@ -6,7 +6,7 @@ Healthy programs log errors too, so even a warning requires additional evidence.
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, get_creation_time, owner
+from clusterspec.health.fields import PodIndex, get_creation_time, get_owner
 from clusterspec.health.logs import lines, origins, signatures
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.rules import JOB_HANGS
@@ -15,8 +15,8 @@ from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.jobs import is_overrun
-from clusterspec.jsonobjects import table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 
 _AFTER_ROLLOUT_SECONDS = 3600
 _AFTER_JOB_SECONDS = 60
@@ -26,19 +26,21 @@ _START_SECONDS = 60
 
 def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
     """Return a message fragment that says why the error matters; "" if it may be harmless."""
-    age, level = snapshot.age(error.at), lines.level(error.text)
-    ready_seconds = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
+    age, level = snapshot.age(error.at), lines.parse_level(error.text)
+    ready_seconds = snapshot.age(get_condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
     # Many programs log errors about optional features at startup.
     if age > ready_seconds or level == "warning":
         return ""
-    if signatures.INCURABLE.search(error.text):
+    if signatures.PERMANENT_ERROR_PATTERN.search(error.text):
         return "is ready, but its log ends with an error that retrying cannot fix"
     if level != "error" or NO_CONNECTION.search(error.text) or origins.may_be_inbound(error.text):
         return ""
     if job := _find_calling_job(snapshot, pod, age):
         return f"is ready, but failed when {job} called it"
     starting = ready_seconds - age < _START_SECONDS and not _is_probed(snapshot, pod)
-    is_login_failure = lines.REFUSED.search(error.text) or "password" in error.text.lower()
+    is_login_failure = (
+        lines.CREDENTIALS_REFUSED_PATTERN.search(error.text) or "password" in error.text.lower()
+    )
     if _was_recently_rolled_out(snapshot, pod) and not starting and not is_login_failure:
         return "is ready after its rollout, but its log ends with an error"
     return ""
@@ -46,18 +48,18 @@ def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
 
 def is_job_stuck(snapshot: Snapshot, workload: Ref, error: Line) -> bool:
     """Whether a Job has logged nothing since an error and blocks the next run of its CronJob (`workload`)."""
-    forbids = table(snapshot.get(workload), "spec").get("concurrencyPolicy") == "Forbid"
+    forbids = mapping_or_empty(snapshot.get(workload), "spec").get("concurrencyPolicy") == "Forbid"
     return forbids and snapshot.age(error.at) > JOB_HANGS.grace and is_overrun(snapshot, workload)
 
 
 def _is_probed(snapshot: Snapshot, pod: Ref) -> bool:
-    specs = tables(table(snapshot.get(pod), "spec").get("containers"))
+    specs = filter_mappings(mapping_or_empty(snapshot.get(pod), "spec").get("containers"))
     return any(spec.get("readinessProbe") or spec.get("startupProbe") for spec in specs)
 
 
 def _was_recently_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
     """Whether the pod's ReplicaSet replaced an earlier one within the last hour."""
-    pods, since = snapshot.derived(Pods), get_creation_time(snapshot.get(owner(snapshot, pod) or pod))
+    pods, since = snapshot.derived(PodIndex), get_creation_time(snapshot.get(get_owner(snapshot, pod) or pod))
     replica_sets = (ref for ref in pods.owned.get(pods.top(pod), ()) if ref.kind == "ReplicaSet")
     return snapshot.age(since) < _AFTER_ROLLOUT_SECONDS and any(
         get_creation_time(snapshot.get(ref)) < since for ref in replica_sets
@@ -67,7 +69,7 @@ def _was_recently_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
 def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
     """Return a Job that calls this pod and ran at the time of the error or just before it."""
     for ref, job in snapshot.of("Job").items():
-        status = table(job, "status")
+        status = mapping_or_empty(job, "status")
         start_age, completion_age = (
             snapshot.age(status.get("startTime")),
             snapshot.age(status.get("completionTime")),
@@ -75,7 +77,9 @@ def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
         if completion_age - _AFTER_JOB_SECONDS <= age <= start_age:
             targets = (
                 use.target
-                for use in list_pod_references(snapshot, ref.namespace, table(job, "spec", "template"))
+                for use in list_pod_references(
+                    snapshot, ref.namespace, mapping_or_empty(job, "spec", "template")
+                )
             )
             if any(pod in Service(snapshot, target).pods() for target in targets if target.kind == "Service"):
                 return ref

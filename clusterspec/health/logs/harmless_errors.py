@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from clusterspec.health.fields import containers
+from clusterspec.health.fields import get_containers
 from clusterspec.health.logs import origins
 from clusterspec.health.logs.lines import Line
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 _PROBES = ("readinessProbe", "livenessProbe")
 _DEFAULT_PERIOD_SECONDS = 10
@@ -26,7 +26,7 @@ def is_harmless(pod: JsonObject, container: str, times: Sequence[Line]) -> bool:
 
     `times` lists the occurrences of the error.
     """
-    spec = next((spec for spec in containers(pod) if spec["name"] == container), JsonObject())
+    spec = next((spec for spec in get_containers(pod) if spec["name"] == container), JsonObject())
     return _recurs_with_probe(spec, times) or _is_default_telemetry(pod, spec, times[-1].text)
 
 
@@ -35,9 +35,9 @@ def _recurs_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
     if len(times) <= 1:
         return False
     text, gap_seconds = times[-1].text, (times[-1].at - times[-2].at).total_seconds()
-    for probe in (table(spec, name) for name in _PROBES):
+    for probe in (mapping_or_empty(spec, name) for name in _PROBES):
         probe_can_cause_error = (probe.get("tcpSocket") and origins.may_be_inbound(text)) or (
-            probe.get("exec") and origins.may_be_of_local_login(text)
+            probe.get("exec") and origins.may_be_local_login(text)
         )
         # Readiness and liveness probes interleave, so errors can be less than one period apart.
         if (
@@ -53,10 +53,12 @@ def _is_default_telemetry(pod: JsonObject, spec: JsonObject, text: str) -> bool:
     loopback_match = _LOOPBACK.search(text)
     if not loopback_match or not (int(loopback_match[1]) in _TELEMETRY_PORTS or _TELEMETRY.search(text)):
         return False
-    variables = tables(spec.get("env"))
+    variables = filter_mappings(spec.get("env"))
     settings = [*(variable.get("value", "") for variable in variables), *(spec.get("args") or ())]
     ports = (
-        port.get("containerPort") for sidecar in containers(pod) for port in tables(sidecar.get("ports"))
+        port.get("containerPort")
+        for sidecar in get_containers(pod)
+        for port in filter_mappings(sidecar.get("ports"))
     )
     return not (
         int(loopback_match[1]) in ports

@@ -10,17 +10,17 @@ import re
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, get_creation_time, labels, owner
+from clusterspec.health.fields import PodIndex, get_creation_time, get_labels, get_owner
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 
-TAIL = {"tailLines": 2000, "limitBytes": 2_000_000}
+LOG_TAIL_PARAMS = {"tailLines": 2000, "limitBytes": 2_000_000}
 """A long tail, because one Job backs up all PVCs of a node and each error has a stack trace."""
 _START = re.compile(r'starting backup for folder\s+\{"foldername": "([a-z0-9.-]+)"')
 _END = re.compile(r'backup finished\s+\{.{0,200}"errors": (\d{1,12})\b')
 
 
-def last_pods(snapshot: Snapshot) -> set[Ref]:
+def find_latest_backup_pods(snapshot: Snapshot) -> set[Ref]:
     """Return the succeeded pods of the latest K8up Backups.
 
     For each Schedule, only the newest Backup with succeeded pods counts. One-off Backups always count.
@@ -32,23 +32,23 @@ def _last_pods(snapshot: Snapshot) -> set[Ref]:
     backup_by_pod = {
         ref: backup
         for ref, pod in snapshot.of("Pod").items()
-        if "k8upjob" in labels(pod)
-        and table(pod, "status").get("phase") == "Succeeded"
-        and (backup := snapshot.derived(Pods).top(ref)).kind.partition(".")[0] == "Backup"
+        if "k8upjob" in get_labels(pod)
+        and mapping_or_empty(pod, "status").get("phase") == "Succeeded"
+        and (backup := snapshot.derived(PodIndex).top(ref)).kind.partition(".")[0] == "Backup"
     }
     oldest_first = sorted(
         backup_by_pod.values(), key=lambda backup: (get_creation_time(snapshot.get(backup)), backup)
     )
-    newest = {*{owner(snapshot, backup) or backup: backup for backup in oldest_first}.values()}
+    newest = {*{get_owner(snapshot, backup) or backup: backup for backup in oldest_first}.values()}
     return {pod for pod, backup in backup_by_pod.items() if backup in newest}
 
 
-def excerpt(log: str) -> str:
+def excerpt_log(log: str) -> str:
     """Return the start and end lines of each PVC with errors. Other lines would reveal file names."""
     return "\n".join(line for start, end in _find_failed_sections(log) for line in (start, end) if line)
 
 
-def errors(log: str) -> dict[str, int]:
+def count_errors_by_pvc(log: str) -> dict[str, int]:
     """Return the error count per PVC name. The name is "" if the start line is missing."""
     return {
         name[1] if (name := _START.search(start)) else "": int(count[1])

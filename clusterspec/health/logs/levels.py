@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Literal
 
-from clusterspec.jsonobjects import parse_json_object, table
+from clusterspec.jsonobjects import mapping_or_empty, parse_json_object
 
 LogLevel = Literal["error", "warning", "info", ""]
 """More severe levels map to "error" and less severe ones to "info". "" means no level."""
@@ -69,7 +69,7 @@ _ZERO_BEFORE = re.compile(
 )
 
 
-def level(text: str) -> LogLevel:
+def parse_level(text: str) -> LogLevel:
     """Return the level of a line in JSON, logfmt, klog or syslog, or with a level's name near its beginning."""
     return _normalize_level(_extract_level_name(text))
 
@@ -112,7 +112,7 @@ def _extract_json_level(text: str) -> str:
         document = None
     if document:
         fields = {key.lower(): value for key, value in document.items()}
-        fields.setdefault("log.level", table(document, "log").get("level"))
+        fields.setdefault("log.level", mapping_or_empty(document, "log").get("level"))
         names = [str(fields[key]) for key in _KEYS if key in fields]
     else:
         names = _JSON_FIELD.findall(text)

@@ -16,11 +16,11 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.logs import levels, origins, signatures
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, ERROR_LOGGED, NO_SPACE_LEFT, REQUESTS_FAIL
 from clusterspec.health.snapshot import parse_timestamp
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
-FULL = signatures.compile_pattern(NO_SPACE_LEFT)
-REFUSED = signatures.compile_pattern(CREDENTIALS_REFUSED)
-OMITTED = signatures.compile_pattern("omission")
+NO_SPACE_PATTERN = signatures.compile_pattern(NO_SPACE_LEFT)
+CREDENTIALS_REFUSED_PATTERN = signatures.compile_pattern(CREDENTIALS_REFUSED)
+OMITTED_DATA_PATTERN = signatures.compile_pattern("omission")
 _METHOD = re.compile(r"\b(?:GET|HEAD|POST|PUT|PATCH|DELETE)\b")
 _FAILED_STATUS = re.compile(
     r"HTTP/[\d.]+\" 50[024]\b|"  # "POST /upload HTTP/1.1" 500 12
@@ -70,7 +70,7 @@ class Line:
 
 def parse_timestamped(log: str) -> list[Line]:
     """Return the lines of a log that was read with `timestamps`."""
-    split = (text.partition(" ") for text in clean(log).splitlines())
+    split = (text.partition(" ") for text in sanitize_text(log).splitlines())
     return [Line(at, text) for stamp, _, text in split if text.strip() and (at := parse_timestamp(stamp))]
 
 
@@ -93,45 +93,45 @@ def read_tail(read: Callable[..., str], now: datetime) -> list[Line]:
     return parse_timestamped(log) or lines
 
 
-def rule_of(text: str) -> Rule | None:
+def match_rule(text: str) -> Rule | None:
     """Return the rule for the kind of failure in a line; None if it is unclear."""
-    failure = signatures.failure_in(levels.without_zero_counts(text[:_MAX_LINE_LENGTH]))
+    failure = signatures.match_failure(levels.without_zero_counts(text[:_MAX_LINE_LENGTH]))
     if failure and failure.rule is not ERROR_LOGGED:
         return failure.rule
-    return REQUESTS_FAIL if fails_request(text) else None
+    return REQUESTS_FAIL if is_failed_request(text) else None
 
 
-def mechanism(text: str) -> tuple[str, str] | None:
+def match_reason_and_advice(text: str) -> tuple[str, str] | None:
     """Return the reason and remediation of the rule that matches a line; None if no rule matches."""
-    rule = rule_of(text)
+    rule = match_rule(text)
     return (rule.reason, rule.remediation) if rule else None
 
 
-def level(text: str) -> str:
+def parse_level(text: str) -> str:
     """Return "error", "warning" or "info" as the program has marked a line; "" if it has not."""
-    return levels.level(text[:_MAX_LINE_LENGTH])
+    return levels.parse_level(text[:_MAX_LINE_LENGTH])
 
 
 def is_error(text: str) -> bool:
     """Whether a line reports a failure. Indented continuation lines do not count."""
-    if fails_request(text):
+    if is_failed_request(text):
         return True
-    log_level = level(text)
+    log_level = parse_level(text)
     if log_level == "info" or text[:1].isspace():
         return False
     words = levels.without_zero_counts(text[:_MAX_LINE_LENGTH])
     failed = (
         log_level == "error"
-        or signatures.failure_in(words)
+        or signatures.match_failure(words)
         or (not log_level and _FAILURE_WORD.search(words))
     )
     return bool(failed) and not origins.is_excused(text[:_MAX_LINE_LENGTH])
 
 
-def fails_request(text: str) -> bool:
+def is_failed_request(text: str) -> bool:
     """Whether a line is an access log entry for a failed request, not an error that quotes a status."""
     text = text[:_MAX_LINE_LENGTH]
-    return bool(_FAILED_STATUS.search(text) and _METHOD.search(text)) and level(text) != "error"
+    return bool(_FAILED_STATUS.search(text) and _METHOD.search(text)) and parse_level(text) != "error"
 
 
 class _Wording(NamedTuple):
@@ -144,7 +144,9 @@ class _Wording(NamedTuple):
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def _build_group_key(text: str) -> _Wording:
-    return _Wording(_NUMBERS.sub("", levels.without_zero_counts(text)), level(text), fails_request(text))
+    return _Wording(
+        _NUMBERS.sub("", levels.without_zero_counts(text)), parse_level(text), is_failed_request(text)
+    )
 
 
 _is_error = lru_cache(maxsize=_CACHE_SIZE)(is_error)
@@ -230,11 +232,11 @@ def find_ongoing_errors(
     lines = [line for line in lines if not line.text[:1].isspace()]
     yield from _find_ongoing(_filter_own_lines(lines), now, operator=operator)
     # Include all access log lines here, so that failed requests are compared with successful ones.
-    if any(fails_request(line.text) for line in lines):
+    if any(is_failed_request(line.text) for line in lines):
         yield from (
             occurrences
             for occurrences in _find_ongoing(lines, now, operator=operator)
-            if fails_request(occurrences[0].text)
+            if is_failed_request(occurrences[0].text)
         )
 
 
@@ -261,7 +263,7 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
             yield occurrences[0], *occurrences[-2:]
 
 
-def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> str:
+def excerpt_errors(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> str:
     """Return three occurrences of each ongoing error, and the latest other errors once each."""
     if not _index_errors(lines):
         return ""
@@ -275,7 +277,9 @@ def excerpt(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> 
     others = [own_lines[indexes[-1]] for indexes in _index_errors(own_lines)]
     selected_lines = {*ongoing_lines, *others[: _MAX_OPERATOR_ERRORS if operator else _MAX_OTHER_ERRORS]}
     ordered = (line for line in dict.fromkeys(lines) if line in selected_lines)
-    return "\n".join(_QUERY.sub("", str(line)) if fails_request(line.text) else str(line) for line in ordered)
+    return "\n".join(
+        _QUERY.sub("", str(line)) if is_failed_request(line.text) else str(line) for line in ordered
+    )
 
 
 def ends_in_error(lines: Sequence[Line]) -> bool:
@@ -284,9 +288,12 @@ def ends_in_error(lines: Sequence[Line]) -> bool:
     return any(is_error(line.text) for line in own_lines if (own_lines[-1].at - line.at).total_seconds() < 1)
 
 
-def omissions(lines: Sequence[Line]) -> str:
+def find_omitted_data_line(lines: Sequence[Line]) -> str:
     """Return the last line in which a backup says that it has left out data; "" if there is none."""
-    return next((line.text for line in reversed(lines) if OMITTED.search(line.text[:_MAX_LINE_LENGTH])), "")
+    return next(
+        (line.text for line in reversed(lines) if OMITTED_DATA_PATTERN.search(line.text[:_MAX_LINE_LENGTH])),
+        "",
+    )
 
 
 def group_errors(errors: str) -> list[list[Line]]:

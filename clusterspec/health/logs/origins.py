@@ -71,7 +71,7 @@ def is_own(text: str) -> bool:
 
     A known failure phrase has `visitors` set if servers also log that phrase about their clients.
     """
-    socket, failure = _SOCKET.search(text), signatures.failure_in(text)
+    socket, failure = _SOCKET.search(text), signatures.match_failure(text)
     if failure and not failure.visitors:
         return True
     if socket:
@@ -84,12 +84,12 @@ def may_be_inbound(text: str) -> bool:
     return _CONNECTION.search(text) is not None and not is_own(text)
 
 
-def may_be_of_local_login(text: str) -> bool:
+def may_be_local_login(text: str) -> bool:
     """Whether a line may be about a login from within the pod, such as by an exec probe."""
     return bool(_LOCAL.search(text) and _LOGIN.search(text)) and not is_own(text)
 
 
-def cannot_connect(text: str) -> bool:
+def is_connection_failure(text: str) -> bool:
     """Whether a line reports a failure to reach a server."""
-    failure = signatures.failure_in(text)
+    failure = signatures.match_failure(text)
     return failure is not None and failure.rule is CANNOT_CONNECT

@@ -15,10 +15,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from clusterspec.health.fields import containers
+from clusterspec.health.fields import get_containers
 from clusterspec.health.logs import talos_paths
 from clusterspec.health.logs.sources import Run
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube.objects import ref_of
 
 _FIELD_END = re.compile(r"[/_\s]")
@@ -51,12 +51,12 @@ class Match(NamedTuple):
     """Whether the path also fits a healthy container, so that the file only counts if it has errors."""
 
 
-def names_a_log(path: str) -> bool:
+def is_log_path(path: str) -> bool:
     """Whether the last three components of a path contain a word such as "log" or "logs"."""
     return bool(_LOG_WORD.search("/".join(path.split("/")[-3:])))
 
 
-class LogPaths:
+class LogPathMatcher:
     """Matches file paths against the pods in a support bundle or dump."""
 
     def __init__(self, items: Iterable[JsonObject]) -> None:
@@ -75,7 +75,7 @@ class LogPaths:
 
     def match(self, path: str) -> Match | None:
         """Return the run whose log has this path; None if there is none, or if two fit equally well."""
-        if talos_path := talos_paths.LAYOUT.search(path):
+        if talos_path := talos_paths.LOG_PATH_PATTERN.search(path):
             pods = (pod for same_name_pods in self._pods.values() for pod in same_name_pods)
             if talos_log := talos_paths.match_log(talos_path, pods, self._nodes):
                 return Match((0,), *talos_log)
@@ -86,7 +86,7 @@ class LogPaths:
     def _matches(self, path: str) -> Iterator[Match]:
         for start, name in self._pod_names(path):
             for pod in self._pods[name]:
-                for container in ("", *(spec["name"] for spec in containers(pod))):
+                for container in ("", *(spec["name"] for spec in get_containers(pod))):
                     if (not container or container in path[start + len(name) :]) and (
                         match := self._match(path, start, pod, container)
                     ):
@@ -103,9 +103,9 @@ class LogPaths:
 
     def _match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
         """Score a path for one container; "" means the pod's only one. `start` is the pod name's offset."""
-        ref, specs = ref_of(pod), tables(table(pod, "spec").get("containers"))
+        ref, specs = ref_of(pod), filter_mappings(mapping_or_empty(pod, "spec").get("containers"))
         before = path[:start]
-        known_names = (ref.name, container, ref.namespace, table(pod, "metadata").get("uid") or "")
+        known_names = (ref.name, container, ref.namespace, mapping_or_empty(pod, "metadata").get("uid") or "")
         after, name_counts = _mask_names(path[start + len(ref.name) :], known_names)
         if not (name_counts[container] if container else len(specs) == 1):
             return None
@@ -129,7 +129,7 @@ class LogPaths:
             or any(_NAME_PLACEHOLDER in field for field in unexplained)
             or not (_is_filler(prefix) or _GENERATED.search(ref.name))
             or (unexplained and not (container and _LOG_WORD.search(before.rpartition("/")[2] + after)))
-            or not (container or names_a_log(path))
+            or not (container or is_log_path(path))
         ):
             return None
         length = len(ref.name) + len(container) + bool(container)
@@ -162,8 +162,11 @@ def _is_previous(rest: str, pod: JsonObject, container: str) -> bool | None:
     if not (numbered := _NUMBERED_RUN.search(rest)):
         return bool(_PREVIOUS.search(rest))
     # The kubelet names a log by the number of restarts before it.
-    status = table(pod, "status")
-    statuses = (*tables(status.get("containerStatuses")), *tables(status.get("initContainerStatuses")))
+    status = mapping_or_empty(pod, "status")
+    statuses = (
+        *filter_mappings(status.get("containerStatuses")),
+        *filter_mappings(status.get("initContainerStatuses")),
+    )
     restarts = next(
         (
             container_status.get("restartCount", 0)

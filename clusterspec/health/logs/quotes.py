@@ -12,12 +12,12 @@ class _LogQuote(Evidence):
     __slots__ = ()
 
 
-def of_log(pod: Ref, container: str, text: str, *, is_termination_message: bool = False) -> Evidence:
+def quote_log(pod: Ref, container: str, text: str, *, is_termination_message: bool = False) -> Evidence:
     """Return log text as evidence, labelled with its pod and container."""
     suffix = ", as its termination message" if is_termination_message else ""
     return _LogQuote(f"log of {pod}, container {container}{suffix}", text)
 
 
-def log_quotes(finding: Finding) -> list[Evidence]:
+def list_log_evidence(finding: Finding) -> list[Evidence]:
     """Return a finding's evidence that comes from logs."""
     return [quote for quote in finding.evidence if isinstance(quote, _LogQuote)]

@@ -7,13 +7,13 @@ from collections.abc import Callable, Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.fields import Pods, containers, is_ready, to_single_line
+from clusterspec.findings.rule import CONTAINER_LOGS, Rule
+from clusterspec.health.fields import PodIndex, get_containers, is_ready, to_single_line
 from clusterspec.health.logs import lines
 from clusterspec.health.logs.levels import without_zero_counts
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube.objects import ref_of
 
 RELOAD_FAILED = Rule(
@@ -23,7 +23,7 @@ RELOAD_FAILED = Rule(
     failing="After a change of its ConfigMap, Prometheus logs `Error reloading config`.",
     harmless="A later reload has succeeded.",
     check="references",
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 
 _SETTINGS = r"(?:config\w*|corefile|rules?|settings)"
@@ -45,28 +45,35 @@ def find_changed_mounts(get: Callable[[Ref], JsonObject], pod: JsonObject, conta
 
     `get` looks up an object by reference.
     """
-    statuses = {status["name"]: status for status in tables(table(pod, "status").get("containerStatuses"))}
-    started = table(statuses.get(container), "state", "running").get("startedAt")
-    spec = next((spec for spec in containers(pod) if spec["name"] == container), None)
+    statuses = {
+        status["name"]: status
+        for status in filter_mappings(mapping_or_empty(pod, "status").get("containerStatuses"))
+    }
+    started = mapping_or_empty(statuses.get(container), "state", "running").get("startedAt")
+    spec = next((spec for spec in get_containers(pod) if spec["name"] == container), None)
     # The kubelet never updates a file that is mounted by subPath.
-    mounted = {mount["name"] for mount in tables(table(spec).get("volumeMounts")) if not mount.get("subPath")}
+    mounted = {
+        mount["name"]
+        for mount in filter_mappings(mapping_or_empty(spec).get("volumeMounts"))
+        if not mount.get("subPath")
+    }
     sources = [
         source
-        for volume in tables(table(pod, "spec").get("volumes"))
+        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
         if started and volume["name"] in mounted
-        for source in (volume, *tables(table(volume, "projected").get("sources")))
+        for source in (volume, *filter_mappings(mapping_or_empty(volume, "projected").get("sources")))
     ]
     refs = (
         Ref(kind, ref_of(pod).namespace, reference.get("name") or reference.get("secretName") or "")
         for source in sources
         for field, kind in (("configMap", "ConfigMap"), ("secret", "Secret"))
-        if (reference := table(source, field))
+        if (reference := mapping_or_empty(source, field))
     )
     return {ref: at for ref in refs if (at := _read_last_data_write(get(ref))) > str(started)}
 
 
 def _read_last_data_write(item: JsonObject) -> str:
-    writes = tables(table(item, "metadata").get("managedFields"))
+    writes = filter_mappings(mapping_or_empty(item, "metadata").get("managedFields"))
     return max(
         (
             write.get("time") or ""
@@ -77,7 +84,7 @@ def _read_last_data_write(item: JsonObject) -> str:
     )
 
 
-def rejection(log: str) -> list[str]:
+def find_rejection_lines(log: str) -> list[str]:
     """Return the last two log lines that reject a configuration; none if a later reload succeeded."""
     rejections: list[str] = []
     for text in log.splitlines():
@@ -89,20 +96,20 @@ def rejection(log: str) -> list[str]:
 
 
 def _is_failure(text: str) -> bool:
-    return lines.level(text) != "info" and _REJECTED.search(without_zero_counts(text)) is not None
+    return lines.parse_level(text) != "info" and _REJECTED.search(without_zero_counts(text)) is not None
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report the most recently changed ConfigMap or Secret of each ready container that failed to reload."""
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
         rejections, change_times = (
-            rejection(log.text),
+            find_rejection_lines(log.text),
             find_changed_mounts(snapshot.get, snapshot.get(log.pod), log.container),
         )
         if rejections and change_times:
             source, workload = (
                 max(change_times, key=change_times.__getitem__),
-                snapshot.derived(Pods).top(log.pod),
+                snapshot.derived(PodIndex).top(log.pod),
             )
             yield Finding.of(
                 RELOAD_FAILED,
@@ -111,7 +118,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                     f"{workload} rejected the change and still uses the previous configuration: "
                     f"{to_single_line(rejections[-1])}"
                 ),
-                *(of_log(log.pod, log.container, to_single_line(text)) for text in rejections),
+                *(quote_log(log.pod, log.container, to_single_line(text)) for text in rejections),
                 related=(workload,),
                 needed_by=(workload,),
                 latent=True,

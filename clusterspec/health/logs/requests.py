@@ -16,9 +16,9 @@ from urllib.parse import urlencode
 from clusterspec.findings.ref import Ref
 from clusterspec.health.logs.sources import NotRead, Run, Why
 from clusterspec.health.snapshot import Snapshot, UnreadLog
-from clusterspec.jsonobjects import table
-from clusterspec.kube.conditions import condition
-from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.conditions import get_condition
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 from clusterspec.redaction import shapes
 
@@ -80,11 +80,11 @@ class ApiLogs:
         ]
 
     def _node(self, pod: Ref) -> str:
-        return table(self._snapshot.get(pod), "spec").get("nodeName") or ""
+        return mapping_or_empty(self._snapshot.get(pod), "spec").get("nodeName") or ""
 
     def _fetch_from_node(self, run: Run, options: dict[str, int | str]) -> bytes:
         node = self._node(run.pod)
-        if condition(self._snapshot.get(Ref("Node", "", node)), "Ready").get("status") == "Unknown":
+        if get_condition(self._snapshot.get(Ref("Node", "", node)), "Ready").get("status") == "Unknown":
             raise NotRead(Why.NODE_NOT_READY)
         failures = [] if node in self._responsive_nodes else self._failures[node]
         if failures and (failures[-1].why is Why.KUBELET_UNREACHABLE or len(failures) >= _REFUSALS_PER_NODE):
@@ -112,7 +112,7 @@ class ApiLogs:
             raise NotRead(Why.KUBELET_UNREACHABLE if isinstance(reply, TimedOut) else Why.FAILED, str(reply))
         if reply.status == HTTPStatus.OK:
             return reply.data
-        message = shapes.redact_patterns(refusal(reply))
+        message = shapes.redact_patterns(format_api_error(reply))
         is_pod_deleted = reply.status == HTTPStatus.NOT_FOUND and run.pod.name in message
         if is_pod_deleted or reply.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.NO_CONTENT}:
             return None

@@ -13,7 +13,7 @@ from itertools import pairwise
 
 from clusterspec.health.logs import lines, origins
 from clusterspec.health.logs.rules import CANNOT_CONNECT
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 
 _MIN_ATTEMPTS = 3
 _SHUTDOWN_LINES = 10
@@ -33,7 +33,7 @@ _CLIENT_LOGIN = re.compile(
 @lru_cache(maxsize=8)
 def find_last_attempts(log: str) -> tuple[str, ...]:
     """Return the last three occurrences of the retried error, oldest first; empty if there is none."""
-    texts = [text for text in clean(log).splitlines() if text[:1].strip()]
+    texts = [text for text in sanitize_text(log).splitlines() if text[:1].strip()]
     wordings = [_NUMBER.sub("", text[:_MAX_LINE_LENGTH]) for text in texts]
     indexes_by_wording = defaultdict[str, list[int]](list)
     for index, wording in enumerate(wordings):
@@ -47,14 +47,14 @@ def find_last_attempts(log: str) -> tuple[str, ...]:
     ]
     # A built-in proxy cannot connect to its backend while that backend is stuck on another error.
     retried_errors.sort(
-        key=lambda indexes: (lines.rule_of(texts[indexes[-1]]) is CANNOT_CONNECT, -indexes[-1])
+        key=lambda indexes: (lines.match_rule(texts[indexes[-1]]) is CANNOT_CONNECT, -indexes[-1])
     )
     return tuple(texts[index] for index in retried_errors[0][-_MIN_ATTEMPTS:]) if retried_errors else ()
 
 
 def _is_own_failure(text: str) -> bool:
-    return lines.rule_of(text) is not None and not (
-        lines.fails_request(text) or origins.is_excused(text) or _CLIENT_LOGIN.search(text)
+    return lines.match_rule(text) is not None and not (
+        lines.is_failed_request(text) or origins.is_excused(text) or _CLIENT_LOGIN.search(text)
     )
 
 

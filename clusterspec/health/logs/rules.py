@@ -6,7 +6,7 @@ in seconds.
 
 from __future__ import annotations
 
-from clusterspec.findings.rule import LOGS, Rule
+from clusterspec.findings.rule import CONTAINER_LOGS, Rule
 
 NO_SPACE_LEFT = Rule(
     "NoSpaceLeft",
@@ -17,7 +17,7 @@ NO_SPACE_LEFT = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 CERTIFICATE_REJECTED = Rule(
     "CertificateRejected",
@@ -29,7 +29,7 @@ CERTIFICATE_REJECTED = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 PERMISSION_DENIED = Rule(
     "PermissionDenied",
@@ -40,7 +40,7 @@ PERMISSION_DENIED = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 DATA_UNUSABLE = Rule(
     "DataUnusable",
@@ -51,7 +51,7 @@ DATA_UNUSABLE = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 REQUESTS_FAIL = Rule(
     "RequestsFail",
@@ -62,7 +62,7 @@ REQUESTS_FAIL = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 JOB_HANGS = Rule(
     "JobHangs",
@@ -72,7 +72,7 @@ JOB_HANGS = Rule(
     harmless="The Job overruns its schedule, and its last line says that it is copying.",
     check="jobs",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 ERROR_LOGGED = Rule(
     "ErrorLogged",
@@ -86,7 +86,7 @@ ERROR_LOGGED = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 CREDENTIALS_REFUSED = Rule(
     "CredentialsRefused",
@@ -97,7 +97,7 @@ CREDENTIALS_REFUSED = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 CANNOT_CONNECT = Rule(
     "CannotConnect",
@@ -109,7 +109,7 @@ CANNOT_CONNECT = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )
 RESOURCE_EXHAUSTED = Rule(
     "ResourceExhausted",
@@ -120,5 +120,5 @@ RESOURCE_EXHAUSTED = Rule(
     check="workloads",
     level="warning",
     grace=60,
-    needs=(LOGS,),
+    needs=(CONTAINER_LOGS,),
 )

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, get_creation_time, is_ready
+from clusterspec.health.fields import PodIndex, get_creation_time, is_ready
 from clusterspec.health.logs import k8up, reloads
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.objects import ref_of
 
 MAX_FAILING_CONTAINERS = 40
@@ -29,14 +29,19 @@ def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ())
     Pods in `preferred` are chosen over other replicas and are listed before all other pods.
     """
     pods = [
-        item for item in items if item["kind"] == "Pod" and part(item, "status").get("phase") != "Succeeded"
+        item
+        for item in items
+        if item["kind"] == "Pod" and get_mapping(item, "status").get("phase") != "Succeeded"
     ]
     chosen: dict[object, tuple[Ref, JsonObject]] = {}
     for pod in sorted(pods, key=lambda pod: (ref_of(pod) in preferred, get_creation_time(pod)), reverse=True):
         # The kubelet of a lost node does not answer.
-        if "deletionTimestamp" in pod["metadata"] or condition(pod, "Ready").get("reason") == "NodeNotReady":
+        if (
+            "deletionTimestamp" in pod["metadata"]
+            or get_condition(pod, "Ready").get("reason") == "NodeNotReady"
+        ):
             continue
-        owner = next((owner.get("name") for owner in parts(pod, "metadata", "ownerReferences")), None)
+        owner = next((owner.get("name") for owner in get_list(pod, "metadata", "ownerReferences")), None)
         for status in filter(_has_failed, _statuses(pod)):
             ref = ref_of(pod)
             chosen.setdefault((ref.namespace, owner or ref.name, status["name"]), (ref, status))
@@ -52,14 +57,14 @@ def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ())
 
 
 def _statuses(pod: JsonObject) -> Iterator[JsonObject]:
-    yield from parts(pod, "status", "initContainerStatuses")
-    yield from parts(pod, "status", "containerStatuses")
+    yield from get_list(pod, "status", "initContainerStatuses")
+    yield from get_list(pod, "status", "containerStatuses")
 
 
 def _has_failed(status: JsonObject) -> bool:
     restarts = status.get("restartCount", 0)
-    has_run = "waiting" not in part(status, "state") or bool(part(status, "lastState"))
-    has_succeeded = part(status, "state", "terminated").get("exitCode") == 0 and not restarts
+    has_run = "waiting" not in get_mapping(status, "state") or bool(get_mapping(status, "lastState"))
+    has_succeeded = get_mapping(status, "state", "terminated").get("exitCode") == 0 and not restarts
     return has_run and not has_succeeded and (not status.get("ready") or restarts >= _MANY_RESTARTS)
 
 
@@ -73,17 +78,17 @@ def select_healthy(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[
     for ref, pod in sorted(
         snapshot.of("Pod").items(), key=lambda pair: get_creation_time(pair[1]), reverse=True
     ):
-        workload = snapshot.derived(Pods).top(ref)
-        has_succeeded = workload.kind == "CronJob" and part(pod, "status").get("phase") == "Succeeded"
+        workload = snapshot.derived(PodIndex).top(ref)
+        has_succeeded = workload.kind == "CronJob" and get_mapping(pod, "status").get("phase") == "Succeeded"
         if has_succeeded or is_ready(pod):
             newer = chosen.setdefault(workload, ref)
             if ref in preferred and newer not in preferred and workload.kind != "CronJob":
                 chosen[workload] = ref
-    pods = (*chosen.values(), *sorted(k8up.last_pods(snapshot)))
+    pods = (*chosen.values(), *sorted(k8up.find_latest_backup_pods(snapshot)))
     return [
         Run(ref, spec["name"])
         for ref in sorted(pods, key=lambda ref: ref not in preferred)
-        for spec in parts(snapshot.get(ref), "spec", "containers")
+        for spec in get_list(snapshot.get(ref), "spec", "containers")
     ]
 
 
@@ -94,8 +99,8 @@ def select_reconfigured(snapshot: Snapshot) -> dict[Run, str]:
     """
     chosen: dict[object, tuple[str, Run]] = {}
     for ref, pod in snapshot.of("Pod").items():
-        owner = next((owner.get("uid") for owner in parts(pod, "metadata", "ownerReferences")), ref)
-        for spec in parts(pod, "spec", "containers") if is_ready(pod) else ():
+        owner = next((owner.get("uid") for owner in get_list(pod, "metadata", "ownerReferences")), ref)
+        for spec in get_list(pod, "spec", "containers") if is_ready(pod) else ():
             if change_times := reloads.find_changed_mounts(snapshot.get, pod, spec["name"]):
                 chosen.setdefault((owner, spec["name"]), (max(change_times.values()), Run(ref, spec["name"])))
     return {run: at for at, run in sorted(chosen.values(), reverse=True)}

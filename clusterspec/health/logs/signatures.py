@@ -51,21 +51,23 @@ SIGNATURES = tuple(
 )
 
 
-def any_of(signatures: Iterable[Signature]) -> re.Pattern[str]:
+def combine_patterns(signatures: Iterable[Signature]) -> re.Pattern[str]:
     """Return a pattern that matches any of the signatures."""
     return re.compile("(?i)" + "|".join(signature.pattern for signature in signatures))
 
 
 def compile_pattern(what: Rule | str) -> re.Pattern[str]:
     """Return a pattern that matches all phrases of the rule or category `what`."""
-    return any_of(signature for signature in SIGNATURES if what in (signature.rule, signature.means))
+    return combine_patterns(
+        signature for signature in SIGNATURES if what in (signature.rule, signature.means)
+    )
 
 
-_FAILURES = [(signature, any_of([signature])) for signature in SIGNATURES if signature.rule]
-INCURABLE = any_of(signature for signature in SIGNATURES if signature.incurable)
-UNRESOLVED = any_of(signature for signature in SIGNATURES if signature.unresolved)
+_FAILURES = [(signature, combine_patterns([signature])) for signature in SIGNATURES if signature.rule]
+PERMANENT_ERROR_PATTERN = combine_patterns(signature for signature in SIGNATURES if signature.incurable)
+UNRESOLVED_HOST_PATTERN = combine_patterns(signature for signature in SIGNATURES if signature.unresolved)
 
 
-def failure_in(text: str) -> Signature | None:
+def match_failure(text: str) -> Signature | None:
     """Return the first failure signature that matches the text; None if none does."""
     return next((signature for signature, pattern in _FAILURES if pattern.search(text)), None)

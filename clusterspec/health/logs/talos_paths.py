@@ -11,11 +11,11 @@ from collections.abc import Iterable, Sequence
 
 from clusterspec.health.fields import is_alive
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.pods.restarts import get_last_termination, statuses
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.health.pods.restarts import get_last_termination, list_container_statuses
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube.objects import ref_of
 
-LAYOUT = re.compile(
+LOG_PATH_PATTERN = re.compile(
     r"(?:^|(?P<node>[^/]+)/)kubernetes-logs/(?P<namespace>[^/]+)/(?P<name>[^/]+?)(?P<exited>-exited)?\.log$"
 )
 
@@ -25,20 +25,22 @@ def match_log(
 ) -> tuple[Run, bool] | None:
     """Return the log that a path holds, and whether the path fits other containers too; None if it is unclear.
 
-    `path` is a match of `LAYOUT`. Among several containers, a failing one is chosen if all failing ones are replicas.
+    `path` is a match of `LOG_PATH_PATTERN`. Among several containers, a failing one is chosen if all failing ones are
+    replicas.
     """
     candidates = [
         (pod, status)
         for pod in _select_node_pods(path["node"] or "", list(pods), nodes)
         if ref_of(pod).namespace == path["namespace"]
-        for status in statuses(pod)
+        for status in list_container_statuses(pod)
         if path["name"] == ref_of(pod).name or (path["name"] == status.get("name") and is_alive(pod))
-        if get_last_termination(status) or (not path["exited"] and "running" in table(status, "state"))
+        if get_last_termination(status)
+        or (not path["exited"] and "running" in mapping_or_empty(status, "state"))
     ]
     if not path["exited"]:
         # A crash-looping container may have restarted after the pods were listed.
         candidates = [
-            (pod, status) for pod, status in candidates if "running" in table(status, "state")
+            (pod, status) for pod, status in candidates if "running" in mapping_or_empty(status, "state")
         ] or candidates
     is_ambiguous = len(candidates) > 1
     if is_ambiguous:
@@ -56,19 +58,22 @@ def _select_node_pods(folder: str, pods: list[JsonObject], nodes: Sequence[JsonO
         ref_of(node).name
         for node in nodes
         if ref_of(node).name in {folder, folder.partition(".")[0]}
-        or any(entry.get("address") == folder for entry in tables(table(node, "status").get("addresses")))
+        or any(
+            entry.get("address") == folder
+            for entry in filter_mappings(mapping_or_empty(node, "status").get("addresses"))
+        )
     }
     node_pods = [
         pod
         for pod in pods
-        if table(pod, "spec").get("nodeName") in {folder, *node_names}
-        or table(pod, "status").get("hostIP") == folder
+        if mapping_or_empty(pod, "spec").get("nodeName") in {folder, *node_names}
+        or mapping_or_empty(pod, "status").get("hostIP") == folder
     ]
     if node_pods or node_names:
         return node_pods
-    return pods if len({table(pod, "spec").get("nodeName") for pod in pods} - {None}) == 1 else []
+    return pods if len({mapping_or_empty(pod, "spec").get("nodeName") for pod in pods} - {None}) == 1 else []
 
 
 def _identify_replica(pod: JsonObject, status: JsonObject) -> tuple[object, object]:
-    owners = tables(table(pod, "metadata").get("ownerReferences"))
+    owners = filter_mappings(mapping_or_empty(pod, "metadata").get("ownerReferences"))
     return owners[0].get("name") if owners else ref_of(pod), status.get("name")

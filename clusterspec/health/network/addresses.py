@@ -33,7 +33,7 @@ _ADDRESS_VARIABLE = re.compile(
 _MAX_TEXT_LENGTH = 20_000
 
 
-def addresses(
+def extract_addresses(
     text: str, services: Container[str] = (), *, anywhere: bool = False
 ) -> tuple[tuple[str, int], ...]:
     """Return (host, port) pairs from URLs, cluster DNS names and network commands. An unknown port is 0.
@@ -65,7 +65,7 @@ def is_address_variable(name: str) -> bool:
     return _ADDRESS_VARIABLE.search(name) is not None
 
 
-def bare_addresses(name: str, value: str) -> tuple[tuple[str, int], ...]:
+def parse_host_ports(name: str, value: str) -> tuple[tuple[str, int], ...]:
     """Parse a `host:port` value or a list of them. Ports are optional if `name` suggests an address."""
     entries = value.split(",") if len(value) < _MAX_TEXT_LENGTH else []
     matches = [*filter(None, (_BARE_ADDRESS.fullmatch(entry.strip()) for entry in entries))]

@@ -11,30 +11,30 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.fields import Pods, is_ready, to_single_line
+from clusterspec.health.fields import PodIndex, is_ready, to_single_line
 from clusterspec.health.logs import lines
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
 from clusterspec.health.references.model import Reference
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 
 
-def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Reference, list[str]]]:
+def find_failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Reference, list[str]]]:
     """Yield each pod setting that points to a missing Service or port, with its last two logged errors."""
     for setting in list_pod_references(snapshot, pod.namespace, snapshot.get(pod)):
         service = snapshot.get(setting.target)
         if setting.target.kind == "Service" and (
             snapshot.lacks(setting.target) or lacks_port(service, setting)
         ):
-            names = filter(None, (setting.target.name, table(service, "spec").get("clusterIP")))
+            names = filter(None, (setting.target.name, mapping_or_empty(service, "spec").get("clusterIP")))
             name_pattern = re.compile(rf"(?<![\w.-])(?:{'|'.join(map(re.escape, names))})(?![\w-])")
             failures = [
                 text
                 for text in filter(name_pattern.search, log.splitlines())
-                if NO_CONNECTION.search(text) and lines.level(text) != "info"
+                if NO_CONNECTION.search(text) and lines.parse_level(text) != "info"
             ]
             if len(failures) > 1:
                 yield setting, failures[-2:]
@@ -43,10 +43,10 @@ def failed_calls(snapshot: Snapshot, pod: Ref, log: str) -> Iterator[tuple[Refer
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report each missing Service or port that a pod is configured to use and logs connection errors for."""
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
-        client = snapshot.derived(Pods).top(log.pod)
-        for setting, failures in failed_calls(snapshot, log.pod, log.text):
+        client = snapshot.derived(PodIndex).top(log.pod)
+        for setting, failures in find_failed_calls(snapshot, log.pod, log.text):
             service = setting.target
-            quote = of_log(log.pod, log.container, to_single_line(failures[-1]))
+            quote = quote_log(log.pod, log.container, to_single_line(failures[-1]))
             if snapshot.lacks(service):
                 yield Finding.of(
                     NOT_FOUND,

@@ -3,7 +3,7 @@
 The template plugin runs before `kubernetes` regardless of its position in the block (coredns/coredns, plugin.cfg and
 plugin/template/template.go).
 Cluster snapshots are scrubbed of ConfigMap contents, including the Corefile. The Corefile is therefore evaluated
-during scrubbing, and only the result is stored, under the key `FIELD`.
+during scrubbing, and only the result is stored, under the key `REFUSED_SERVICES_FIELD`.
 """
 
 from __future__ import annotations
@@ -13,9 +13,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 
-FIELD = "refusedServices"
+REFUSED_SERVICES_FIELD = "refusedServices"
 """Field added to a scrubbed ConfigMap: the DNS response code for each Service, by "namespace/name"."""
 _WORD = re.compile(r'"((?:[^"\\]|\\.)*)"|(#.*)|(\S+)')
 _RESPONSE_CODES = frozenset({"FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"})
@@ -35,9 +35,9 @@ class _Directive:
         return [inner for inner in self.block if inner.words[:1] == [name]]
 
 
-def refused_services(config_map: JsonObject, services: Iterable[Ref]) -> dict[str, str]:
+def find_refused_services(config_map: JsonObject, services: Iterable[Ref]) -> dict[str, str]:
     """Map each rejected Service ("namespace/name") to the DNS error code that a Corefile template returns."""
-    text = str(part(config_map, "data").get("Corefile", ""))
+    text = str(get_mapping(config_map, "data").get("Corefile", ""))
     if "template" not in text:
         return {}
     servers = _parse_corefile(text).block

@@ -10,18 +10,18 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import (
     get_creation_time,
+    get_labels,
     is_ready,
-    labels,
+    matches_label_selector,
     quote_condition,
     quote_event,
-    selects,
     to_single_line,
 )
 from clusterspec.health.operators import descriptions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import conditions
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import list_conditions
 from clusterspec.kube.routes import list_status_addresses
 from clusterspec.text import join_with_and
 
@@ -63,7 +63,7 @@ _ADDRESS_ANNOTATION = re.compile(r"metallb\.[a-z.]+/(?:address-pool|loadBalancer
 def check_external_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
     """Yield findings about a Service's external address. `pods` are the pods that the Service selects."""
     item = snapshot.get(ref)
-    spec = part(item, "spec")
+    spec = get_mapping(item, "spec")
     if list_status_addresses(item):
         yield from check_advertisement(snapshot, ref, pods)
     elif spec.get("type") == "LoadBalancer" and not spec.get("externalIPs"):
@@ -75,7 +75,9 @@ def check_external_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, Json
 def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     item = snapshot.get(ref)
     failed_conditions = [
-        failure for failure in conditions(item) if failure.get("status") == "False" and failure.get("message")
+        failure
+        for failure in list_conditions(item)
+        if failure.get("status") == "False" and failure.get("message")
     ]
     events, exhausted_pools, balancers = (
         snapshot.events(ref)[:1],
@@ -94,7 +96,7 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     controllers = (
         []
         if explained or exhausted_pools
-        else messages.controllers(snapshot, "", "services/status", "update")
+        else messages.find_controllers_by_permission(snapshot, "", "services/status", "update")
     )
     return Finding.of(
         NO_ADDRESS,
@@ -123,14 +125,14 @@ def _find_balancer_workloads(snapshot: Snapshot, service: Ref) -> list[Ref]:
         ref
         for kind in ("DaemonSet", "Deployment", "StatefulSet")
         for ref, item in snapshot.of(kind).items()
-        for entry in descriptions.entries_for(snapshot, item)
-        if [labels(item).get(key) for key in entry.balances] == [service.namespace, service.name]
+        for entry in descriptions.find_matching_entries(snapshot, item)
+        if [get_labels(item).get(key) for key in entry.balances] == [service.namespace, service.name]
     ]
 
 
 def _get_annotation(item: JsonObject, name: str) -> str | None:
     """Return an annotation regardless of its prefix, because MetalLB has used two prefixes."""
-    annotations = part(item, "metadata", "annotations")
+    annotations = get_mapping(item, "metadata", "annotations")
     return next((value for key, value in annotations.items() if key.endswith(f"/{name}")), None)
 
 
@@ -138,9 +140,9 @@ def _find_exhausted_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
     """Return the MetalLB pools available to a Service, if all of them are exhausted."""
     name = _get_annotation(snapshot.get(service), "address-pool")
     statuses = {
-        ref: part(pool, "status")
+        ref: get_mapping(pool, "status")
         for ref, pool in snapshot.of("IPAddressPool").items()
-        if (ref.name == name if name else part(pool, "spec").get("autoAssign", True))
+        if (ref.name == name if name else get_mapping(pool, "spec").get("autoAssign", True))
     }
     used_up = (
         status.get("availableIPv4") == status.get("availableIPv6") == 0 for status in statuses.values()
@@ -151,11 +153,13 @@ def _find_exhausted_pools(snapshot: Snapshot, service: Ref) -> list[Ref]:
 def _check_service_type(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     address_annotations = [
         key
-        for key in part(snapshot.get(ref), "metadata", "annotations")
+        for key in get_mapping(snapshot.get(ref), "metadata", "annotations")
         if _ADDRESS_ANNOTATION.fullmatch(key)
     ]
     # Charts give all their Services the same annotations.
-    types = (part(service, "spec").get("type") for service in snapshot.of("Service", ref.namespace).values())
+    types = (
+        get_mapping(service, "spec").get("type") for service in snapshot.of("Service", ref.namespace).values()
+    )
     if address_annotations and "LoadBalancer" not in types:
         message = f"its annotation {address_annotations[0]} requests a load balancer address, but its type is ClusterIP"
         yield Finding.of(NOT_A_LOAD_BALANCER, ref, message, aside=True)
@@ -173,10 +177,10 @@ def check_advertisement(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObj
         ):
             continue
         advertisements = {
-            advertisement: part(manifest, "spec")
+            advertisement: get_mapping(manifest, "spec")
             for kind in _ADVERTISEMENTS
             for advertisement, manifest in snapshot.of(kind).items()
-            if _is_for_pool(part(manifest, "spec"), pool, snapshot.get(pool))
+            if _is_for_pool(get_mapping(manifest, "spec"), pool, snapshot.get(pool))
         }
         explanation = (
             _explain_no_announcing_node(snapshot, item, pods, advertisements)
@@ -208,13 +212,16 @@ def _explain_no_announcing_node(
         ref.name
         for ref, node in snapshot.of("Node").items()
         for spec in advertisements.values()
-        if any(selects(selector, labels(node)) for selector in parts(spec, "nodeSelectors") or [{}])
+        if any(
+            matches_label_selector(selector, get_labels(node))
+            for selector in get_list(spec, "nodeSelectors") or [{}]
+        )
     }
-    nodes_of_pods = {part(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
+    nodes_of_pods = {get_mapping(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
     advertisement_names = join_with_and([*map(str, advertisements)])
     if not allowed:
         return f"the nodeSelectors of {advertisement_names} match no node"
-    local = part(service, "spec").get("externalTrafficPolicy") == "Local"
+    local = get_mapping(service, "spec").get("externalTrafficPolicy") == "Local"
     if local and nodes_of_pods and nodes_of_pods.isdisjoint(allowed):
         return (
             f"its externalTrafficPolicy is Local and its pods are on {join_with_and(sorted(nodes_of_pods))}, "
@@ -224,9 +231,9 @@ def _explain_no_announcing_node(
 
 
 def _is_for_pool(advertisement: JsonObject, pool: Ref, item: JsonObject) -> bool:
-    names, selectors = advertisement.get("ipAddressPools"), parts(advertisement, "ipAddressPoolSelectors")
+    names, selectors = advertisement.get("ipAddressPools"), get_list(advertisement, "ipAddressPoolSelectors")
     return (
         not (names or selectors)
         or pool.name in (names or ())
-        or any(selects(selector, labels(item)) for selector in selectors)
+        or any(matches_label_selector(selector, get_labels(item)) for selector in selectors)
     )

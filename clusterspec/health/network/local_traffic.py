@@ -10,13 +10,13 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_ready, to_single_line
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.fields import PodIndex, is_ready, to_single_line
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.text import join_with_and
 
 NO_LOCAL_ENDPOINT = Rule(
@@ -35,7 +35,7 @@ NO_LOCAL_ENDPOINT = Rule(
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report node-local Services with a client on another node; as a problem if the client logs failures."""
     for ref, item in snapshot.of("Service").items():
-        spec = part(item, "spec")
+        spec = get_mapping(item, "spec")
         # The clients of a headless Service connect to its pods themselves.
         is_local = spec.get("internalTrafficPolicy") == "Local" and spec.get("clusterIP") != "None"
         if is_local and any(map(is_ready, Service(snapshot, ref).pods().values())):
@@ -43,9 +43,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     # Count starting, terminating and failing pods too: the workload checks report those.
-    selected = pods.labelled(service.namespace, part(snapshot.get(service), "spec", "selector"))
+    selected = pods.labelled(service.namespace, get_mapping(snapshot.get(service), "spec", "selector"))
     backend_nodes = {_get_node_name(snapshot, pod) for pod in selected if pod.kind == "Pod"} - {""}
 
     def is_cut_off(pod: Ref) -> bool:
@@ -55,7 +55,7 @@ def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
         pod: quote for pod, quote in _find_connection_failures(snapshot, service).items() if is_cut_off(pod)
     }
     configured_clients = (
-        pod for user, _ in snapshot.derived(References).to.get(service, ()) for pod, _ in pods.alive(user)
+        pod for user, _ in snapshot.derived(ReferenceIndex).to.get(service, ()) for pod, _ in pods.alive(user)
     )
     callers = [*failures] or [*filter(is_cut_off, configured_clients)]
     if not callers:
@@ -77,13 +77,13 @@ def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
 
 
 def _get_node_name(snapshot: Snapshot, pod: Ref) -> str:
-    return part(snapshot.get(pod), "spec").get("nodeName", "")
+    return get_mapping(snapshot.get(pod), "spec").get("nodeName", "")
 
 
 def _find_connection_failures(snapshot: Snapshot, service: Ref) -> Mapping[Ref, Evidence]:
     """Return the pods that resolved a Service's name but could not connect, each with its last error."""
     return {
-        log.pod: of_log(log.pod, log.container, to_single_line(text))
+        log.pod: quote_log(log.pod, log.container, to_single_line(text))
         for log in snapshot.logs
         for text in (log.errors if is_ready(snapshot.get(log.pod)) else log.text).splitlines()
         if not messages.DNS_FAILURE.search(text)

@@ -4,18 +4,19 @@ from __future__ import annotations
 
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.text import join_with_and
 
 
 def describe_custom_dns(snapshot: Snapshot, pod: JsonObject) -> str:
     """Describe a pod's DNS servers and the setting that selects them; "" if it uses the cluster DNS."""
-    spec = part(pod, "spec")
+    spec = get_mapping(pod, "spec")
     policy = spec.get("dnsPolicy") or "ClusterFirst"
     if policy == "None":
-        servers: list[str] = part(spec, "dnsConfig").get("nameservers") or []
+        servers: list[str] = get_mapping(spec, "dnsConfig").get("nameservers") or []
         cluster_dns_ips = {
-            part(snapshot.get(ref), "spec").get("clusterIP") for ref in messages.find_dns_services(snapshot)
+            get_mapping(snapshot.get(ref), "spec").get("clusterIP")
+            for ref in messages.find_dns_services(snapshot)
         }
         if cluster_dns_ips.isdisjoint(servers[:1]):
             return f"its own name servers {join_with_and(servers)} (dnsPolicy: None)"

@@ -12,14 +12,14 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, get_desired_replicas, is_ready, template
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.fields import PodIndex, get_desired_replicas, get_pod_template, is_ready
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
 from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROBE_FAILED, STARTUP_PROBE_FAILED
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.text import join_with_and
 
 MEMBER_ABSENT = Rule(
@@ -44,12 +44,13 @@ def check_mixed_backends(snapshot: Snapshot, client: Ref, log: Evidence) -> Iter
     error_lines = "\n".join(filter(_WRONG_BACKEND_ERROR.search, log.text.splitlines()))
     service_names = {service.name for service in snapshot.of("Service", client.namespace)}
     called_services = {
-        resolve_service(snapshot, host, client.namespace) for host, _ in addresses(error_lines, service_names)
+        resolve_service(snapshot, host, client.namespace)
+        for host, _ in extract_addresses(error_lines, service_names)
     }
     for service in sorted(filter(None, called_services)):
         pods = Service(snapshot, service).pods().items()
         programs = {
-            snapshot.derived(Pods).top(ref): _identify_program(pod) for ref, pod in pods if is_ready(pod)
+            snapshot.derived(PodIndex).top(ref): _identify_program(pod) for ref, pod in pods if is_ready(pod)
         }
         if len({*programs.values()}) > 1:
             message = (
@@ -70,7 +71,7 @@ def check_mixed_backends(snapshot: Snapshot, client: Ref, log: Evidence) -> Iter
 
 def _identify_program(pod: JsonObject) -> str:
     """Return the first container's image and command. The tag is omitted so that canaries compare equal."""
-    first = tables(table(pod, "spec").get("containers"))[:1]
+    first = filter_mappings(mapping_or_empty(pod, "spec").get("containers"))[:1]
     return str([(_TAG_OR_DIGEST.sub("", spec.get("image", "")), spec.get("command")) for spec in first])
 
 
@@ -83,9 +84,9 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
     for ref in sorted(failing & snapshot.of("StatefulSet").keys()):
         item = snapshot.get(ref)
         replicas = get_desired_replicas(ref, item)
-        first_unused_ordinal = table(item, "spec", "ordinals").get("start", 0) + replicas
-        specs = tables(table(template(item), "spec").get("containers"))
-        for variable in (variable for spec in specs for variable in tables(spec.get("env"))):
+        first_unused_ordinal = mapping_or_empty(item, "spec", "ordinals").get("start", 0) + replicas
+        specs = filter_mappings(mapping_or_empty(get_pod_template(item), "spec").get("containers"))
+        for variable in (variable for spec in specs for variable in filter_mappings(spec.get("env"))):
             ordinals = re.findall(rf"//{re.escape(ref.name)}-(\d+)\.", variable.get("value", ""))
             if absent := [
                 f"{ref.name}-{ordinal}" for ordinal in ordinals if int(ordinal) >= first_unused_ordinal

@@ -11,10 +11,10 @@ from ipaddress import ip_address, ip_network
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, containers, labels, selects
+from clusterspec.health.fields import PodIndex, get_containers, get_labels, matches_label_selector
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.text import join_with_and
 
 BLOCKS_TRAFFIC = Rule(
@@ -38,14 +38,14 @@ def find_blocking_policies(
     server = next(iter(Service(snapshot, service).pods().values()), None)
     if server is None or not snapshot.of("NetworkPolicy"):
         return
-    source = next((pod for _, pod in snapshot.derived(Pods).alive(client)), None) if client else None
+    source = next((pod for _, pod in snapshot.derived(PodIndex).alive(client)), None) if client else None
     ports = [
         service_port
-        for service_port in parts(snapshot.get(service), "spec", "ports")
+        for service_port in get_list(snapshot.get(service), "spec", "ports")
         if port in {0, service_port["port"], service_port.get("name")}
     ]
     for direction, pod, peer in (("Egress", source, server), ("Ingress", server, source)):
-        if pod is None or part(pod, "spec").get("hostNetwork") or not ports:
+        if pod is None or get_mapping(pod, "spec").get("hostNetwork") or not ports:
             continue
         rules_by_policy = _get_policy_rules(snapshot, pod, direction)
         allowed = any(
@@ -68,37 +68,37 @@ def find_blocking_policies(
 def _get_policy_rules(snapshot: Snapshot, pod: JsonObject, direction: str) -> dict[Ref, list[JsonObject]]:
     """Return the policies that select a pod for "Ingress" or "Egress", each with its rules."""
     return {
-        policy: parts(spec, direction.lower())
+        policy: get_list(spec, direction.lower())
         for policy, item in snapshot.of("NetworkPolicy", pod["metadata"]["namespace"]).items()
-        if direction in ((spec := part(item, "spec")).get("policyTypes") or ["Ingress"])
-        and selects(part(spec, "podSelector"), labels(pod))
+        if direction in ((spec := get_mapping(item, "spec")).get("policyTypes") or ["Ingress"])
+        and matches_label_selector(get_mapping(spec, "podSelector"), get_labels(pod))
     }
 
 
 def _admits_peer(snapshot: Snapshot, policy: Ref, rule: JsonObject, pod: JsonObject | None) -> bool:
-    peers = parts(rule, "from") or parts(rule, "to")
+    peers = get_list(rule, "from") or get_list(rule, "to")
     if not peers:
         return True
-    if pod is None or part(pod, "spec").get("hostNetwork"):
+    if pod is None or get_mapping(pod, "spec").get("hostNetwork"):
         return any(peer.keys() & {"ipBlock", "namespaceSelector"} for peer in peers)
     return any(_matches_peer(snapshot, policy, peer, pod) for peer in peers)
 
 
 def _matches_peer(snapshot: Snapshot, policy: Ref, peer: JsonObject, pod: JsonObject) -> bool:
-    if block := part(peer, "ipBlock"):
-        address = part(pod, "status").get("podIP")
+    if block := get_mapping(peer, "ipBlock"):
+        address = get_mapping(pod, "status").get("podIP")
         return not address or (
             _is_within(address, [block["cidr"]]) and not _is_within(address, block.get("except") or [])
         )
     namespace = pod["metadata"]["namespace"]
     if "namespaceSelector" in peer:
-        own_labels = labels(snapshot.get(Ref("Namespace", "", namespace)))
-        in_namespace = selects(
+        own_labels = get_labels(snapshot.get(Ref("Namespace", "", namespace)))
+        in_namespace = matches_label_selector(
             peer["namespaceSelector"] or {}, {"kubernetes.io/metadata.name": namespace, **own_labels}
         )
     else:
         in_namespace = namespace == policy.namespace
-    return in_namespace and selects(part(peer, "podSelector"), labels(pod))
+    return in_namespace and matches_label_selector(get_mapping(peer, "podSelector"), get_labels(pod))
 
 
 def _is_within(address: str, networks: Sequence[str]) -> bool:
@@ -108,15 +108,15 @@ def _is_within(address: str, networks: Sequence[str]) -> bool:
 def _opens_port(rule: JsonObject, service_ports: Sequence[JsonObject], server: JsonObject) -> bool:
     numbers = {
         port.get("name"): port["containerPort"]
-        for container in containers(server)
-        for port in parts(container, "ports")
+        for container in get_containers(server)
+        for port in get_list(container, "ports")
     }
     # Prefer UDP ports, because DNS queries use UDP.
     for port in [port for port in service_ports if port.get("protocol") == "UDP"] or service_ports:
         target = port.get("targetPort") or port["port"]
         number = numbers.get(target, target)
         protocol = port.get("protocol", "TCP")
-        for allowed_port in parts(rule, "ports") or [{"protocol": protocol}]:
+        for allowed_port in get_list(rule, "ports") or [{"protocol": protocol}]:
             first = (
                 numbers.get(allowed_port["port"], allowed_port["port"]) if "port" in allowed_port else number
             )

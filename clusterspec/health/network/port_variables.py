@@ -11,18 +11,18 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers
+from clusterspec.health.fields import PodIndex, get_containers
 from clusterspec.health.logs import origins
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND, lacks_port
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-FIELD = "wrongPorts"
+WRONG_PORTS_FIELD = "wrongPorts"
 """Field added to a scrubbed Secret: maps each key with a wrong port to the Service."""
 _PORT_NAME = re.compile(r"(?i)(.*)port")
 _HOST_ENDINGS = ("host", "hostname", "server", "addr", "address")
@@ -30,7 +30,7 @@ _HOST_ENDINGS = ("host", "hostname", "server", "addr", "address")
 _ANY_ADDRESS = re.compile(r"\d+\.\d+\.\d+\.\d+|[a-z\]](?<!\.go)(?<!\.java)(?<!\.js)(?<!\.py):\d{2,5}\b")
 
 
-def wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, str]) -> dict[str, Ref]:
+def find_wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, str]) -> dict[str, Ref]:
     """Map each setting with a wrong port to its Service.
 
     The port is either part of an address, or a separate setting such as DB_PORT next to DB_HOST.
@@ -39,11 +39,13 @@ def wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, str])
     by_name = {name.lower(): value for name, value in settings.items()}
     wrong: dict[str, Ref] = {}
     for name, value in ((name, value.strip()) for name, value in settings.items()):
-        endpoints = addresses(value, service_names) if "\n" not in value and ":" in value else ()
+        endpoints = extract_addresses(value, service_names) if "\n" not in value and ":" in value else ()
         if (prefix := _PORT_NAME.fullmatch(name)) and re.fullmatch(r"[0-9]{1,5}", value):
             hosts = (by_name.get(prefix[1].lower() + ending, "").strip() for ending in _HOST_ENDINGS)
             endpoints = [
-                (host, port or int(value)) for text in hosts for host, port in addresses(text, service_names)
+                (host, port or int(value))
+                for text in hosts
+                for host, port in extract_addresses(text, service_names)
             ]
         for host, port in endpoints:
             target = resolve_service(snapshot, host, namespace)
@@ -63,7 +65,7 @@ def _service_names(snapshot: Snapshot) -> dict[str, set[str]]:
 
 
 def _is_port_missing(service: JsonObject, ref: Ref, port: int) -> bool:
-    is_external_name = table(service, "spec").get("type") == "ExternalName"
+    is_external_name = mapping_or_empty(service, "spec").get("type") == "ExternalName"
     return not is_external_name and lacks_port(service, Reference(ref, "", "perhaps", port=port))
 
 
@@ -73,31 +75,31 @@ def _find_container_wrong_ports(
     """Yield the object that holds a wrong port, a description of the setting, and the Service."""
     plain_values: dict[str, str] = {}
     keys: list[tuple[Ref, str]] = []
-    for source in tables(spec.get("envFrom")):
-        secret = Ref("Secret", pod.namespace, table(source, "secretRef").get("name", ""))
-        keys += ((secret, key) for key in table(snapshot.get(secret), FIELD))
-        config = Ref("ConfigMap", pod.namespace, table(source, "configMapRef").get("name", ""))
+    for source in filter_mappings(spec.get("envFrom")):
+        secret = Ref("Secret", pod.namespace, mapping_or_empty(source, "secretRef").get("name", ""))
+        keys += ((secret, key) for key in mapping_or_empty(snapshot.get(secret), WRONG_PORTS_FIELD))
+        config = Ref("ConfigMap", pod.namespace, mapping_or_empty(source, "configMapRef").get("name", ""))
         plain_values |= {
             source.get("prefix", "") + key: value
-            for key, value in table(snapshot.get(config), "data").items()
+            for key, value in mapping_or_empty(snapshot.get(config), "data").items()
         }
-    for variable in tables(spec.get("env")):
-        if source := table(variable, "valueFrom", "secretKeyRef"):
+    for variable in filter_mappings(spec.get("env")):
+        if source := mapping_or_empty(variable, "valueFrom", "secretKeyRef"):
             keys.append((Ref("Secret", pod.namespace, source.get("name", "")), source["key"]))
-        source = table(variable, "valueFrom", "configMapKeyRef")
-        data = table(snapshot.get(Ref("ConfigMap", pod.namespace, source.get("name", ""))), "data")
+        source = mapping_or_empty(variable, "valueFrom", "configMapKeyRef")
+        data = mapping_or_empty(snapshot.get(Ref("ConfigMap", pod.namespace, source.get("name", ""))), "data")
         plain_values[variable["name"]] = str(variable.get("value") or data.get(source.get("key", "")) or "")
     for secret, key in keys:
-        if service := table(snapshot.get(secret), FIELD).get(key):
+        if service := mapping_or_empty(snapshot.get(secret), WRONG_PORTS_FIELD).get(key):
             yield secret, f"its key {key}", Ref.parse(service)
-    for name, target in wrong_ports(snapshot, pod.namespace, plain_values).items():
-        yield snapshot.derived(Pods).top(pod), f"the variable {name} of container {spec['name']}", target
+    for name, target in find_wrong_ports(snapshot, pod.namespace, plain_values).items():
+        yield snapshot.derived(PodIndex).top(pod), f"the variable {name} of container {spec['name']}", target
 
 
 def _check_container(
     snapshot: Snapshot, pod: Ref, spec: JsonObject, log: Evidence | None
 ) -> Iterator[Finding]:
-    workload = snapshot.derived(Pods).top(pod)
+    workload = snapshot.derived(PodIndex).top(pod)
     for config_object, setting, service in _find_container_wrong_ports(snapshot, pod, spec):
         # A server's settings often pair its own Service name with its container port.
         if pod in Service(snapshot, service).pods() or (
@@ -105,7 +107,8 @@ def _check_container(
         ):
             continue
         exposed_ports = ", ".join(
-            str(port["port"]) for port in tables(table(snapshot.get(service), "spec").get("ports"))
+            str(port["port"])
+            for port in filter_mappings(mapping_or_empty(snapshot.get(service), "spec").get("ports"))
         )
         yield Finding.of(
             SERVICE_PORT_NOT_FOUND,
@@ -128,20 +131,20 @@ def _has_connection_error(snapshot: Snapshot, pod: Ref, service: Ref, log: Evide
         service in messages.find_unreachable_services(snapshot, text, pod.namespace)
         or not _ANY_ADDRESS.search(text)
         for text in log.text.splitlines()
-        if origins.cannot_connect(text) and not messages.DNS_FAILURE.search(text)
+        if origins.is_connection_failure(text) and not messages.DNS_FAILURE.search(text)
     )
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield each wrong port as a warning: the variable may be unused."""
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     for workload in pods.of:
         for ref, pod in [*pods.alive(workload)][:1]:
-            for spec in containers(pod):
+            for spec in get_containers(pod):
                 yield from _check_container(snapshot, ref, spec, None)
 
 
 def confirm_wrong_ports(snapshot: Snapshot, pod: Ref, container: str, log: Evidence) -> Iterator[Finding]:
     """Yield the wrong ports of a container whose log says that it cannot connect, as problems."""
-    for spec in (spec for spec in containers(snapshot.get(pod)) if spec["name"] == container):
+    for spec in (spec for spec in get_containers(snapshot.get(pod)) if spec["name"] == container):
         yield from _check_container(snapshot, pod, spec, log)

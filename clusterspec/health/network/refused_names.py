@@ -8,14 +8,14 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_ready, to_single_line
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.fields import PodIndex, is_ready, to_single_line
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.network import corefile
 from clusterspec.health.network.services import Service
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.text import join_with_and
 
 NAME_REFUSED = Rule(
@@ -36,7 +36,7 @@ _NAMES_SHOWN = 3
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report a Corefile that rejects Service names and, as effects, the Services that pods cannot resolve."""
     for config_map in _find_dns_config_maps(snapshot):
-        codes: Mapping[str, str] = part(snapshot.get(config_map), corefile.FIELD)
+        codes: Mapping[str, str] = get_mapping(snapshot.get(config_map), corefile.REFUSED_SERVICES_FIELD)
         if not codes:
             continue
         failures = _find_failed_lookups(snapshot)
@@ -72,7 +72,9 @@ def _find_dns_config_maps(snapshot: Snapshot) -> list[Ref]:
     ]
     if not workloads:
         return [Ref("ConfigMap", "kube-system", "coredns")]
-    references = (use for workload in workloads for use in snapshot.derived(References).of.get(workload, ()))
+    references = (
+        use for workload in workloads for use in snapshot.derived(ReferenceIndex).of.get(workload, ())
+    )
     return list(dict.fromkeys(use.target for use in references if use.target.kind == "ConfigMap"))
 
 
@@ -82,9 +84,9 @@ def _find_failed_lookups(snapshot: Snapshot) -> Mapping[Ref, Mapping[Ref, Eviden
     for log in snapshot.logs:
         log_text = log.errors if is_ready(snapshot.get(log.pod)) else log.text
         for text in filter(messages.DNS_FAILURE.search, log_text.splitlines()):
-            quote = of_log(log.pod, log.container, to_single_line(text))
+            quote = quote_log(log.pod, log.container, to_single_line(text))
             for service in messages.find_unreachable_services(
                 snapshot, text, log.pod.namespace, anywhere=False
             ):
-                failures[service][snapshot.derived(Pods).top(log.pod)] = quote
+                failures[service][snapshot.derived(PodIndex).top(log.pod)] = quote
     return dict(failures)

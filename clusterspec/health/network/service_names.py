@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.kube.routes import list_status_addresses
 
 
@@ -40,7 +40,7 @@ def _index_by_address(snapshot: Snapshot) -> dict[str, Ref]:
     return {
         address: service
         for service, item in snapshot.of("Service").items()
-        for address in (*list_status_addresses(item), part(item, "spec").get("clusterIP"))
+        for address in (*list_status_addresses(item), get_mapping(item, "spec").get("clusterIP"))
         if address and address != "None"
     }
 
@@ -54,6 +54,6 @@ def find_service_references(
     """
     # In a snapshot, settings are redacted down to their addresses, each written as "//host:port".
     if isinstance(value, str) and "//" in value:
-        for host, port in addresses(value):
+        for host, port in extract_addresses(value):
             if service := resolve_service(snapshot, host, namespace):
                 yield Reference(service, where, "perhaps", port=port)

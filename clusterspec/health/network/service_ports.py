@@ -16,13 +16,13 @@ from collections.abc import Callable, Iterator, Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, containers, is_ready, labels
+from clusterspec.health.fields import PodIndex, get_containers, get_labels, is_ready
 from clusterspec.health.logs.listen_ports import find_announcement
 from clusterspec.health.network.addresses import extract_listen_ports
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.objects import ref_of
 from clusterspec.text import join_with_and
 
@@ -79,16 +79,16 @@ def _get_port_aliases(declared: JsonObject) -> set[Port]:
 def _get_declared_ports(pod: JsonObject) -> set[Port]:
     return {
         port
-        for container in containers(pod)
-        for declared in parts(container, "ports")
+        for container in get_containers(pod)
+        for declared in get_list(container, "ports")
         for port in _get_port_aliases(declared)
     }
 
 
 def _get_probed_ports(pod: JsonObject) -> set[Port]:
     probe_ports = (
-        part(container, probe, handler).get("port")
-        for container in containers(pod)
+        get_mapping(container, probe, handler).get("port")
+        for container in get_containers(pod)
         for probe in ("readinessProbe", "livenessProbe", "startupProbe")
         for handler in ("httpGet", "tcpSocket", "grpc")
     )
@@ -97,7 +97,7 @@ def _get_probed_ports(pod: JsonObject) -> set[Port]:
 
 def _main_ports(pod: JsonObject) -> list[JsonObject]:
     """Return the first container's ports, excluding metrics, health and debug ports."""
-    declared = [port for container in containers(pod)[:1] for port in parts(container, "ports")]
+    declared = [port for container in get_containers(pod)[:1] for port in get_list(container, "ports")]
     return [port for port in declared if not _AUXILIARY.search(port.get("name", ""))]
 
 
@@ -108,11 +108,11 @@ def _config_maps(snapshot: Snapshot, namespace: str, pod: JsonObject) -> set[Ref
 
 def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number: int) -> bool:
     settings: list[str] = []
-    for container in containers(pod):
+    for container in get_containers(pod):
         settings += (*(container.get("command") or ()), *(container.get("args") or ()))
-        settings += (variable.get("value", "") for variable in parts(container, "env"))
+        settings += (variable.get("value", "") for variable in get_list(container, "env"))
     for config_map in _config_maps(snapshot, namespace, pod):
-        settings += part(snapshot.get(config_map), "data").values()
+        settings += get_mapping(snapshot.get(config_map), "data").values()
     return any(
         str(number) == text.rpartition("=")[2] or number in extract_listen_ports(text) for text in settings
     )
@@ -122,8 +122,10 @@ def index_undeclared_target_ports(snapshot: Snapshot) -> Mapping[Ref, set[int]]:
     """Return, for each pod that declares ports, the other port numbers that Services send traffic to."""
     ports_by_pod = defaultdict[Ref, set[int]](set)
     for service, item in snapshot.of("Service").items():
-        targets = {_get_target_port(port) for port in parts(item, "spec", "ports")}
-        for ref in snapshot.derived(Pods).labelled(service.namespace, part(item, "spec", "selector")):
+        targets = {_get_target_port(port) for port in get_list(item, "spec", "ports")}
+        for ref in snapshot.derived(PodIndex).labelled(
+            service.namespace, get_mapping(item, "spec", "selector")
+        ):
             pod = snapshot.get(ref)
             if ref.kind == "Pod" and (undeclared := targets - _get_declared_ports(pod)) and _main_ports(pod):
                 ports_by_pod[ref].update(
@@ -134,7 +136,7 @@ def index_undeclared_target_ports(snapshot: Snapshot) -> Mapping[Ref, set[int]]:
 
 def _is_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bool:
     """Whether the pod, or the replica whose log was read, says that it listens on a port."""
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     workload = pods.top(ref_of(pod))
     return any(
         find_announcement(log.text, number)
@@ -159,7 +161,7 @@ def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port)
     return False if _main_ports(pod) and not unread else None
 
 
-class Ports:
+class ServicePortChecker:
     """Compares a Service's ports with its pods' ports.
 
     `users` is a function that returns the objects that use a given Service port.
@@ -173,11 +175,11 @@ class Ports:
         users: Callable[[JsonObject], tuple[Ref, ...]],
     ) -> None:
         self._snapshot, self._ref, self._users = snapshot, ref, users
-        self._spec = part(snapshot.get(ref), "spec")
-        self._ports = parts(self._spec, "ports")
+        self._spec = get_mapping(snapshot.get(ref), "spec")
+        self._ports = get_list(self._spec, "ports")
         # Keep one representative pod per workload and set of declared ports.
         representative_pods = {
-            (snapshot.derived(Pods).top(name), frozenset(_get_declared_ports(pod))): pod
+            (snapshot.derived(PodIndex).top(name), frozenset(_get_declared_ports(pod))): pod
             for name, pod in pods.items()
         }
         self._pods = [(workload, pod) for (workload, _), pod in representative_pods.items()]
@@ -212,8 +214,8 @@ class Ports:
     def _describe_mismatch(self, port: JsonObject, workload: Ref, pod: JsonObject) -> str:
         names = {
             (declared.get("containerPort"), declared.get("protocol", "TCP")): declared.get("name")
-            for container in containers(pod)
-            for declared in parts(container, "ports")
+            for container in get_containers(pod)
+            for declared in get_list(container, "ports")
         }
         ports = sorted(
             f"{number}{'' if protocol == 'TCP' else f'/{protocol}'}"
@@ -313,21 +315,21 @@ class Ports:
     def _is_reached(self, pod: JsonObject, aliases: set[Port]) -> bool:
         """Whether this Service, or any Service that is not headless, targets the pod port with these aliases."""
         for ref, service in self._snapshot.of("Service", self._ref.namespace).items():
-            spec = part(service, "spec")
-            selector = part(spec, "selector")
-            selects = selector and selector.items() <= labels(pod).items()
+            spec = get_mapping(service, "spec")
+            selector = get_mapping(spec, "selector")
+            selects = selector and selector.items() <= get_labels(pod).items()
             is_relevant = ref == self._ref or spec.get("clusterIP") != "None"
             if (
                 selects
                 and is_relevant
-                and any(_get_target_port(port) in aliases for port in parts(spec, "ports"))
+                and any(_get_target_port(port) in aliases for port in get_list(spec, "ports"))
             ):
                 return True
         return False
 
     def _check_scrape_annotation(self, port: JsonObject) -> Iterator[Finding]:
         """Report a `prometheus.io/port` that only the Service exposes: Prometheus scrapes the pods directly."""
-        annotations = part(self._snapshot.get(self._ref), "metadata", "annotations")
+        annotations = get_mapping(self._snapshot.get(self._ref), "metadata", "annotations")
         scraped = annotations.get("prometheus.io/scrape") == "true" and annotations.get("prometheus.io/port")
         target = _get_target_port(port)[0]
         if scraped != str(port["port"]) or target == port["port"]:

@@ -16,24 +16,24 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import (
-    Pods,
+    PodIndex,
     get_desired_replicas,
+    get_labels,
+    get_pod_template,
     is_alive,
     is_ready,
-    labels,
-    template,
     to_single_line,
 )
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.network import load_balancers
-from clusterspec.health.network.service_ports import Ports
+from clusterspec.health.network.service_ports import ServicePortChecker
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.health.workloads import idle
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
 
 NO_READY_ENDPOINTS = Rule(
@@ -89,7 +89,10 @@ _LEFTOVER_SECONDS = 3600
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the findings of all Services."""
     for ref, item in snapshot.of("Service").items():
-        if part(item, "spec").get("type") != "ExternalName" and "deletionTimestamp" not in item["metadata"]:
+        if (
+            get_mapping(item, "spec").get("type") != "ExternalName"
+            and "deletionTimestamp" not in item["metadata"]
+        ):
             yield from Service(snapshot, ref).findings()
 
 
@@ -97,7 +100,7 @@ def _index_endpoint_slices(snapshot: Snapshot) -> Mapping[Ref, list[JsonObject]]
     slices_by_service = defaultdict[Ref, list[JsonObject]](list)
     for ref, item in snapshot.of("EndpointSlice").items():
         slices_by_service[
-            Ref("Service", ref.namespace, labels(item).get("kubernetes.io/service-name", ""))
+            Ref("Service", ref.namespace, get_labels(item).get("kubernetes.io/service-name", ""))
         ].append(item)
     return slices_by_service
 
@@ -112,17 +115,19 @@ class Service:
     @property
     def spec(self) -> JsonObject:
         """The Service's spec."""
-        return part(self.snapshot.get(self.ref), "spec")
+        return get_mapping(self.snapshot.get(self.ref), "spec")
 
     def pods(self) -> dict[Ref, JsonObject]:
         """Return the selected pods that have neither terminated nor been deleted."""
-        selected = self.snapshot.derived(Pods).labelled(self.ref.namespace, part(self.spec, "selector"))
+        selected = self.snapshot.derived(PodIndex).labelled(
+            self.ref.namespace, get_mapping(self.spec, "selector")
+        )
         return {ref: pod for ref in selected if ref.kind == "Pod" and is_alive(pod := self.snapshot.get(ref))}
 
     def workloads(self) -> list[Ref]:
         """Return the workloads whose pods or pod templates match the selector."""
-        pods = self.snapshot.derived(Pods)
-        selected = pods.labelled(self.ref.namespace, part(self.spec, "selector"))
+        pods = self.snapshot.derived(PodIndex)
+        selected = pods.labelled(self.ref.namespace, get_mapping(self.spec, "selector"))
         active_refs = (ref for ref in selected if ref.kind != "Pod" or is_alive(self.snapshot.get(ref)))
         return list(dict.fromkeys(map(pods.top, active_refs)))
 
@@ -137,7 +142,7 @@ class Service:
         return tuple(
             dict.fromkeys(
                 user
-                for user, reference in self.snapshot.derived(References).to.get(self.ref, ())
+                for user, reference in self.snapshot.derived(ReferenceIndex).to.get(self.ref, ())
                 if user not in own_workloads and (port_aliases is None or reference.port in port_aliases)
             )
         )
@@ -147,9 +152,9 @@ class Service:
 
     def _has_ready_endpoint(self) -> bool:
         endpoints = (
-            endpoint for endpoint_slice in self.slices() for endpoint in parts(endpoint_slice, "endpoints")
+            endpoint for endpoint_slice in self.slices() for endpoint in get_list(endpoint_slice, "endpoints")
         )
-        return any(part(endpoint, "conditions").get("ready") is not False for endpoint in endpoints)
+        return any(get_mapping(endpoint, "conditions").get("ready") is not False for endpoint in endpoints)
 
     def findings(self) -> Iterator[Finding]:
         """Yield all findings for the Service."""
@@ -159,7 +164,7 @@ class Service:
             yield from self._check_manual_endpoints()
             return
         if pods:
-            yield from Ports(self.snapshot, self.ref, pods, self._users).findings()
+            yield from ServicePortChecker(self.snapshot, self.ref, pods, self._users).findings()
         ready = [pod for pod in pods.values() if is_ready(pod) or self.spec.get("publishNotReadyAddresses")]
         if ready:
             yield from self._check_stale_endpoints(ready)
@@ -192,12 +197,12 @@ class Service:
     def _check_stale_endpoints(self, ready: list[JsonObject]) -> Iterator[Finding]:
         if not self.slices() or self._has_ready_endpoint():
             return
-        ages = (self.snapshot.age(condition(pod, "Ready").get("lastTransitionTime")) for pod in ready)
+        ages = (self.snapshot.age(get_condition(pod, "Ready").get("lastTransitionTime")) for pod in ready)
         yield Finding.of(
             ENDPOINTS_STALE,
             self.ref,
             "its pods are ready but are missing from its EndpointSlices",
-            because=self.snapshot.derived(Pods).labelled(
+            because=self.snapshot.derived(PodIndex).labelled(
                 "kube-system", {"component": "kube-controller-manager"}
             ),
             young=max(ages) < ENDPOINTS_STALE.grace,
@@ -223,7 +228,7 @@ class Service:
         )
 
     def _report_missing_pods(self) -> Iterator[Finding]:
-        workloads, pods = self.workloads(), self.snapshot.derived(Pods)
+        workloads, pods = self.workloads(), self.snapshot.derived(PodIndex)
         outdated = [pod for workload in workloads for pod, _ in pods.alive(workload)]
         if not workloads:
             yield self._report_unmatched_selector()
@@ -267,7 +272,7 @@ class Service:
         """Return the namespace's logged connection errors: those that name this Service, and all of them."""
         name = re.compile(rf"(?<![\w.-]){re.escape(self.ref.name)}(?![\w-])")
         errors = [
-            of_log(log.pod, log.container, to_single_line(error))
+            quote_log(log.pod, log.container, to_single_line(error))
             for log in self.snapshot.logs
             if log.pod.namespace == self.ref.namespace
             for error in log.errors.splitlines()
@@ -280,8 +285,8 @@ class Service:
         return [error for error in connection_errors if name.search(error.text)], connection_errors
 
     def _report_outdated_labels(self, pod: Ref) -> Finding:
-        workload = self.snapshot.derived(Pods).top(pod)
-        selector, pod_labels = part(self.spec, "selector"), labels(self.snapshot.get(pod))
+        workload = self.snapshot.derived(PodIndex).top(pod)
+        selector, pod_labels = get_mapping(self.spec, "selector"), get_labels(self.snapshot.get(pod))
         differing = (
             f"{key}={pod_labels[key]} instead of {value}" if key in pod_labels else f"no label {key}"
             for key, value in selector.items()
@@ -298,10 +303,10 @@ class Service:
 
     def _nearest_pod(self) -> Ref | None:
         """Return a pod of the workload named like the Service, or else the best partial match of the selector."""
-        pods = self.snapshot.derived(Pods)
+        pods = self.snapshot.derived(PodIndex)
         matching_label_counts = Counter(
             ref
-            for key, value in part(self.spec, "selector").items()
+            for key, value in get_mapping(self.spec, "selector").items()
             for ref in pods.labelled(self.ref.namespace, {key: value})
             if ref.kind == "Pod"
         )
@@ -314,14 +319,14 @@ class Service:
 
         All components of a release share some labels, so only application and component labels tell them apart.
         """
-        selector, pod_labels = part(self.spec, "selector"), labels(self.snapshot.get(pod))
+        selector, pod_labels = get_mapping(self.spec, "selector"), get_labels(self.snapshot.get(pod))
         similarities = [
             difflib.SequenceMatcher(None, selector[key], pod_labels[key]).ratio() >= _MIN_SIMILARITY
             for key in selector.keys() & pod_labels.keys()
             if _APPLICATION_LABEL.fullmatch(key)
         ]
         selectors = (
-            part(service, "spec", "selector")
+            get_mapping(service, "spec", "selector")
             for service in self.snapshot.of("Service", pod.namespace).values()
         )
         return (
@@ -333,9 +338,9 @@ class Service:
     def _empty_since(self) -> str:
         """Return when the Service lost its last endpoint or was created without one; "" if unknown."""
         changes = (
-            part(endpoint_slice, "metadata", "annotations").get(_LAST_CHANGE)
+            get_mapping(endpoint_slice, "metadata", "annotations").get(_LAST_CHANGE)
             or max(
-                (write.get("time", "") for write in parts(endpoint_slice, "metadata", "managedFields")),
+                (write.get("time", "") for write in get_list(endpoint_slice, "metadata", "managedFields")),
                 default="",
             )
             for endpoint_slice in self.slices()
@@ -343,18 +348,18 @@ class Service:
         return max((change for change in changes if parse_timestamp(change)), default="")
 
     def _find_same_name_workloads(self) -> list[Ref]:
-        workloads = self.snapshot.derived(Pods).of
+        workloads = self.snapshot.derived(PodIndex).of
         return [ref for ref in workloads if (ref.namespace, ref.name) == (self.ref.namespace, self.ref.name)]
 
     def _report_unmatched_selector(self) -> Finding:
-        snapshot, selector = self.snapshot, part(self.spec, "selector")
+        snapshot, selector = self.snapshot, get_mapping(self.spec, "selector")
         message, related, selects_by_role = (
             f"no pod has the labels {_format_labels(selector)}",
             list[Ref](),
             False,
         )
         if nearest := self._nearest_pod():
-            pod_labels, workload = labels(snapshot.get(nearest)), snapshot.derived(Pods).top(nearest)
+            pod_labels, workload = get_labels(snapshot.get(nearest)), snapshot.derived(PodIndex).top(nearest)
             differing = [key for key in selector if pod_labels.get(key) != selector[key]]
             relevant_labels = {key: pod_labels[key] for key in differing if key in pod_labels} or {
                 key: value for key, value in pod_labels.items() if "hash" not in key
@@ -364,9 +369,9 @@ class Service:
                 [workload],
             )
             # An operator gives these labels to a primary or a standby, and there may be no standby.
-            template_labels = labels(template(snapshot.get(workload)))
+            template_labels = get_labels(get_pod_template(snapshot.get(workload)))
             selects_by_role = all(key in pod_labels and key not in template_labels for key in differing)
-        owned = parts(snapshot.get(self.ref), "metadata", "ownerReferences")
+        owned = get_list(snapshot.get(self.ref), "metadata", "ownerReferences")
         optional = (
             selects_by_role
             or owned

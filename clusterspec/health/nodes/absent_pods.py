@@ -7,18 +7,24 @@ on such nodes and they are offline.
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS, Pods, get_desired_replicas, is_ready, template
+from clusterspec.health.fields import (
+    WORKLOAD_KINDS,
+    PodIndex,
+    get_desired_replicas,
+    get_pod_template,
+    is_ready,
+)
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 
 
 def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether a pod is tied to an offline optional node, as a DaemonSet pod or by scheduling constraints."""
     if not snapshot.expectations.optional_nodes:
         return False
-    pod, workload = snapshot.get(ref), snapshot.derived(Pods).top(ref)
+    pod, workload = snapshot.get(ref), snapshot.derived(PodIndex).top(ref)
     node = node_fit.node_of(pod)
     if node.name and not is_offline_optional_node(snapshot, node):
         return False
@@ -26,20 +32,22 @@ def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
     if node.name and workload.kind in {"DaemonSet", "Pod"}:
         return True
     # Only a nodeName in the template pins the pod. The pod's own nodeName may come from the scheduler.
-    pinned_node = part(template(snapshot.get(workload)), "spec").get("nodeName")
-    return _is_pinned_to_offline_node(snapshot, ref.namespace, {**part(pod, "spec"), "nodeName": pinned_node})
+    pinned_node = get_mapping(get_pod_template(snapshot.get(workload)), "spec").get("nodeName")
+    return _is_pinned_to_offline_node(
+        snapshot, ref.namespace, {**get_mapping(pod, "spec"), "nodeName": pinned_node}
+    )
 
 
 def _is_pinned_to_offline_node(snapshot: Snapshot, namespace: str, spec: JsonObject) -> bool:
     # A node that has left the cluster is known only by its name.
     if is_offline_optional_node(
-        snapshot, spec.get("nodeName") or part(spec, "nodeSelector").get("kubernetes.io/hostname", "")
+        snapshot, spec.get("nodeName") or get_mapping(spec, "nodeSelector").get("kubernetes.io/hostname", "")
     ):
         return True
     nodes = [
         node
         for node in node_fit.find_eligible_nodes(snapshot, namespace, spec)
-        if not node_fit.deliberate_taints(snapshot.get(node), spec)
+        if not node_fit.list_blocking_admin_taints(snapshot.get(node), spec)
     ]
     return (
         not spec.get("nodeName")
@@ -48,23 +56,23 @@ def _is_pinned_to_offline_node(snapshot: Snapshot, namespace: str, spec: JsonObj
     )
 
 
-def excused_count(snapshot: Snapshot, workload: Ref) -> int:
+def count_offline_pods(snapshot: Snapshot, workload: Ref) -> int:
     """Return how many of a workload's desired pods are missing only because optional nodes are offline."""
     if not snapshot.expectations.optional_nodes:
         return 0
     item = snapshot.get(workload)
-    pods = [ref for ref in snapshot.derived(Pods).of.get(workload, ()) if is_excused(snapshot, ref)]
+    pods = [ref for ref in snapshot.derived(PodIndex).of.get(workload, ()) if is_excused(snapshot, ref)]
     if workload.kind == "DaemonSet":
-        spec = part(template(item), "spec")
+        spec = get_mapping(get_pod_template(item), "spec")
         nodes = {node_fit.node_of(snapshot.get(ref)) for ref in pods} - {Ref("Node", "", "")}
         nodes |= {
             node
             for node in node_fit.find_selected_nodes(snapshot, spec)
             if is_offline_optional_node(snapshot, node)
-            and not node_fit.deliberate_taints(snapshot.get(node), spec)
+            and not node_fit.list_blocking_admin_taints(snapshot.get(node), spec)
         }
         # A DaemonSet that does not tolerate unreachable nodes counts a pod there as misscheduled, not as desired.
-        return max(0, len(nodes) - part(item, "status").get("numberMisscheduled", 0))
+        return max(0, len(nodes) - get_mapping(item, "status").get("numberMisscheduled", 0))
     if _is_template_pinned_to_offline_node(snapshot, workload):
         return get_desired_replicas(workload, item)
     # A Deployment has already replaced a deleted pod; a StatefulSet waits for it to go.
@@ -75,7 +83,7 @@ def excused_count(snapshot: Snapshot, workload: Ref) -> int:
 
 
 def _is_template_pinned_to_offline_node(snapshot: Snapshot, workload: Ref) -> bool:
-    spec = part(template(snapshot.get(workload)), "spec")
+    spec = get_mapping(get_pod_template(snapshot.get(workload)), "spec")
     return bool(spec) and _is_pinned_to_offline_node(snapshot, workload.namespace, spec)
 
 
@@ -86,10 +94,10 @@ def is_offline_with_nodes(snapshot: Snapshot, workload: Ref) -> bool:
     """
     if not snapshot.expectations.optional_nodes:
         return False
-    alive = dict(snapshot.derived(Pods).alive(workload))
+    alive = dict(snapshot.derived(PodIndex).alive(workload))
     if any(is_ready(pod) or not is_excused(snapshot, ref) for ref, pod in alive.items()):
         return False
-    if workload.kind not in WORKLOADS:
+    if workload.kind not in WORKLOAD_KINDS:
         return bool(alive) or _is_template_pinned_to_offline_node(snapshot, workload)
-    excused = excused_count(snapshot, workload)
+    excused = count_offline_pods(snapshot, workload)
     return bool(alive or excused) and excused >= get_desired_replicas(workload, snapshot.get(workload))

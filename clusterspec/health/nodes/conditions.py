@@ -11,7 +11,7 @@ from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
-from clusterspec.kube.conditions import conditions
+from clusterspec.kube.conditions import list_conditions
 from clusterspec.text import join_with_and
 
 NODE_CONDITION_RAISED = Rule(
@@ -25,7 +25,7 @@ NODE_CONDITION_RAISED = Rule(
     needs=("Node",),
 )
 
-NEUTRAL = frozenset({"EtcdIsVoter", "SysctlChanged"})
+NEUTRAL_CONDITIONS = frozenset({"EtcdIsVoter", "SysctlChanged"})
 """Conditions that are True on healthy k3s, RKE2 and GKE nodes."""
 
 
@@ -33,7 +33,7 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
     """Report nodes that have an abnormal condition and are not already reported as unhealthy."""
     unhealthy = {finding.object for finding in known if finding.rule is NODE_UNHEALTHY}
     for ref, node in snapshot.of("Node").items():
-        abnormal_conditions = list(filter(_is_abnormal, conditions(node)))
+        abnormal_conditions = list(filter(_is_abnormal, list_conditions(node)))
         if abnormal_conditions and ref not in unhealthy and not is_offline_optional_node(snapshot, ref):
             states = [
                 f"{condition.get('type')}={condition.get('status')}" for condition in abnormal_conditions
@@ -53,4 +53,4 @@ def _is_abnormal(condition: JsonObject) -> bool:
     """Whether a condition is abnormal. Types ending in Ready or Healthy should be True, all others False."""
     name = str(condition.get("type"))
     healthy_status = "True" if name.endswith(("Ready", "Healthy")) else "False"
-    return name not in NEUTRAL and condition.get("status") != healthy_status
+    return name not in NEUTRAL_CONDITIONS and condition.get("status") != healthy_status

@@ -11,11 +11,18 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_alive, is_ready, labels, owner, selects
+from clusterspec.health.fields import (
+    PodIndex,
+    get_labels,
+    get_owner,
+    is_alive,
+    is_ready,
+    matches_label_selector,
+)
 from clusterspec.health.nodes import lifted_budgets
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.workloads.rollouts import parse_budget
 
 BLOCKS_EVICTION = Rule(
@@ -33,15 +40,15 @@ def is_lifted_for_a_drain(snapshot: Snapshot, budget: Ref) -> bool:
 
     That is impossible for a database with a single instance, which has no replica to switch to.
     """
-    owner_ref = owner(snapshot, budget)
-    is_single_instance = owner_ref and table(snapshot.get(owner_ref), "spec").get("instances") == 1
+    owner_ref = get_owner(snapshot, budget)
+    is_single_instance = owner_ref and mapping_or_empty(snapshot.get(owner_ref), "spec").get("instances") == 1
     return descriptions.is_transient(snapshot, snapshot.get(budget)) and not is_single_instance
 
 
 def find_blocking_budgets(snapshot: Snapshot) -> Iterator[Finding]:
     """Report PodDisruptionBudgets that forbid evicting a pod that a drain must evict."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
-        pdb, status = parse_budget(item), table(item, "status")
+        pdb, status = parse_budget(item), mapping_or_empty(item, "status")
         is_exhausted = (
             snapshot.expectations.before_drain and pdb.pods and status.get("disruptionsAllowed") == 0
         )
@@ -50,7 +57,7 @@ def find_blocking_budgets(snapshot: Snapshot) -> Iterator[Finding]:
         if is_lifted_for_a_drain(snapshot, ref):
             yield from _check_operator_budget(snapshot, ref) if snapshot.expectations.before_drain else ()
         elif protected_pods := _find_protected_pods(snapshot, ref):
-            workloads = tuple(dict.fromkeys(map(snapshot.derived(Pods).top, protected_pods)))
+            workloads = tuple(dict.fromkeys(map(snapshot.derived(PodIndex).top, protected_pods)))
             yield Finding.of(
                 BLOCKS_EVICTION,
                 ref,
@@ -75,16 +82,16 @@ def _check_operator_budget(snapshot: Snapshot, pdb: Ref) -> Iterator[Finding]:
 
 def _find_protected_pods(snapshot: Snapshot, pdb: Ref) -> list[Ref]:
     """Return the pods that the API server refuses to evict. A drain skips static and DaemonSet pods."""
-    spec, status = table(snapshot.get(pdb), "spec"), table(snapshot.get(pdb), "status")
+    spec, status = mapping_or_empty(snapshot.get(pdb), "spec"), mapping_or_empty(snapshot.get(pdb), "status")
     has_enough_healthy_pods = status.get("currentHealthy", 0) >= status.get("desiredHealthy", 0) > 0
     can_evict_unready = spec.get("unhealthyPodEvictionPolicy") == "AlwaysAllow" or has_enough_healthy_pods
     return [
         ref
         for ref, pod in snapshot.of("Pod", pdb.namespace).items()
         if spec.get("selector") is not None
-        and selects(spec["selector"], labels(pod))
+        and matches_label_selector(spec["selector"], get_labels(pod))
         and is_alive(pod)
-        and table(pod, "status").get("phase") != "Pending"
+        and mapping_or_empty(pod, "status").get("phase") != "Pending"
         and (is_ready(pod) or not can_evict_unready)
-        and (owner(snapshot, ref) or ref).kind not in {"DaemonSet", "Node"}
+        and (get_owner(snapshot, ref) or ref).kind not in {"DaemonSet", "Node"}
     ]

@@ -12,13 +12,13 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import CORDONED
-from clusterspec.health.fields import Pods, is_alive, labels, selects
+from clusterspec.health.fields import PodIndex, get_labels, is_alive, matches_label_selector
 from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 
 BUDGETS_OVERLAP = Rule(
     "BudgetsOverlap",
@@ -36,7 +36,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     cordoned = [
         ref
         for ref, node in snapshot.of("Node").items()
-        if part(node, "spec").get("unschedulable") and not is_offline_optional_node(snapshot, ref)
+        if get_mapping(node, "spec").get("unschedulable") and not is_offline_optional_node(snapshot, ref)
     ]
     yield from (_build_cordon_finding(snapshot, node) for node in cordoned)
     pdbs_by_pod = defaultdict[Ref, list[Ref]](list)
@@ -55,8 +55,8 @@ def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
     local_volumes = [
         ref
         for ref, volume in snapshot.of("PersistentVolume").items()
-        if part(volume, "status").get("phase") == "Bound"
-        and part(volume, "spec", "nodeAffinity")
+        if get_mapping(volume, "status").get("phase") == "Bound"
+        and get_mapping(volume, "spec", "nodeAffinity")
         and node_fit.find_volume_nodes(snapshot, ref) == [node]
     ]
     message = "it is cordoned, so no new pods are scheduled on it"
@@ -73,24 +73,26 @@ def _build_cordon_finding(snapshot: Snapshot, node: Ref) -> Finding:
 
 
 def _list_covered_pods(snapshot: Snapshot, pdb: Ref) -> list[Ref]:
-    selector = part(snapshot.get(pdb), "spec").get("selector")
+    selector = get_mapping(snapshot.get(pdb), "spec").get("selector")
     if selector is None:
         return []
-    match_labels = part(selector, "matchLabels")
+    match_labels = get_mapping(selector, "matchLabels")
     candidates = (
-        snapshot.derived(Pods).labelled(pdb.namespace, match_labels)
+        snapshot.derived(PodIndex).labelled(pdb.namespace, match_labels)
         if match_labels
         else snapshot.of("Pod", pdb.namespace)
     )
     return [
         ref
         for ref in candidates
-        if ref.kind == "Pod" and is_alive(snapshot.get(ref)) and selects(selector, labels(snapshot.get(ref)))
+        if ref.kind == "Pod"
+        and is_alive(snapshot.get(ref))
+        and matches_label_selector(selector, get_labels(snapshot.get(ref)))
     ]
 
 
 def _check_pdb(snapshot: Snapshot, pdb: Ref, pods: list[Ref], cordoned: list[Ref]) -> Iterator[Finding]:
-    status, find_workload = part(snapshot.get(pdb), "status"), snapshot.derived(Pods).top
+    status, find_workload = get_mapping(snapshot.get(pdb), "status"), snapshot.derived(PodIndex).top
     if not pods or status.get("disruptionsAllowed") != 0 or not status.get("expectedPods"):
         return
     # A drain leaves the pods of DaemonSets where they are.

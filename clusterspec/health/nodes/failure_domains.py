@@ -11,15 +11,15 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.backups import data, longhorn, stores
 from clusterspec.health.backups.data import Data
-from clusterspec.health.backups.objects import Users
-from clusterspec.health.fields import Pods, is_ready, is_scratch, labels
+from clusterspec.health.backups.objects import PvcUsers
+from clusterspec.health.fields import PodIndex, get_labels, is_ready, is_scratch
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.nodes.roles import is_control_plane
-from clusterspec.health.scheduling.node_fit import claims_of, find_volume_nodes, node_of, volume_of
+from clusterspec.health.scheduling.node_fit import find_volume_nodes, get_bound_pv, list_pvcs, node_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.objects import Objects, without_ours
-from clusterspec.probes.recovery.scheduler import Cluster, Pod
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.objects import Objects, without_test_objects
+from clusterspec.probes.recovery.scheduler import Pod, SimulatedCluster
 from clusterspec.text import join_with_and
 
 STOPS_WITH_DOMAIN = Rule(
@@ -94,8 +94,8 @@ def group_nodes_by_label(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]
     """Return the nodes by their value of a label."""
     nodes_by_value = defaultdict[str, list[Ref]](list)
     for ref, node in sorted(snapshot.of("Node").items()):
-        if label in labels(node):
-            nodes_by_value[labels(node)[label]].append(ref)
+        if label in get_labels(node):
+            nodes_by_value[get_labels(node)[label]].append(ref)
     return dict(sorted(nodes_by_value.items()))
 
 
@@ -108,11 +108,13 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
         for ref, item in snapshot.objects.items()
         if ref not in lost and not (ref.kind == "Pod" and node_of(item) in lost)
     )
-    cluster = Cluster(without_ours(Objects(remaining_objects, snapshot.taken, snapshot.complete)))
+    cluster = SimulatedCluster(
+        without_test_objects(Objects(remaining_objects, snapshot.taken, snapshot.complete))
+    )
     cluster.begin(())
     stopped: dict[Ref, str] = {}
     moved: list[Ref] = []
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     for workload in pods.of:
         ready = [pod for _, pod in pods.alive(workload) if is_ready(pod)]
         affected_pods = [
@@ -160,8 +162,8 @@ def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], lost_refs: set[Ref]) ->
 
 def _is_host_path_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
     """Whether a PVC is a hostPath without node affinity whose pods all run on these nodes."""
-    spec = part(snapshot.get(volume_of(snapshot, pvc)), "spec")
-    pods = snapshot.derived(Users).pods.get(pvc, ())
+    spec = get_mapping(snapshot.get(get_bound_pv(snapshot, pvc)), "spec")
+    pods = snapshot.derived(PvcUsers).pods.get(pvc, ())
     used = {node for pod in pods if (node := node_of(snapshot.get(pod))).name}
     return "hostPath" in spec and not spec.get("nodeAffinity") and bool(used) and nodes.issuperset(used)
 
@@ -169,25 +171,27 @@ def _is_host_path_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
 def _is_only_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
     if replica_nodes := longhorn.nodes_with_replicas(snapshot, pvc):
         return nodes.issuperset(replica_nodes)
-    volume = volume_of(snapshot, pvc)
+    volume = get_bound_pv(snapshot, pvc)
     reachable = (
-        find_volume_nodes(snapshot, volume) if part(snapshot.get(volume), "spec", "nodeAffinity") else []
+        find_volume_nodes(snapshot, volume)
+        if get_mapping(snapshot.get(volume), "spec", "nodeAffinity")
+        else []
     )
     return bool(reachable) and nodes.issuperset(reachable)
 
 
 def _list_lost_pvcs(workload: Ref, pod: JsonObject, lost_refs: Collection[Ref]) -> list[Ref]:
-    return [pvc for pvc in claims_of(workload.namespace, pod["spec"]) if pvc in lost_refs]
+    return [pvc for pvc in list_pvcs(workload.namespace, pod["spec"]) if pvc in lost_refs]
 
 
 def _schedule_replacement(
-    cluster: Cluster, workload: Ref, pod: JsonObject, lost_refs: Collection[Ref]
+    cluster: SimulatedCluster, workload: Ref, pod: JsonObject, lost_refs: Collection[Ref]
 ) -> str:
     """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
     if pvcs := _list_lost_pvcs(workload, pod, lost_refs):
         return f"its volume {pvcs[0].name} is there"
     replacement_pod = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
-    names = [pvc.name for pvc in claims_of(workload.namespace, pod["spec"])]
+    names = [pvc.name for pvc in list_pvcs(workload.namespace, pod["spec"])]
     reasons = cluster.place(Pod.of(workload.namespace, replacement_pod, names))
     return (
         f"no other node can run its pod: {join_with_and(sorted(set(reasons.values())), 3)}" if reasons else ""
@@ -217,7 +221,7 @@ def _assess_lost_data(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) ->
         key=lambda pair: (not pair[1], pair[0]),
         default=("", _explain_possible_backup(snapshot, dataset, lost_refs)),
     )
-    users = snapshot.derived(Users)
+    users = snapshot.derived(PvcUsers)
     # data-vault-0 and data-vault-1
     stem = dataset.ref.name.rstrip("0123456789")
     peers = (
@@ -234,7 +238,10 @@ def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
         return f"the backup is stored in this cluster, behind {store.services[0]}, possibly in the same failure domain"
     if store.is_in_cluster or store.is_elsewhere:
         return ""
-    return f"the backup location is unknown; set the annotation {stores.DECLARATION} on {plan} to the destination URL"
+    return (
+        f"the backup location is unknown; set the annotation {stores.BACKS_UP_TO_ANNOTATION} on {plan} to "
+        "the destination URL"
+    )
 
 
 def _explain_possible_backup(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) -> str:

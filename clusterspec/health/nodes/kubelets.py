@@ -6,13 +6,13 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Rule
+from clusterspec.findings.rule import CONTAINER_LOGS, Rule
 from clusterspec.health.fields import to_single_line
 from clusterspec.health.logs.sources import Why
 from clusterspec.health.nodes.optional_nodes import is_optional_node
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 
 KUBELET_REFUSES = Rule(
     "KubeletRefuses",
@@ -22,7 +22,7 @@ KUBELET_REFUSES = Rule(
     failing="Every log request to a node fails with `x509: certificate has expired`.",
     harmless="The API server itself denies the user access to `pods/log`.",
     check="conditions",
-    needs=("Node", LOGS),
+    needs=("Node", CONTAINER_LOGS),
 )
 KUBELET_UNREACHABLE = Rule(
     "KubeletUnreachable",
@@ -32,15 +32,15 @@ KUBELET_UNREACHABLE = Rule(
     harmless="One request fails, and the node serves the other logs.",
     check="conditions",
     level="warning",
-    needs=("Node", LOGS),
+    needs=("Node", CONTAINER_LOGS),
 )
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report Ready nodes whose kubelet served none of the requested logs."""
     for log in snapshot.unread_logs:
-        node = Ref("Node", "", table(snapshot.get(log.pod), "spec").get("nodeName") or "")
-        if condition(snapshot.get(node), "Ready").get("status") != "True":
+        node = Ref("Node", "", mapping_or_empty(snapshot.get(log.pod), "spec").get("nodeName") or "")
+        if get_condition(snapshot.get(node), "Ready").get("status") != "True":
             continue
         response = Evidence(f"request for the log of {log.pod}", to_single_line(log.detail))
         if log.why == Why.KUBELET_REFUSES:

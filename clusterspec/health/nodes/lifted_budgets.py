@@ -14,10 +14,10 @@ from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.tools import group_kind
-from clusterspec.health.fields import is_alive, is_ready, labels, owner, template
+from clusterspec.health.fields import get_labels, get_owner, get_pod_template, is_alive, is_ready
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
 _LONGHORN = "longhorn.io"
 _RECONCILIATION = "cnpg.io/reconciliationLoop"
@@ -35,7 +35,7 @@ class Obstacle(NamedTuple):
 
 def find_release_obstacles(snapshot: Snapshot, budget: Ref) -> Iterator[Obstacle]:
     """Yield the reasons why an operator could not release its transient PodDisruptionBudget."""
-    owner_ref = owner(snapshot, budget)
+    owner_ref = get_owner(snapshot, budget)
     if node := _get_instance_manager_node(snapshot.get(budget)):
         yield from _check_longhorn_drain(snapshot, budget, node)
     elif owner_ref is not None and owner_ref.kind.startswith("Cluster"):
@@ -43,7 +43,7 @@ def find_release_obstacles(snapshot: Snapshot, budget: Ref) -> Iterator[Obstacle
 
 
 def _is_schedulable(snapshot: Snapshot, node: Ref) -> bool:
-    return not (snapshot.lacks(node) or table(snapshot.get(node), "spec").get("unschedulable"))
+    return not (snapshot.lacks(node) or mapping_or_empty(snapshot.get(node), "spec").get("unschedulable"))
 
 
 def _check_operator_ready(pods: dict[Ref, JsonObject], program: str) -> Iterator[Obstacle]:
@@ -56,7 +56,7 @@ def _check_operator_ready(pods: dict[Ref, JsonObject], program: str) -> Iterator
 
 
 def _is_operator(pod: JsonObject) -> bool:
-    return table(pod, "metadata", "labels").get("app.kubernetes.io/name") == "cloudnative-pg"
+    return mapping_or_empty(pod, "metadata", "labels").get("app.kubernetes.io/name") == "cloudnative-pg"
 
 
 def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacle]:
@@ -68,23 +68,26 @@ def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacl
     operator = {ref: pod for ref, pod in pods.items() if _is_operator(pod)}
     yield from _check_operator_ready(operator, "the operator")
     for ref, item in snapshot.of("Deployment").items() if not operator else ():
-        if _is_operator(template(item)) and snapshot.knows("Pod", ref.namespace):
+        if _is_operator(get_pod_template(item)) and snapshot.knows("Pod", ref.namespace):
             yield Obstacle(
                 "the operator, which must allow the eviction, has no pod", "Start the operator.", ref
             )
-    if table(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILIATION) == "disabled":
+    if mapping_or_empty(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILIATION) == "disabled":
         reason = f"reconciliation of {cluster} is disabled, so its primary cannot switch over"
         yield Obstacle(reason, f"Remove its annotation {_RECONCILIATION}.", cluster)
     roles = {
-        ref: labels(pod).get("cnpg.io/instanceRole")
+        ref: get_labels(pod).get("cnpg.io/instanceRole")
         for ref, pod in pods.items()
-        if ref.namespace == cluster.namespace and owner(snapshot, ref) == cluster
+        if ref.namespace == cluster.namespace and get_owner(snapshot, ref) == cluster
     }
     primary_nodes = {node_fit.node_of(pods[ref]) for ref, role in roles.items() if role == "primary"}
     replicas = [ref for ref, role in roles.items() if role == "replica"]
-    spec, status = table(snapshot.get(cluster), "spec"), table(snapshot.get(cluster), "status")
+    spec, status = (
+        mapping_or_empty(snapshot.get(cluster), "spec"),
+        mapping_or_empty(snapshot.get(cluster), "status"),
+    )
     desired_instances, ready = spec.get("instances"), status.get("readyInstances")
-    has_failed = table(status, "instancesStatus").get("failed")
+    has_failed = mapping_or_empty(status, "instancesStatus").get("failed")
     if (
         isinstance(desired_instances, int)
         and isinstance(ready, int)
@@ -108,13 +111,13 @@ def _can_run_elsewhere(snapshot: Snapshot, pod: Ref, primary_nodes: set[Ref]) ->
 
     A drain evicts a replica from the primary's node, and the operator waits for it to return elsewhere.
     """
-    node, spec = node_fit.node_of(snapshot.get(pod)), table(snapshot.get(pod), "spec")
+    node, spec = node_fit.node_of(snapshot.get(pod)), mapping_or_empty(snapshot.get(pod), "spec")
     nodes = node_fit.find_eligible_nodes(snapshot, pod.namespace, spec) if node in primary_nodes else [node]
     return any(other not in primary_nodes and _is_schedulable(snapshot, other) for other in nodes)
 
 
 def _get_instance_manager_node(pdb: JsonObject) -> str:
-    return str(table(pdb, "spec", "selector", "matchLabels").get("longhorn.io/node") or "")
+    return str(mapping_or_empty(pdb, "spec", "selector", "matchLabels").get("longhorn.io/node") or "")
 
 
 def _list_longhorn_objects(snapshot: Snapshot, kind: str, namespace: str) -> dict[Ref, JsonObject]:
@@ -134,7 +137,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
         for ref, pod in snapshot.of("Pod").items()
         if node_fit.node_of(pod) == node_ref and is_alive(pod)
     }
-    managers = {ref: pod for ref, pod in on_node.items() if labels(pod).get("app") == "longhorn-manager"}
+    managers = {ref: pod for ref, pod in on_node.items() if get_labels(pod).get("app") == "longhorn-manager"}
     yield from _check_operator_ready(managers, "Longhorn's manager")
     volumes = _list_longhorn_objects(snapshot, "Volume", namespace)
     yield from _check_daemon_set_volumes(snapshot, on_node, {ref.name for ref in volumes})
@@ -143,7 +146,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
         for ref, item in _list_longhorn_objects(snapshot, "Setting", namespace).items()
     }
     policy = settings.get("node-drain-policy")
-    selector = table(snapshot.get(pdb), "spec", "selector", "matchLabels")
+    selector = mapping_or_empty(snapshot.get(pdb), "spec", "selector", "matchLabels")
     if policy == _ALLOWS_ALL or selector.get("longhorn.io/instance-manager-type") == "engine":
         return
     nodes_with_pdb = {
@@ -154,10 +157,10 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
     }
     replicas = defaultdict[str, list[JsonObject]](list)
     for replica in _list_longhorn_objects(snapshot, "Replica", namespace).values():
-        replicas[str(table(replica, "spec").get("volumeName"))].append(replica)
+        replicas[str(mapping_or_empty(replica, "spec").get("volumeName"))].append(replica)
     for ref, volume in volumes.items():
-        spec = table(volume, "spec")
-        replica_nodes = {table(replica, "spec").get("nodeID") for replica in replicas[ref.name]}
+        spec = mapping_or_empty(volume, "spec")
+        replica_nodes = {mapping_or_empty(replica, "spec").get("nodeID") for replica in replicas[ref.name]}
         replicas_may_share_node = (
             settings.get("replica-soft-anti-affinity") == "true"
             or spec.get("replicaSoftAntiAffinity") == "enabled"
@@ -165,7 +168,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
         can_move = spec.get("dataLocality") != "strict-local" and bool(
             other_nodes if replicas_may_share_node else other_nodes - replica_nodes
         )
-        status = table(volume, "status")
+        status = mapping_or_empty(volume, "status")
         has_last_replica = _has_last_replica(replicas[ref.name], node, other_nodes)
         if not replicas[ref.name]:
             # The volume's only replica is not in the snapshot. Whichever node holds it cannot be drained.
@@ -188,7 +191,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
 
 def _has_last_replica(replicas: list[JsonObject], node: str, other_nodes: set[str]) -> bool:
     """Whether a node has data of a volume that no healthy replica on the other nodes has."""
-    specs = [table(replica, "spec") for replica in replicas]
+    specs = [mapping_or_empty(replica, "spec") for replica in replicas]
     if any(
         spec.get("nodeID") in other_nodes and spec.get("healthyAt") and not spec.get("failedAt")
         for spec in specs
@@ -207,10 +210,12 @@ def _check_daemon_set_volumes(
     ReadWriteMany volumes are exempt: they are attached to the node of their share manager.
     """
     for ref, pod in pods.items():
-        if (owner(snapshot, ref) or ref).kind == "DaemonSet":
-            for claim in node_fit.claims_of(ref.namespace, table(pod, "spec")):
-                is_shared = "ReadWriteMany" in (table(snapshot.get(claim), "spec").get("accessModes") or ())
-                if node_fit.volume_of(snapshot, claim).name in volumes and not is_shared:
+        if (get_owner(snapshot, ref) or ref).kind == "DaemonSet":
+            for claim in node_fit.list_pvcs(ref.namespace, mapping_or_empty(pod, "spec")):
+                is_shared = "ReadWriteMany" in (
+                    mapping_or_empty(snapshot.get(claim), "spec").get("accessModes") or ()
+                )
+                if node_fit.get_bound_pv(snapshot, claim).name in volumes and not is_shared:
                     reason = f"{ref}, which a drain does not evict, keeps the volume of {claim} attached"
                     yield Obstacle(
                         reason, "Before the drain, stop the pod that keeps the volume attached.", ref

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_alive, quote_condition, quote_event
+from clusterspec.health.fields import PodIndex, is_alive, quote_condition, quote_event
 from clusterspec.health.logs import crashes
 from clusterspec.health.pods import restarts
 from clusterspec.health.pods.containers import CRASH_LOOP_BACK_OFF, Container
@@ -22,8 +22,8 @@ from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, STARTUP_PROBE_
 from clusterspec.health.references import messages
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.jsonobjects import part
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.text import pluralize
 
 NODE_STARVED = Rule(
@@ -69,7 +69,7 @@ def attribute_to_starved_nodes(snapshot: Snapshot, findings: Sequence[Finding]) 
             if len({victim.workload for victim in coinciding}) >= _MIN_WORKLOADS and len(pods) > 1:
                 starved_node_by_pod.update(dict.fromkeys(pods, node))
                 # A node whose MemoryPressure condition is True is already reported by another rule.
-                if condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
+                if get_condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
                     yield _build_finding(node, sign, coinciding)
                 break
     for finding in findings:
@@ -90,8 +90,8 @@ def _group_restarts_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, li
     for ref, pod in snapshot.of("Pod").items() if nodes else ():
         if (node := node_of(pod)).name and node in nodes and is_alive(pod):
             containers_by_node[node] += (
-                Container(snapshot, snapshot.derived(Pods).top(ref), ref, status, 0)
-                for status in restarts.statuses(pod)
+                Container(snapshot, snapshot.derived(PodIndex).top(ref), ref, status, 0)
+                for status in restarts.list_container_statuses(pod)
                 if status.get("restartCount") and restarts.get_last_termination(status).get("finishedAt")
             )
     return containers_by_node
@@ -101,16 +101,16 @@ def _may_be_a_victim(container: Container) -> bool:
     """Whether a container was killed or timed out with no sign of a fault of its own."""
     termination = container.ended
     if termination.get("reason") == "OOMKilled":
-        return not restarts.memory_limit(container.pod, container.spec)
+        return not restarts.describe_memory_limit(container.pod, container.spec)
     if probe := container.find_killing_probe() or container.guess_killing_probe():
         return not probe.is_hopeless and not probe.asks_undeclared_port
     if errors := container.last_words().last_errors():
         return bool(messages.NO_RESPONSE.search(errors)) and "refused" not in crashes.find_key_line(errors)
-    return termination.get("exitCode") in restarts.SIGNALLED
+    return termination.get("exitCode") in restarts.SIGNAL_EXIT_CODES
 
 
 def _find_pressure_signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Iterator[_Sign]:
-    pressure = condition(snapshot.get(node), "MemoryPressure")
+    pressure = get_condition(snapshot.get(node), "MemoryPressure")
     if pressure.get("status") == "True":
         yield _Sign(quote_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0)
     elif _has_past_pressure(snapshot, node):
@@ -134,8 +134,8 @@ def _has_past_pressure(snapshot: Snapshot, node: Ref) -> bool:
     MemoryPressure also changes together with Ready when a node starts or returns; such changes are ignored.
     """
     item = snapshot.get(node)
-    changed = condition(item, "MemoryPressure").get("lastTransitionTime")
-    others = (condition(item, name).get("lastTransitionTime") for name in ("Ready", "PIDPressure"))
+    changed = get_condition(item, "MemoryPressure").get("lastTransitionTime")
+    others = (get_condition(item, name).get("lastTransitionTime") for name in ("Ready", "PIDPressure"))
     return restarts.seconds_between(max(filter(None, others), default=""), changed) > _CORRELATION_SECONDS
 
 
@@ -143,7 +143,7 @@ def _build_finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Find
     times = sorted(str(container.ended["finishedAt"]) for container in victims)
     workloads = dict.fromkeys(container.workload for container in victims)
     without_request_count = sum(
-        not part(victim.spec, "resources", "requests").get("memory") for victim in victims
+        not get_mapping(victim.spec, "resources", "requests").get("memory") for victim in victims
     )
     message = (
         f"it ran out of memory, and {pluralize(len(victims), 'container')} terminated between {times[0]} and "

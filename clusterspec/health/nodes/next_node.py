@@ -12,20 +12,20 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import DESCRIBE, Check, Rule
+from clusterspec.findings.rule import KUBECTL_DESCRIBE, Check, Rule
 from clusterspec.findings.rules import CORDONED, NOT_FOUND
 from clusterspec.health.admission import webhooks
 from clusterspec.health.backups import plans
 from clusterspec.health.backups.problems import is_run_stuck
-from clusterspec.health.causes.walk import findings
+from clusterspec.health.causes.walk import list_confirmed_findings
 from clusterspec.health.fields import (
-    Pods,
-    containers,
+    PodIndex,
+    get_containers,
     get_desired_replicas,
+    get_owner,
     is_alive,
     is_ready,
     is_scratch,
-    owner,
     quote_condition,
 )
 from clusterspec.health.nodes import disruption_budgets
@@ -39,13 +39,13 @@ from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.scheduling.rescheduling import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import redundancy
-from clusterspec.jsonobjects import table
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 
 SYSTEM_POD_NOT_READY = Rule(
     "SystemPodNotReady",
     summary="Before a drain: a static pod, such as etcd, or a critical DaemonSet pod is not ready.",
-    remediation=f"Wait for the pod, or find out why it is not ready: {DESCRIBE}",
+    remediation=f"Wait for the pod, or find out why it is not ready: {KUBECTL_DESCRIBE}",
     failing="The node that was upgraded last is Ready, but its etcd member is not.",
     harmless="The pod of an ordinary DaemonSet is not ready.",
     check="in-service",
@@ -98,18 +98,18 @@ def find_out_of_service_nodes(snapshot: Snapshot) -> Iterator[Finding]:
     """Report nodes that could not take over pods: unhealthy, cordoned, or with an unready system pod."""
     for node in _list_expected_nodes(snapshot):
         item = snapshot.get(node)
-        ready = condition(item, "Ready")
+        ready = get_condition(item, "Ready")
         if ready.get("status") != "True":
             # No grace period applies: a node that has just restarted is not back in service yet.
             yield Finding.of(
                 NODE_UNHEALTHY, node, "it is not Ready", quote_condition(node, ready), reason="NotReady"
             )
-        elif table(item, "spec").get("unschedulable"):
+        elif mapping_or_empty(item, "spec").get("unschedulable"):
             remediation = advice_on_cordon(snapshot, node)
             yield Finding.of(
                 CORDONED, node, "it is cordoned, so no new pods are scheduled on it", remediation=remediation
             )
-    yield from (finding for finding in findings(snapshot) if finding.rule is NODE_UNHEALTHY)
+    yield from (finding for finding in list_confirmed_findings(snapshot) if finding.rule is NODE_UNHEALTHY)
     if snapshot.expectations.before_drain:
         yield from _check_system_pods(snapshot)
 
@@ -118,13 +118,13 @@ def _check_system_pods(snapshot: Snapshot) -> Iterator[Finding]:
     """Report unready static pods (etcd, control plane) and critical DaemonSet pods (network, storage)."""
     present = set(_list_expected_nodes(snapshot))
     for ref, pod in snapshot.of("Pod").items():
-        owner_ref, node = owner(snapshot, ref), node_of(pod)
-        is_critical = table(pod, "spec").get("priorityClassName") == "system-node-critical"
+        owner_ref, node = get_owner(snapshot, ref), node_of(pod)
+        is_critical = mapping_or_empty(pod, "spec").get("priorityClassName") == "system-node-critical"
         is_system_pod = owner_ref and (
             owner_ref.kind == "Node" or (owner_ref.kind == "DaemonSet" and is_critical)
         )
         if is_system_pod and node in present and is_alive(pod) and not is_ready(pod):
-            workload = snapshot.derived(Pods).top(ref)
+            workload = snapshot.derived(PodIndex).top(ref)
             message = f"its {ref} is not ready"
             yield Finding.of(SYSTEM_POD_NOT_READY, node, message, related=(ref,), because=(workload,))
 
@@ -132,16 +132,16 @@ def _check_system_pods(snapshot: Snapshot) -> Iterator[Finding]:
 def find_unsafe_evictions(snapshot: Snapshot) -> Iterator[Finding]:
     """Report PodDisruptionBudgets that would block a drain, and workloads that would lose their last pods."""
     yield from disruption_budgets.find_blocking_budgets(snapshot)
-    yield from (finding for finding in findings(snapshot) if finding.rule is BUDGETS_OVERLAP)
+    yield from (finding for finding in list_confirmed_findings(snapshot) if finding.rule is BUDGETS_OVERLAP)
     if snapshot.expectations.before_drain:
         yield from _check_last_replicas(snapshot)
 
 
 def _check_last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     for workload in pods.of:
         item = snapshot.get(workload)
-        instances = table(item, "spec").get("instances")
+        instances = mapping_or_empty(item, "spec").get("instances")
         desired_count = instances if isinstance(instances, int) else get_desired_replicas(workload, item)
         ready = Counter(node_of(pod).name for _, pod in pods.alive(workload) if is_ready(pod))
         if workload.kind in {"DaemonSet", "Job", "CronJob"} or not 0 < ready.total() < desired_count:
@@ -169,9 +169,9 @@ def find_restart_blockers(snapshot: Snapshot) -> Iterator[Finding]:
         is_long_running = workload.kind in {"Deployment", "StatefulSet", "DaemonSet"} and not is_scratch(
             snapshot, workload
         )
-        return is_long_running and any(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(workload))
+        return is_long_running and any(is_ready(pod) for _, pod in snapshot.derived(PodIndex).alive(workload))
 
-    for finding in findings(snapshot):
+    for finding in list_confirmed_findings(snapshot):
         is_needed = finding.rule in {NOT_FOUND, KEY_NOT_FOUND} and finding.object.kind in _NEEDED_AT_START
         if (is_needed or finding.rule is NEXT_POD_UNSCHEDULABLE) and any(
             map(works, (finding.object, *finding.related))
@@ -182,13 +182,13 @@ def find_restart_blockers(snapshot: Snapshot) -> Iterator[Finding]:
     )
 
 
-def running_backups(snapshot: Snapshot) -> Iterator[Finding]:
+def find_running_backups(snapshot: Snapshot) -> Iterator[Finding]:
     """Report backup runs that a drain would interrupt. Hung runs are skipped, as waiting would not help."""
     for backup in plans.backups(snapshot) if snapshot.expectations.before_drain else ():
         # The storage system takes snapshots itself, and a sync without a trigger is always running.
         if (
             backup.is_suspended
-            or backup.schedules == (plans.CONTINUOUSLY,)
+            or backup.schedules == (plans.CONTINUOUS_SCHEDULE,)
             or backup.tool == "VolumeSnapshot"
         ):
             continue
@@ -198,14 +198,14 @@ def running_backups(snapshot: Snapshot) -> Iterator[Finding]:
                 yield Finding.of(BACKUP_RUNNING, run.object, message, since=run.started)
 
 
-def version_skew(snapshot: Snapshot) -> Iterator[Finding]:
+def find_version_skew(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the kubelets and API servers whose versions may not work together."""
     kubelets = {
         node: int(version_match[1])
         for node in _list_expected_nodes(snapshot)
         if (
             version_match := _MINOR.search(
-                str(table(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion"))
+                str(mapping_or_empty(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion"))
             )
         )
     }
@@ -240,7 +240,7 @@ def _get_api_server_minors(snapshot: Snapshot) -> dict[Ref, int]:
     return {
         ref: int(version_match[1])
         for ref, pod in snapshot.of("Pod", "kube-system").items()
-        for container in containers(pod)
+        for container in get_containers(pod)
         if container["name"] == "kube-apiserver" and is_alive(pod)
         if (version_match := _MINOR.search(str(container.get("image"))))
     }
@@ -252,8 +252,8 @@ ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "comeback": find_restart_blockers,
     "admission": webhooks.find_webhooks_blocking_drain,
     "redundancy": redundancy.find_degraded_storage,
-    "running-backups": running_backups,
-    "skew": version_skew,
+    "running-backups": find_running_backups,
+    "skew": find_version_skew,
 }
 """The function behind each check of the ``next-node`` profile, which tests whether a drain is safe.
 

@@ -7,11 +7,11 @@ from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import labels
+from clusterspec.health.fields import get_labels
 from clusterspec.health.nodes.roles import is_control_plane
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.kube.conditions import get_condition
 
 _FORMS = 'a name such as "laptop-*", "label:KEY[=VALUE]" or "taint:KEY[=VALUE]"'
 # laptop-*, worker-[12].example.org
@@ -42,9 +42,9 @@ def _matches(selector: str, name: str, node: JsonObject) -> bool:
     if not colon:
         return fnmatchcase(name, selector)
     key, equals, value = rest.partition("=")
-    pairs: list[Mapping[str, str]] = [labels(node)]
+    pairs: list[Mapping[str, str]] = [get_labels(node)]
     if kind == "taint":
-        pairs = [{taint["key"]: taint.get("value") or ""} for taint in parts(node, "spec", "taints")]
+        pairs = [{taint["key"]: taint.get("value") or ""} for taint in get_list(node, "spec", "taints")]
     return any(key in pair and (not equals or pair[key] == value) for pair in pairs)
 
 
@@ -61,7 +61,7 @@ def is_offline_optional_node(snapshot: Snapshot, node: Ref | str) -> bool:
         return False
     if ref not in snapshot.objects:
         return snapshot.lacks(ref)
-    return condition(snapshot.get(ref), "Ready").get("status") != "True"
+    return get_condition(snapshot.get(ref), "Ready").get("status") != "True"
 
 
 def build_node_remediation(snapshot: Snapshot, node: Ref, otherwise: str) -> str:
@@ -70,7 +70,7 @@ def build_node_remediation(snapshot: Snapshot, node: Ref, otherwise: str) -> str
     An unresponsive worker may be switched off on purpose, so its advice also mentions `optional_nodes`.
     """
     item = snapshot.get(node)
-    if condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):
+    if get_condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):
         return otherwise
     return (
         "If the node is allowed to be offline, add it to optional_nodes. If not, "

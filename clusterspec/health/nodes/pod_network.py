@@ -10,20 +10,20 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import (
-    Pods,
+    PodIndex,
     get_desired_replicas,
+    get_pod_template,
     is_ready,
     quote_condition,
     quote_event,
-    template,
 )
-from clusterspec.health.pods.restarts import KILLED_AT_START, identify_replica_group, list_node_pods
+from clusterspec.health.pods.restarts import OOM_AT_START_PATTERN, identify_replica_group, list_node_pods
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 
 POD_NETWORK_UNAVAILABLE = Rule(
     "PodNetworkUnavailable",
@@ -56,11 +56,11 @@ def index_outages(snapshot: Snapshot) -> dict[Ref, Finding]:
 
 def lacks_sandbox(pod: JsonObject) -> bool:
     """Whether the kubelet reports that it has not finished setting up a pod's volumes and network."""
-    return condition(pod, _SANDBOX_CONDITION).get("status") == "False"
+    return get_condition(pod, _SANDBOX_CONDITION).get("status") == "False"
 
 
 def _check_sandboxes(snapshot: Snapshot, node: Ref) -> Iterator[Finding]:
-    node_ready = condition(snapshot.get(node), "Ready")
+    node_ready = get_condition(snapshot.get(node), "Ready")
     ready_seconds = snapshot.age(node_ready.get("lastTransitionTime"))
     if node_ready.get("status") != "True" or ready_seconds < POD_NETWORK_UNAVAILABLE.grace:
         return
@@ -70,7 +70,7 @@ def _check_sandboxes(snapshot: Snapshot, node: Ref) -> Iterator[Finding]:
     stuck_pods = [ref for ref in pods if _waits_only_for_network(snapshot, ref)]
     if len({identify_replica_group(snapshot, ref) for ref in stuck_pods}) <= 1:
         return
-    sandbox = condition(snapshot.get(stuck_pods[0]), _SANDBOX_CONDITION)
+    sandbox = get_condition(snapshot.get(stuck_pods[0]), _SANDBOX_CONDITION)
     errors = [
         quote_event(ref, event)
         for ref in stuck_pods
@@ -84,7 +84,7 @@ def _check_sandboxes(snapshot: Snapshot, node: Ref) -> Iterator[Finding]:
         *errors[:1],
         quote_condition(stuck_pods[0], sandbox),
         because=find_failing_cni_plugins(snapshot, node),
-        needed_by=dict.fromkeys(map(snapshot.derived(Pods).top, pods)),
+        needed_by=dict.fromkeys(map(snapshot.derived(PodIndex).top, pods)),
         since=sandbox.get("lastTransitionTime") or "",
     )
 
@@ -92,16 +92,16 @@ def _check_sandboxes(snapshot: Snapshot, node: Ref) -> Iterator[Finding]:
 def _waits_only_for_network(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether a sandbox is overdue, and volumes, which the kubelet mounts first, cannot be the reason."""
     pod = snapshot.get(ref)
-    waiting_seconds = snapshot.age(condition(pod, _SANDBOX_CONDITION).get("lastTransitionTime"))
-    is_new = part(pod, "status").get("phase") == "Pending"
+    waiting_seconds = snapshot.age(get_condition(pod, _SANDBOX_CONDITION).get("lastTransitionTime"))
+    is_new = get_mapping(pod, "status").get("phase") == "Pending"
     if waiting_seconds < (_IMAGE_PULL_SECONDS if is_new else POD_NETWORK_UNAVAILABLE.grace):
         return False
     if events := snapshot.events(ref, "FailedCreatePodSandBox", "FailedMount", "FailedAttachVolume"):
-        return events[0]["reason"] == "FailedCreatePodSandBox" and not KILLED_AT_START.search(
+        return events[0]["reason"] == "FailedCreatePodSandBox" and not OOM_AT_START_PATTERN.search(
             events[0].get("message", "")
         )
     uses_storage = any(
-        source in volume for volume in parts(pod, "spec", "volumes") for source in _STORAGE_SOURCES
+        source in volume for volume in get_list(pod, "spec", "volumes") for source in _STORAGE_SOURCES
     )
     return not uses_storage and not any(
         reference.volume and reference.need == "start" and snapshot.lacks(reference.target)
@@ -110,17 +110,20 @@ def _waits_only_for_network(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _uses_host_network(pod: JsonObject) -> bool:
-    return bool(part(pod, "spec").get("hostNetwork"))
+    return bool(get_mapping(pod, "spec").get("hostNetwork"))
 
 
 def is_cni_agent(pod: JsonObject) -> bool:
     """Whether a pod or pod template mounts one of the node's CNI directories."""
-    return any("/cni" in part(volume, "hostPath").get("path", "") for volume in parts(pod, "spec", "volumes"))
+    return any(
+        "/cni" in get_mapping(volume, "hostPath").get("path", "")
+        for volume in get_list(pod, "spec", "volumes")
+    )
 
 
 def find_failing_cni_plugins(snapshot: Snapshot, node: Ref) -> list[Ref]:
     """Return the workloads of CNI plugins whose pod on this node is not ready or is missing."""
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     agents = {
         pods.top(ref): snapshot.get(ref)
         for ref in list_node_pods(snapshot, node)
@@ -129,7 +132,7 @@ def find_failing_cni_plugins(snapshot: Snapshot, node: Ref) -> list[Ref]:
     return [workload for workload, pod in agents.items() if not is_ready(pod)] or [
         ref
         for ref, daemon_set in snapshot.of("DaemonSet").items()
-        if is_cni_agent(template(daemon_set))
+        if is_cni_agent(get_pod_template(daemon_set))
         and not any(is_ready(pod) and node_of(pod) == node for _, pod in pods.alive(ref))
         # Some plugins ship a DaemonSet for each architecture, and most of these select no node.
         and (get_desired_replicas(ref, daemon_set) or not agents)
@@ -138,7 +141,7 @@ def find_failing_cni_plugins(snapshot: Snapshot, node: Ref) -> list[Ref]:
 
 def is_waiting_for_cni(node: JsonObject) -> bool:
     """Whether a node's kubelet still reports, and says that the CNI plugin is not ready."""
-    ready = condition(node, "Ready")
+    ready = get_condition(node, "Ready")
     return ready.get("status") == "False" and bool(_NETWORK_NOT_READY.search(ready.get("message") or ""))
 
 
@@ -168,7 +171,7 @@ def add_cni_causes(snapshot: Snapshot, finding: Finding) -> Finding:
         nodes = [
             ref
             for ref, node in snapshot.of("Node").items()
-            if any(taint.get("key") == _CNI_STARTUP_TAINT for taint in parts(node, "spec", "taints"))
+            if any(taint.get("key") == _CNI_STARTUP_TAINT for taint in get_list(node, "spec", "taints"))
         ]
     else:
         return finding

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, labels
+from clusterspec.health.fields import PodIndex, get_labels
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 _ROLE = r"(?:control-?plane|master)"
 _STANDARD_ROLE_MARKER = re.compile(
@@ -57,16 +57,16 @@ def _find_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:
         if any(is_reservation_marker(*mark.split("=", 1)) for mark in _list_labels_and_taints(node))
     )
     hosting = (
-        Ref("Node", "", part(snapshot.get(pod), "spec").get("nodeName", ""))
+        Ref("Node", "", get_mapping(snapshot.get(pod), "spec").get("nodeName", ""))
         for component in _COMPONENTS
-        for pod in snapshot.derived(Pods).labelled("kube-system", {"component": component})
+        for pod in snapshot.derived(PodIndex).labelled("kube-system", {"component": component})
     )
     return frozenset((*marked, *hosting))
 
 
 def _list_labels_and_taints(node: JsonObject) -> list[str]:
-    taints = ((taint["key"], taint.get("value")) for taint in parts(node, "spec", "taints"))
-    return [f"{key}={value or ''}" for key, value in (*labels(node).items(), *taints)]
+    taints = ((taint["key"], taint.get("value")) for taint in get_list(node, "spec", "taints"))
+    return [f"{key}={value or ''}" for key, value in (*get_labels(node).items(), *taints)]
 
 
 def advice_on_cordon(snapshot: Snapshot, node: Ref) -> str:

@@ -12,7 +12,7 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.admission.refusals import find_rejecting_objects
-from clusterspec.health.fields import WORKLOADS
+from clusterspec.health.fields import WORKLOAD_KINDS
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import (
     dependencies,
@@ -25,13 +25,22 @@ from clusterspec.health.operators import (
     tasks,
 )
 from clusterspec.health.operators.rules import SUSPENDED
-from clusterspec.health.operators.status_parts import Status
+from clusterspec.health.operators.status_parts import CurrentStatus
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 
 _CHECKED_ELSEWHERE = frozenset(
-    {*WORKLOADS, "Pod", "Job", "CronJob", "Namespace", "PersistentVolume", "PodDisruptionBudget", "Secret"}
+    {
+        *WORKLOAD_KINDS,
+        "Pod",
+        "Job",
+        "CronJob",
+        "Namespace",
+        "PersistentVolume",
+        "PodDisruptionBudget",
+        "Secret",
+    }
 )
 
 
@@ -41,7 +50,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if "deletionTimestamp" in item["metadata"]:
             continue
         if ref.kind in {"Deployment", "StatefulSet", "DaemonSet"}:
-            yield from reconciliation.findings(snapshot, ref)
+            yield from reconciliation.find_unreconciled(snapshot, ref)
         elif ref.kind == "Node":
             yield from _check_node(snapshot, ref)
         elif ref.kind in _CHECKED_ELSEWHERE or _belongs_to_offline_node(snapshot, ref):
@@ -54,7 +63,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _check_node(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     finding = status_conditions.check_conditions(
-        snapshot, ref, Status(snapshot, snapshot.get(ref)), at_rest=False
+        snapshot, ref, CurrentStatus(snapshot, snapshot.get(ref)), at_rest=False
     )
     if finding and not optional_nodes.is_optional_node(snapshot, ref):
         yield finding
@@ -64,7 +73,7 @@ def _belongs_to_offline_node(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether this is a storage or CNI plugin's per-node object for an optional node that is offline."""
     if not snapshot.expectations.optional_nodes:
         return False
-    spec = table(snapshot.get(ref), "spec")
+    spec = mapping_or_empty(snapshot.get(ref), "spec")
     names = (spec.get("nodeName"), spec.get("nodeID"), ref.name if "Node" in ref.kind else None)
     return any(
         isinstance(name, str) and optional_nodes.is_offline_optional_node(snapshot, name) for name in names
@@ -87,8 +96,8 @@ def _report_suspension(ref: Ref) -> Finding:
 
 
 def _check_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    if not table(snapshot.get(ref), "status"):
-        yield from reconciliation.findings(snapshot, ref)
+    if not mapping_or_empty(snapshot.get(ref), "status"):
+        yield from reconciliation.find_unreconciled(snapshot, ref)
         return
     at_rest = idle.is_intentionally_idle(snapshot, ref)
     finding = _find_status_failure(snapshot, ref, at_rest=at_rest)
@@ -100,21 +109,21 @@ def _check_object(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         for evidence in finding.evidence[:1]:
             yield from find_rejecting_objects(snapshot, ref, finding.message, evidence)
     if not at_rest and (not finding or finding.level == "warning"):
-        yield from reconciliation.findings(snapshot, ref)
+        yield from reconciliation.find_unreconciled(snapshot, ref)
     if not at_rest and (not finding or finding.level == "warning" or finding.young):
-        yield from filter(None, [overdue.finding(snapshot, ref)])
+        yield from filter(None, [overdue.check_missed_runs(snapshot, ref)])
 
 
 def _find_status_failure(snapshot: Snapshot, ref: Ref, *, at_rest: bool) -> Finding | None:
     """Return the most severe failure in the status. Conditions win ties: they have a time and a reason."""
-    status = Status(snapshot, snapshot.get(ref))
+    status = CurrentStatus(snapshot, snapshot.get(ref))
     candidates = [
         status_conditions.check_conditions(snapshot, ref, status, at_rest=at_rest),
-        status_fields.known_failure(snapshot, ref),
+        status_fields.find_known_failure(snapshot, ref),
     ]
     # A PVC's phase is checked with its volume, and a scanner's report describes other objects.
     if ref.kind != "PersistentVolumeClaim" and not ref.kind.endswith("Report"):
-        candidates += status_fields.failures(snapshot, ref, status, at_rest=at_rest)
+        candidates += status_fields.find_failures(snapshot, ref, status, at_rest=at_rest)
     failures = sorted(filter(None, candidates), key=_rank_severity)
     return _add_missing_cause(*failures) if failures else None
 
@@ -125,11 +134,11 @@ def _rank_severity(finding: Finding) -> tuple[bool, bool]:
 
 def _add_missing_cause(first: Finding, *others: Finding) -> Finding:
     """Return the first failure. If it gives no cause, add the text of an equally severe status field."""
-    if not failure_text.names_only_action(first.message):
+    if not failure_text.lacks_failure_reason(first.message):
         return first
     for other in others:
         explanation = other.message.partition(": ")[2]
-        has_cause = bool(explanation) and not failure_text.names_only_action(explanation)
+        has_cause = bool(explanation) and not failure_text.lacks_failure_reason(explanation)
         if has_cause and _rank_severity(other) == _rank_severity(first):
             # The rule and reason stay, because accepted findings refer to them.
             return replace(

@@ -7,14 +7,14 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, quote_condition, quote_event
+from clusterspec.health.fields import PodIndex, quote_condition, quote_event
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.health.storage.binding import claim_of
-from clusterspec.jsonobjects import part
-from clusterspec.kube.conditions import conditions
+from clusterspec.health.storage.binding import get_bound_pvc
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube.conditions import list_conditions
 from clusterspec.text import join_with_and
 
 STUCK_TERMINATING = Rule(
@@ -52,7 +52,7 @@ def _index_terminating(snapshot: Snapshot) -> dict[Ref, str]:
 
 def _get_bound_pvc(snapshot: Snapshot, ref: Ref) -> Ref | None:
     volume = snapshot.get(ref)
-    return claim_of(volume) if part(volume, "status").get("phase") == "Bound" else None
+    return get_bound_pvc(volume) if get_mapping(volume, "status").get("phase") == "Bound" else None
 
 
 def _list_blockers(snapshot: Snapshot, ref: Ref) -> list[Ref]:
@@ -63,7 +63,9 @@ def _list_blockers(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     if ref.kind == "PersistentVolumeClaim":
         pods = (other for other in others if other.kind == "Pod")
         return [
-            pod for pod in pods if ref in node_fit.claims_of(pod.namespace, part(snapshot.get(pod), "spec"))
+            pod
+            for pod in pods
+            if ref in node_fit.list_pvcs(pod.namespace, get_mapping(snapshot.get(pod), "spec"))
         ]
     return []
 
@@ -83,8 +85,8 @@ def _list_users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Return the objects that still use a deleted PVC or PV."""
     if ref.kind == "PersistentVolume" and (pvc := _get_bound_pvc(snapshot, ref)):
         return [pvc]
-    uses = snapshot.derived(References).to.get(ref, ()) if ref.kind == "PersistentVolumeClaim" else ()
-    return [user for user, _ in uses if any(snapshot.derived(Pods).alive(user))]
+    uses = snapshot.derived(ReferenceIndex).to.get(ref, ()) if ref.kind == "PersistentVolumeClaim" else ()
+    return [user for user, _ in uses if any(snapshot.derived(PodIndex).alive(user))]
 
 
 def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
@@ -93,7 +95,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
     # The conditions of a namespace say what remains in it, or why that cannot be found out.
     blocking_conditions = [
         condition
-        for condition in conditions(item)
+        for condition in list_conditions(item)
         if ref.kind == "Namespace" and condition.get("status") == "True"
     ]
     events = [
@@ -130,7 +132,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
     else:
         remediation = f"Find out what blocks the deletion: `{ref.kubectl('describe')}`"
     notes += (quote.text for quote in evidence[-1:])
-    workload = snapshot.derived(Pods).top(ref)
+    workload = snapshot.derived(PodIndex).top(ref)
     has_failed = any(str(condition.get("type")).endswith("Failure") for condition in blocking_conditions)
     return Finding.of(
         STUCK_TERMINATING,

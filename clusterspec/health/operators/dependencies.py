@@ -7,18 +7,18 @@ from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS, Pods
+from clusterspec.health.fields import WORKLOAD_KINDS, PodIndex
 from clusterspec.health.gitops.appliers import list_applied_objects
 from clusterspec.health.operators import descriptions, polarity, reconciliation
-from clusterspec.health.operators.status_parts import SUMMARIES
+from clusterspec.health.operators.status_parts import SUMMARY_CONDITIONS
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References
-from clusterspec.health.references.model import SUPPLIERS
+from clusterspec.health.references.index import ReferenceIndex
+from clusterspec.health.references.model import SUPPLIER_ROLES
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
-from clusterspec.kube.conditions import conditions
+from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.conditions import list_conditions
 
-_BUILT_IN = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "PodDisruptionBudget", "Secret"})
+_BUILT_IN = frozenset({*WORKLOAD_KINDS, "Pod", "Job", "CronJob", "PodDisruptionBudget", "Secret"})
 # health check failed after 5m0s: timeout waiting for: [Deployment/shop/web status: 'InProgress']
 _TIMED_OUT = re.compile(
     r"(?i)timeout waiting|timed out waiting|deadline exceeded|health check|stalled resources"
@@ -41,14 +41,14 @@ def find_possible_causes(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...
     ]
     timed_out = _TIMED_OUT.search(text) and all(other.kind == "Service" for other in mentioned_objects)
     # An Argo CD Application inherits the worst health of its resources.
-    if timed_out or table(item, "status", "health").get("status") in ("Degraded", "Progressing"):
+    if timed_out or mapping_or_empty(item, "status", "health").get("status") in ("Degraded", "Progressing"):
         possible_causes += list_applied_objects(snapshot, ref, item)
-    if ref in snapshot.derived(Pods).of:
+    if ref in snapshot.derived(PodIndex).of:
         possible_causes.append(ref)
     has_unknown_status = any(
         condition.get("status") == "Unknown"
-        for condition in conditions(item)
-        if condition.get("type") in SUMMARIES
+        for condition in list_conditions(item)
+        if condition.get("type") in SUMMARY_CONDITIONS
     )
     if has_unknown_status and not possible_causes and not snapshot.events(ref):
         possible_causes += reconciliation.controllers_of(snapshot, ref)
@@ -58,13 +58,13 @@ def find_possible_causes(snapshot: Snapshot, finding: Finding) -> tuple[Ref, ...
 def _list_dependencies(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]:
     """Yield the referenced objects that are always required, or that the error `text` implicates.
 
-    Objects that supply content (`SUPPLIERS`: issuers and secret stores) always count.
+    Objects that supply content (`SUPPLIER_ROLES`: issuers and secret stores) always count.
     """
-    for reference in snapshot.derived(References).of.get(ref, ()):
+    for reference in snapshot.derived(ReferenceIndex).of.get(ref, ()):
         target = reference.target
         if (
             reference.need == "now"
-            or reference.role in SUPPLIERS
+            or reference.role in SUPPLIER_ROLES
             or re.search(rf"[\"'/]{re.escape(target.name)}[\"']", text)
             or (reference.role == "source" and _SOURCE_NOT_READY.search(text))
             or (target.kind == "Service" and messages.NO_CONNECTION.search(text))
@@ -74,12 +74,12 @@ def _list_dependencies(snapshot: Snapshot, ref: Ref, text: str) -> Iterator[Ref]
 
 
 def _list_owned_objects(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
-    owned = snapshot.derived(Pods).owned
+    owned = snapshot.derived(PodIndex).owned
     children = [child for child in owned.get(ref, ()) if child.kind not in {"Pod", "Secret", "Service"}]
     yield from children
     for child in children:
         # An intermediate object may have no conditions, like the Order above a cert-manager Challenge.
-        if child.kind not in _BUILT_IN and not conditions(snapshot.get(child)):
+        if child.kind not in _BUILT_IN and not list_conditions(snapshot.get(child)):
             yield from (grandchild for grandchild in owned.get(child, ()) if grandchild.kind not in _BUILT_IN)
 
 
@@ -91,8 +91,8 @@ def _list_summarized_objects(snapshot: Snapshot, ref: Ref) -> Iterator[Ref]:
     item = snapshot.get(ref)
     names = {
         name
-        for condition in conditions(item)
+        for condition in list_conditions(item)
         for name in re.findall(r"[\w.-]+", str(condition.get("message")))
     }
-    for entry in descriptions.entries_for(snapshot, item):
+    for entry in descriptions.find_matching_entries(snapshot, item):
         yield from (other for kind in entry.repeats for other in snapshot.of(kind) if other.name in names)

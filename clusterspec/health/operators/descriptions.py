@@ -13,11 +13,11 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec import durations, userfiles
-from clusterspec.health.fields import labels
+from clusterspec.health.fields import get_labels
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
-SHIPPED = Path(__file__).with_name("operators.toml")
+BUILTIN_OPERATORS_FILE = Path(__file__).with_name("operators.toml")
 MEANINGS = ("problem", "warning", "idle", "transient")
 # One step of a path: ceph, *, or conditions[Ready]
 _STEP = r"([\w*-]+)(?:\[([^\[\]]+)\])?"
@@ -60,7 +60,7 @@ class Entry:
         group: a glob pattern for the API group.
         source: the upstream reference on which the entry is based.
         kinds: glob patterns for the kinds.
-        when: the required value patterns by field path; likewise `labels` and `annotations` by key.
+        when: the required value patterns by field path; likewise `get_labels` and `annotations` by key.
         since: the path of the timestamp from which `after` is measured; by default the creation time.
         after: the minimum age for a match, such as "1h30m".
         means: how a matching object is classified; one of `MEANINGS`.
@@ -100,19 +100,24 @@ class Entry:
 
     def holds_for(self, snapshot: Snapshot, item: JsonObject) -> bool:
         """Whether an object matches this entry's values, labels, annotations and minimum age."""
-        annotations = table(item, "metadata", "annotations")
+        annotations = mapping_or_empty(item, "metadata", "annotations")
         return (
             all(_matches_any(values_at(item, path), patterns) for path, patterns in self.when.items())
-            and all(_matches_any([labels(item).get(key)], patterns) for key, patterns in self.labels.items())
+            and all(
+                _matches_any([get_labels(item).get(key)], patterns) for key, patterns in self.labels.items()
+            )
             and all(
                 _matches_any([annotations.get(key)], patterns) for key, patterns in self.annotations.items()
             )
-            and (not self.after or snapshot.age(self.read_start_time(item)) >= durations.seconds(self.after))
+            and (
+                not self.after
+                or snapshot.age(self.read_start_time(item)) >= durations.extract_seconds(self.after)
+            )
         )
 
     def read_start_time(self, item: JsonObject) -> str:
         """Return the timestamp at the `since` path, or else the object's creation time."""
-        times = [*values_at(item, self.since), table(item, "metadata").get("creationTimestamp")]
+        times = [*values_at(item, self.since), mapping_or_empty(item, "metadata").get("creationTimestamp")]
         return next((time for time in times if isinstance(time, str)), "")
 
 
@@ -127,7 +132,7 @@ def as_text(value: object) -> str:
     return "" if value is None else str(value)
 
 
-def steps(path: str) -> list[tuple[str, str]]:
+def parse_field_path(path: str) -> list[tuple[str, str]]:
     """Return the keys of a path, each with the type of condition that it selects or ""."""
     return re.findall(_STEP, path)
 
@@ -135,11 +140,16 @@ def steps(path: str) -> list[tuple[str, str]]:
 def values_at(item: JsonObject, path: str) -> list[Any]:
     """Return the values at a path such as "status.conditions[Ready].reason". A list stands for all its members."""
     nodes: list[Any] = [item] if path else []
-    for key, condition_type in steps(path):
-        values = [value for node in nodes for name, value in table(node).items() if fnmatchcase(name, key)]
+    for key, condition_type in parse_field_path(path):
+        values = [
+            value
+            for node in nodes
+            for name, value in mapping_or_empty(node).items()
+            if fnmatchcase(name, key)
+        ]
         nodes = [member for value in values for member in _as_list(value)]
         if condition_type:
-            nodes = [node for node in nodes if table(node).get("type") == condition_type]
+            nodes = [node for node in nodes if mapping_or_empty(node).get("type") == condition_type]
     return nodes
 
 
@@ -159,12 +169,12 @@ def load_user_entries(paths: Iterable[Path]) -> tuple[Entry, ...]:
 
 @cache
 def _load_builtin_entries() -> tuple[Entry, ...]:
-    return tuple(_read(SHIPPED))
+    return tuple(_read(BUILTIN_OPERATORS_FILE))
 
 
 def _read(path: Path) -> Iterator[Entry]:
     try:
-        document = userfiles.toml(path)
+        document = userfiles.read_toml(path)
     except OSError as error:
         raise BadOperatorFile(f"{path} cannot be read: {error.strerror}") from None
     except userfiles.Unreadable as error:
@@ -176,7 +186,7 @@ def _read(path: Path) -> Iterator[Entry]:
         raise BadOperatorFile(f"{path}: expected one or more tables [[operator]], and nothing else{others}")
     for number, raw_entry in enumerate(_as_list(cast("object", document["operator"])), start=1):
         try:
-            yield _parse_entry(table(raw_entry))
+            yield _parse_entry(mapping_or_empty(raw_entry))
         except ValueError as error:
             raise BadOperatorFile(f"{path}: [[operator]] number {number}: {error}") from None
 
@@ -201,7 +211,7 @@ def _parse_field(key: str, value: object) -> Any:
             raise ValueError(f"{key} must be a string, or a list of strings that is not empty")
         return tuple(_as_list(value))
     if key in _TABLE_KEYS:
-        wanted = {name: _as_list(patterns) for name, patterns in table(value).items()}
+        wanted = {name: _as_list(patterns) for name, patterns in mapping_or_empty(value).items()}
         plain = all(isinstance(pattern, str | int) for patterns in wanted.values() for pattern in patterns)
         if not (wanted and all(wanted.values()) and plain):
             raise ValueError(f'{key} must be like {{ "a.b" = "value" }}, with a key that has dots in quotes')
@@ -223,11 +233,11 @@ def _validate(entry: Entry) -> None:
         entry.overridden_by,
     )
     for path in filter(None, paths):
-        if not _PATH.fullmatch(path) or steps(path)[0][0] not in {"metadata", "spec", "status"}:
+        if not _PATH.fullmatch(path) or parse_field_path(path)[0][0] not in {"metadata", "spec", "status"}:
             raise ValueError(
                 f'{path!r} is not a path like "status.health" or "status.conditions[Ready].reason"'
             )
-        if any(_INVALID_CONDITION_TYPE.search(selected) for _, selected in steps(path)):
+        if any(_INVALID_CONDITION_TYPE.search(selected) for _, selected in parse_field_path(path)):
             raise ValueError(
                 f"{path!r} can never match: brackets take the type of a condition, as in conditions[Ready]; "
                 "without them a list stands for all its members"
@@ -280,7 +290,7 @@ class _ByKind:
         return kinds[kind]
 
 
-def entries_for(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
+def find_matching_entries(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
     """Return the entries that match an object, the user's entries first."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
     candidates = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
@@ -289,7 +299,7 @@ def entries_for(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
 
 def find_classification(snapshot: Snapshot, item: JsonObject) -> Entry | None:
     """Return the first entry that says what the state of an object means."""
-    return next((entry for entry in entries_for(snapshot, item) if entry.means), None)
+    return next((entry for entry in find_matching_entries(snapshot, item) if entry.means), None)
 
 
 def is_transient(snapshot: Snapshot, item: JsonObject) -> bool:
@@ -298,4 +308,4 @@ def is_transient(snapshot: Snapshot, item: JsonObject) -> bool:
     This applies to an ownerless pod or Secret that an operator replaces by itself, and to a PodDisruptionBudget that
     an operator releases during a drain.
     """
-    return any(entry.means == "transient" for entry in entries_for(snapshot, item))
+    return any(entry.means == "transient" for entry in find_matching_entries(snapshot, item))

@@ -8,12 +8,12 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import WORKLOADS, Pods, is_ready, quote_event, to_single_line
+from clusterspec.health.fields import WORKLOAD_KINDS, PodIndex, is_ready, quote_event, to_single_line
 from clusterspec.health.operators import suspensions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.rollouts import RolloutStatus
 
 EVENT_REPEATS = Rule(
@@ -48,7 +48,7 @@ RELOAD_KEEPS_FAILING = Rule(
     needs=("Pod", "Event"),
 )
 
-_CHECKED_ELSEWHERE = frozenset({*WORKLOADS, "Pod", "Job", "CronJob", "Node", "HorizontalPodAutoscaler"})
+_CHECKED_ELSEWHERE = frozenset({*WORKLOAD_KINDS, "Pod", "Job", "CronJob", "Node", "HorizontalPodAutoscaler"})
 # Reasons: SyncLoadBalancerFailed, ErrRegisterACMEAccount, BadConfig, Rejected
 _FAILED = re.compile(r"(?i)fail|err|invalid|bad|reject")
 _MIN_REPEATS = 3
@@ -71,13 +71,13 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
         elif ref.kind == "Pod":
             yield from _check_failed_reloads(snapshot, ref)
         elif not (
-            ref.kind in _CHECKED_ELSEWHERE or condition(item, "Ready") or suspensions.is_suspended(item)
+            ref.kind in _CHECKED_ELSEWHERE or get_condition(item, "Ready") or suspensions.is_suspended(item)
         ):
             yield from _check_repeated_event(snapshot, ref)
 
 
 def _count(event: JsonObject) -> int:
-    return table(event, "series").get("count") or event.get("count") or 1
+    return mapping_or_empty(event, "series").get("count") or event.get("count") or 1
 
 
 def _check_repeated_event(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
@@ -104,7 +104,7 @@ def _is_ongoing(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> 
     if _count(event) < _MIN_REPEATS or span_seconds < EVENT_REPEATS.grace:
         return False
     # A later write to the object may have fixed the problem.
-    writes = tables(snapshot.get(ref)["metadata"].get("managedFields"))
+    writes = filter_mappings(snapshot.get(ref)["metadata"].get("managedFields"))
     unchanged = all(snapshot.age(write.get("time")) > silent_seconds for write in writes)
     return unchanged and silent_seconds <= 2 * span_seconds / (_count(event) - 1)
 
@@ -120,7 +120,7 @@ def _check_failed_reloads(snapshot: Snapshot, pod: Ref) -> Iterator[Finding]:
     silent_seconds = snapshot.age(last_seen(events[0]))
     span_seconds = snapshot.age(since) - silent_seconds
     # A pod that became ready after the last failure has loaded a valid configuration.
-    ready_seconds = snapshot.age(condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
+    ready_seconds = snapshot.age(get_condition(snapshot.get(pod), "Ready").get("lastTransitionTime"))
     # With exponential back-off, the next delay is as long as all earlier delays together.
     is_ongoing = silent_seconds <= min(span_seconds, _MAX_RETRY_SECONDS, ready_seconds)
     if is_ongoing and span_seconds >= RELOAD_KEEPS_FAILING.grace:
@@ -128,7 +128,7 @@ def _check_failed_reloads(snapshot: Snapshot, pod: Ref) -> Iterator[Finding]:
         nginx_error = _NGINX_ERROR.search(message)
         yield Finding.of(
             RELOAD_KEEPS_FAILING,
-            snapshot.derived(Pods).top(pod),
+            snapshot.derived(PodIndex).top(pod),
             f"its configuration reloads keep failing, most recently at {last_seen(events[0])}: "
             + to_single_line(nginx_error[0] if nginx_error else message),
             quote_event(pod, events[0]),

@@ -6,10 +6,10 @@ import re
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import to_single_line
-from clusterspec.health.operators.failure_words import words
-from clusterspec.health.operators.status_parts import Status, type_of
+from clusterspec.health.operators.failure_words import split_words
+from clusterspec.health.operators.status_parts import CurrentStatus, get_condition_type
 from clusterspec.jsonobjects import JsonObject
-from clusterspec.kube.conditions import condition
+from clusterspec.kube.conditions import get_condition
 
 _SUCCESS_REASON = re.compile(r"(?<!Not)(?:Succeeded|Successful)$")
 _ONLY_RETRIES = re.compile(r"\w+ retries exhausted|Failed to \w+ after \d+ attempt\(s\)")
@@ -35,22 +35,26 @@ def reports_recovery(status_condition: JsonObject) -> bool:
 def is_uninformative(ref: Ref, status_condition: JsonObject) -> bool:
     """Whether a message is empty, only counts retries, or restates the condition: "Cluster Is Not Ready"."""
     message = str(status_condition.get("message") or "")
-    restated_words = {*_FILLER_WORDS, *words(ref.kind), *words(type_of(status_condition))}
-    return restated_words.issuperset(words(message)) or bool(_ONLY_RETRIES.fullmatch(message))
+    restated_words = {
+        *_FILLER_WORDS,
+        *split_words(ref.kind),
+        *split_words(get_condition_type(status_condition)),
+    }
+    return restated_words.issuperset(split_words(message)) or bool(_ONLY_RETRIES.fullmatch(message))
 
 
-def names_only_action(message: str) -> bool:
+def lacks_failure_reason(message: str) -> bool:
     """Whether a message says what failed but not why: "Failed to configure ceph cluster"."""
     return bool(_ONLY_ACTION.fullmatch(message))
 
 
-def read_explanation(status: Status) -> str:
+def read_explanation(status: CurrentStatus) -> str:
     """Return the explanation that a status gives outside its conditions; "" if there is none."""
     fields = status.top.fields
     phase = status.top.states().get("phase", "")
     # CloudNativePG's phases are sentences.
     texts = [
-        phase if " " in phase and "healthy" not in words(phase) else "",
+        phase if " " in phase and "healthy" not in split_words(phase) else "",
         *map(fields.get, _EXPLANATION_KEYS),
     ]
     return to_single_line(": ".join(dict.fromkeys(text for text in texts if text and isinstance(text, str))))
@@ -58,7 +62,7 @@ def read_explanation(status: Status) -> str:
 
 def has_exhausted_helm_retries(ref: Ref, item: JsonObject) -> bool:
     """Whether Flux will not retry a HelmRelease until its chart or values change, or its counters are reset."""
-    stalled = condition(item, "Stalled")
+    stalled = get_condition(item, "Stalled")
     return ref.kind == "HelmRelease" and (stalled.get("status"), stalled.get("reason")) == (
         "True",
         "RetriesExceeded",

@@ -11,7 +11,7 @@ _UNHEALTHY_STATE = re.compile(r"err|degraded|faulted|unavailable|unhealthy|broke
 _NEGATIONS = frozenset({"no", "not", "non", "without", "0"})
 
 
-def words(text: object) -> list[str]:
+def split_words(text: object) -> list[str]:
     """Return the words of a name or a sentence, in lower case."""
     return [word.lower() for word in _WORD.findall(str(text or ""))]
 
@@ -19,17 +19,17 @@ def words(text: object) -> list[str]:
 def camel_case(text: object) -> str:
     """Return "AppReady" for "app-ready" and "HealthErr" for "HEALTH_ERR"; a name in CamelCase stays."""
     name = str(text or "")
-    return name[:1].upper() + name[1:] if name.isalnum() else "".join(map(str.title, words(name)))
+    return name[:1].upper() + name[1:] if name.isalnum() else "".join(map(str.title, split_words(name)))
 
 
-def names_failure(text: object) -> bool:
+def has_failure_keyword(text: object) -> bool:
     """Whether a reason or state contains a failure keyword. Merely being "not ready" does not count."""
-    return _has_word(words(text), _FAILURE)
+    return _has_word(split_words(text), _FAILURE)
 
 
 def indicates_unhealthy_state(text: object) -> bool:
     """Whether a state indicates a failure or poor health, such as "degraded" or Elasticsearch's "red"."""
-    tokens = words(text)
+    tokens = split_words(text)
     return tokens == ["red"] or _has_word(tokens, _FAILURE) or _has_word(tokens, _UNHEALTHY_STATE)
 
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from clusterspec.durations import duration
+from clusterspec.durations import extract_timedelta
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, get_creation_time, is_alive
+from clusterspec.health.fields import PodIndex, get_creation_time, is_alive
 from clusterspec.health.operators import descriptions, reconciliation
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
 from clusterspec.health.workloads import schedules
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 OVERDUE = Rule(
     "Overdue",
@@ -68,14 +68,15 @@ def schedules_of(item: JsonObject) -> list[str]:
 
 def declared_schedules(snapshot: Snapshot, item: JsonObject) -> list[str]:
     """Return an object's cron expressions, using the field path in ``operators.toml`` if there is one."""
-    paths = [entry.schedule for entry in descriptions.entries_for(snapshot, item) if entry.schedule]
+    paths = [entry.schedule for entry in descriptions.find_matching_entries(snapshot, item) if entry.schedule]
     return _read_strings(item, paths[0]) if paths else schedules_of(item)
 
 
 def last_duration_seconds(item: JsonObject) -> float:
     """Return how long the last run of an object took; 0 if it does not say."""
     return max(
-        (duration(time).total_seconds() for time in _read_strings(item, "status.last*Duration")), default=0
+        (extract_timedelta(time).total_seconds() for time in _read_strings(item, "status.last*Duration")),
+        default=0,
     )
 
 
@@ -85,11 +86,11 @@ def _read_strings(item: JsonObject, *paths: str) -> list[str]:
 
 
 def _read_timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
-    for entry in descriptions.entries_for(snapshot, item):
+    for entry in descriptions.find_matching_entries(snapshot, item):
         if entry.schedule:
             last = max(_read_strings(item, entry.last_success), default="")
             return Timetable(_read_strings(item, entry.schedule), last, of_success=True)
-    status = table(item, "status")
+    status = mapping_or_empty(item, "status")
     for pattern in (_LAST_SUCCESS, _LAST_RUN):
         if times := [
             str(time) for key, time in status.items() if pattern.fullmatch(key) and parse_timestamp(time)
@@ -98,10 +99,10 @@ def _read_timetable(snapshot: Snapshot, item: JsonObject) -> Timetable | None:
     return None
 
 
-def finding(snapshot: Snapshot, ref: Ref) -> Finding | None:
+def check_missed_runs(snapshot: Snapshot, ref: Ref) -> Finding | None:
     """Return a finding if an object has missed two scheduled runs."""
     item = snapshot.get(ref)
-    timetable = _read_timetable(snapshot, item) if table(item, "status") else None
+    timetable = _read_timetable(snapshot, item) if mapping_or_empty(item, "status") else None
     if timetable is None or any(True in descriptions.values_at(item, path) for path in _OFF_PATHS):
         return None
     return check_timetable(snapshot, ref, timetable)
@@ -112,7 +113,9 @@ def check_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Findi
     item = snapshot.get(ref)
     # Count from the last edit too: the object may have been resumed or rescheduled since its last run.
     start = max(
-        timetable.last or get_creation_time(item), reconciliation.last_edit(item), timetable.not_before
+        timetable.last or get_creation_time(item),
+        reconciliation.get_spec_write_time(item),
+        timetable.not_before,
     )
     late_seconds = max(OVERDUE.grace, 2 * last_duration_seconds(item)) + timetable.late_seconds
     zone = next(iter(_read_strings(item, *_ZONE_PATHS)), "")
@@ -130,11 +133,11 @@ def check_timetable(snapshot: Snapshot, ref: Ref, timetable: Timetable) -> Findi
 
 def may_have_worker(snapshot: Snapshot, ref: Ref) -> bool:
     """Whether an object owns a running pod or an active Job, or the snapshot cannot show that it has none."""
-    index = snapshot.derived(Pods)
+    index = snapshot.derived(PodIndex)
     if pods := [pod for _, pod in index.alive(ref)]:
-        return any(table(pod, "status").get("phase") == "Running" for pod in pods)
+        return any(mapping_or_empty(pod, "status").get("phase") == "Running" for pod in pods)
     jobs = (snapshot.get(child) for child in index.owned.get(ref, ()) if child.kind == "Job")
-    if any(table(job, "status").get("active") for job in jobs):
+    if any(mapping_or_empty(job, "status").get("active") for job in jobs):
         return True
     return not snapshot.knows("Job", ref.namespace) and _may_have_job_pod(snapshot, ref.namespace)
 
@@ -145,7 +148,7 @@ def _may_have_job_pod(snapshot: Snapshot, namespace: str) -> bool:
         owner.get("kind") == "Job"
         for ref, pod in snapshot.of("Pod").items()
         if ref.namespace == namespace and is_alive(pod)
-        for owner in tables(table(pod, "metadata").get("ownerReferences"))
+        for owner in filter_mappings(mapping_or_empty(pod, "metadata").get("ownerReferences"))
     )
 
 
@@ -155,7 +158,7 @@ def _report_overdue(snapshot: Snapshot, ref: Ref, timetable: Timetable, schedule
     history = f"not {verb} since {timetable.last}" if timetable.last else f"never {verb}"
     message = f'it has {history}, although its schedule is "{schedule}"'
     remediation = f"Find out what is blocking the scheduled run: `{ref.kubectl('describe')}`"
-    override_paths = (entry.overridden_by for entry in descriptions.entries_for(snapshot, item))
+    override_paths = (entry.overridden_by for entry in descriptions.find_matching_entries(snapshot, item))
     if override := next((path for path in override_paths if any(descriptions.values_at(item, path))), ""):
         message += f"; {override} is set, which disables the schedule"
         remediation = f"Remove {override} to resume the schedule."
@@ -171,7 +174,10 @@ def _report_overdue(snapshot: Snapshot, ref: Ref, timetable: Timetable, schedule
         Evidence(f"status of {ref}", f"it has {history}"),
         remediation=remediation,
         level="warning" if is_first_run_active else "problem",
-        because=(*snapshot.derived(Pods).owned.get(ref, ()), *reconciliation.controllers_of(snapshot, ref)),
+        because=(
+            *snapshot.derived(PodIndex).owned.get(ref, ()),
+            *reconciliation.controllers_of(snapshot, ref),
+        ),
         latent=True,
         since=due,
     )

@@ -8,8 +8,12 @@ from __future__ import annotations
 
 import re
 
-from clusterspec.health.operators.failure_words import names_failure
-from clusterspec.health.operators.status_parts import SUMMARIES, truth_of, type_of
+from clusterspec.health.operators.failure_words import has_failure_keyword
+from clusterspec.health.operators.status_parts import (
+    SUMMARY_CONDITIONS,
+    get_condition_status,
+    get_condition_type,
+)
 from clusterspec.jsonobjects import JsonObject
 
 # Types: Ready, DeploymentsAvailable, LastBackupSucceeded
@@ -24,7 +28,7 @@ _BAD_TYPE = re.compile(
 )
 # Types: NoErrors, NotReady
 _NEGATED = re.compile(r"(?:^No|Not)(?=[A-Z])")
-_FAILING_WHEN_UNKNOWN = frozenset({*SUMMARIES, "Accepted", "Programmed"})
+_FAILING_WHEN_UNKNOWN = frozenset({*SUMMARY_CONDITIONS, "Accepted", "Programmed"})
 """Types for which Unknown counts as not ready. Gateway API uses Unknown until a controller acts."""
 _INDEPENDENT_OF_READY = re.compile(r"^(?:Synced|Accepted|Programmed|ResolvedRefs)$")
 _BACKUP_TYPE = re.compile(r"Backup|Archive|Archiving")
@@ -47,49 +51,49 @@ NO_METRICS_YET = re.compile(r"did not receive metrics|no metrics returned")
 
 def is_good_type(condition: JsonObject) -> bool:
     """Whether a condition type describes a healthy state, such as Ready."""
-    return bool(_GOOD_TYPE.search(type_of(condition)))
+    return bool(_GOOD_TYPE.search(get_condition_type(condition)))
 
 
 def is_bad_type(condition: JsonObject) -> bool:
     """Whether a condition is named after a failure."""
-    return bool(_BAD_TYPE.search(type_of(condition))) and not is_good_type(condition)
+    return bool(_BAD_TYPE.search(get_condition_type(condition))) and not is_good_type(condition)
 
 
 def is_of_a_backup(condition: JsonObject) -> bool:
     """Whether a condition is about backups, which are independent of the object's other conditions."""
-    return bool(_BACKUP_TYPE.search(type_of(condition)))
+    return bool(_BACKUP_TYPE.search(get_condition_type(condition)))
 
 
 def is_intended(condition: JsonObject) -> bool:
     """Whether a condition's reason describes an intended state, such as Suspended."""
     reason = str(condition.get("reason") or "")
-    return bool(_INTENDED_REASON.search(reason)) and not names_failure(reason)
+    return bool(_INTENDED_REASON.search(reason)) and not has_failure_keyword(reason)
 
 
 def has_failed_reason(condition: JsonObject) -> bool:
     """Whether a condition's reason or one-word message names a failure."""
     reason, message = str(condition.get("reason") or ""), str(condition.get("message") or "")
     return (
-        names_failure(reason)
+        has_failure_keyword(reason)
         or bool(_GAVE_UP_REASON.search(reason))
-        or (message.isalpha() and names_failure(message))
+        or (message.isalpha() and has_failure_keyword(message))
     )
 
 
 def is_out_of_capacity(condition: JsonObject) -> bool:
     """Whether something, such as a Longhorn disk, still works but is too full to accept more."""
     return (
-        type_of(condition) == "Schedulable"
-        and truth_of(condition) == "False"
+        get_condition_type(condition) == "Schedulable"
+        and get_condition_status(condition) == "False"
         and str(condition.get("reason")).endswith("Pressure")
     )
 
 
 def is_failing(condition: JsonObject) -> bool:
     """Whether a condition says that something is wrong, or not yet right."""
-    name, status = type_of(condition), truth_of(condition)
+    name, status = get_condition_type(condition), get_condition_status(condition)
     # Knative and Cluster API mark the conditions that do not bear on readiness.
-    if is_intended(condition) or (condition.get("severity") == "Info" and name not in SUMMARIES):
+    if is_intended(condition) or (condition.get("severity") == "Info" and name not in SUMMARY_CONDITIONS):
         return False
     negated = bool(_NEGATED.search(name))
     if is_bad_type(condition):
@@ -104,14 +108,14 @@ def is_failing(condition: JsonObject) -> bool:
     )
 
 
-def counts_beside_ready(condition: JsonObject) -> bool:
+def matters_despite_ready(condition: JsonObject) -> bool:
     """Whether a failing condition matters although its object says that it is Ready."""
     return (
         is_bad_type(condition)
         or is_of_a_backup(condition)
         or is_out_of_capacity(condition)
         or has_failed_reason(condition)
-        or bool(_INDEPENDENT_OF_READY.search(type_of(condition)))
+        or bool(_INDEPENDENT_OF_READY.search(get_condition_type(condition)))
     )
 
 
@@ -119,7 +123,7 @@ def is_under_way(condition: JsonObject) -> bool:
     """Whether a failing condition says only that its controller has not finished."""
     if NO_METRICS_YET.search(str(condition.get("message"))):
         return True
-    busy = truth_of(condition) == "Unknown" or bool(
+    busy = get_condition_status(condition) == "Unknown" or bool(
         _IN_PROGRESS_REASON.search(str(condition.get("reason") or ""))
     )
     return busy and not has_failed_reason(condition)

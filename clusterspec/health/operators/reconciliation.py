@@ -11,11 +11,11 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import WORKLOADS, Pods, get_creation_time
+from clusterspec.health.fields import WORKLOAD_KINDS, PodIndex, get_creation_time
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import conditions
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import list_conditions
 from clusterspec.text import join_with_and
 
 NOT_RECONCILED = Rule(
@@ -50,7 +50,7 @@ ROUTE_NOT_ACCEPTED = Rule(
 _GATEWAY_API = "gateway.networking.k8s.io"
 
 
-def findings(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+def find_unreconciled(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Yield a finding if an object's controller is late in reconciling it."""
     return iter(
         [*_check_observed_generation(snapshot, ref)]
@@ -60,7 +60,7 @@ def findings(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def _list_managed_fields(item: JsonObject, *, of_subresource: bool) -> list[JsonObject]:
-    managed_fields = tables(item["metadata"].get("managedFields"))
+    managed_fields = filter_mappings(item["metadata"].get("managedFields"))
     return [write for write in managed_fields if bool(write.get("subresource")) == of_subresource]
 
 
@@ -68,7 +68,7 @@ def _find_latest_time(writes: list[JsonObject]) -> str:
     return max((str(write.get("time") or "") for write in writes), default="")
 
 
-def last_edit(item: JsonObject) -> str:
+def get_spec_write_time(item: JsonObject) -> str:
     """Return when the spec of an object was last written; "" if the snapshot does not say."""
     writes = _list_managed_fields(item, of_subresource=False)
     return _find_latest_time(
@@ -76,7 +76,7 @@ def last_edit(item: JsonObject) -> str:
     )
 
 
-def last_status_write(item: JsonObject) -> str:
+def get_status_write_time(item: JsonObject) -> str:
     """Return when the status of an object last changed; "" if the snapshot does not say."""
     return _find_latest_time(_list_managed_fields(item, of_subresource=True))
 
@@ -90,14 +90,14 @@ def _status_writer(item: JsonObject) -> str:
 
 def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     """Return the workloads whose RBAC permissions suggest that they control an object."""
-    if ref.kind in WORKLOADS:
+    if ref.kind in WORKLOAD_KINDS:
         # Operators may write the status of workloads too, but none of them is its controller.
-        return [*snapshot.derived(Pods).labelled("kube-system", {"component": "kube-controller-manager"})]
+        return [*snapshot.derived(PodIndex).labelled("kube-system", {"component": "kube-controller-manager"})]
     item = snapshot.get(ref)
     group, kind = str(item.get("apiVersion")).rpartition("/")[0], item["kind"].lower()
     plural = f"{kind}es" if kind.endswith("s") else re.sub(r"(?<![aeiou])ys$", "ies", f"{kind}s")
     authorized_workloads = [
-        *dict.fromkeys(messages.controllers(snapshot, group, f"{plural}/status", "update"))
+        *dict.fromkeys(messages.find_controllers_by_permission(snapshot, group, f"{plural}/status", "update"))
     ]
     # All controllers of Flux share one role.
     writer = _status_writer(item)
@@ -107,14 +107,14 @@ def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
 def describe_controller(snapshot: Snapshot, ref: Ref) -> str:
     """Return a message suffix that names an object's controller; "" if it is unknown."""
     item = snapshot.get(ref)
-    if name := table(item, "spec").get("controllerName"):
+    if name := mapping_or_empty(item, "spec").get("controllerName"):
         return f"; it names the controller {name}"
     workloads = controllers_of(snapshot, ref)
     name = str(workloads[0]) if len(workloads) == 1 else _status_writer(item)
     return f"; its controller is {name}" if name else ""
 
 
-def advice(snapshot: Snapshot, ref: Ref) -> str:
+def advise_on_controller(snapshot: Snapshot, ref: Ref) -> str:
     """Return the next step for an object that waits for its controller."""
     workloads = controllers_of(snapshot, ref)
     if len(workloads) == 1:
@@ -125,7 +125,7 @@ def advice(snapshot: Snapshot, ref: Ref) -> str:
 def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     item = snapshot.get(ref)
     observed, generation = (
-        table(item, "status").get("observedGeneration"),
+        mapping_or_empty(item, "status").get("observedGeneration"),
         item["metadata"].get("generation", 0),
     )
     changed = _find_latest_time(_list_managed_fields(item, of_subresource=False)) or (
@@ -135,41 +135,41 @@ def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding
         return
     # Scaling records no timestamp, so report a workload only if its controller has written no status since the last
     # recorded change.
-    if ref.kind in WORKLOADS and last_status_write(item) > changed:
+    if ref.kind in WORKLOAD_KINDS and get_status_write_time(item) > changed:
         return
     # Flux's CRDs default observedGeneration to -1. An OCI HelmRepository keeps that value permanently.
-    awaits_first_status = observed == -1 and table(item, "spec").get("type") != "oci"
-    if conditions(item) or ref.kind in WORKLOADS or awaits_first_status:
+    awaits_first_status = observed == -1 and mapping_or_empty(item, "spec").get("type") != "oci"
+    if list_conditions(item) or ref.kind in WORKLOAD_KINDS or awaits_first_status:
         yield Finding.of(
             NOT_RECONCILED,
             ref,
             f"no controller has reconciled generation {generation}, written at {changed}",
-            remediation=advice(snapshot, ref),
+            remediation=advise_on_controller(snapshot, ref),
             because=controllers_of(snapshot, ref),
             # The pods of a workload go on serving.
-            latent=ref.kind in WORKLOADS,
+            latent=ref.kind in WORKLOAD_KINDS,
             young=snapshot.age(changed) < NOT_RECONCILED.grace,
             since=changed,
         )
 
 
 def _check_renewal(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
-    status = table(snapshot.get(ref), "status")
+    status = mapping_or_empty(snapshot.get(ref), "status")
     due = str(status.get("renewalTime") or "")
     if due and snapshot.age(due) > 0:
         yield Finding.of(
             RENEWAL_OVERDUE,
             ref,
             f"it was due for renewal at {due}, and is valid until {status.get('notAfter')}",
-            remediation=advice(snapshot, ref),
-            because=(*snapshot.derived(Pods).owned.get(ref, ()), *controllers_of(snapshot, ref)),
+            remediation=advise_on_controller(snapshot, ref),
+            because=(*snapshot.derived(PodIndex).owned.get(ref, ()), *controllers_of(snapshot, ref)),
             young=snapshot.age(due) < RENEWAL_OVERDUE.grace,
             since=due,
         )
 
 
 def _has_statuses(snapshot: Snapshot) -> bool:
-    return any(table(item, "status") for item in snapshot.objects.values())
+    return any(mapping_or_empty(item, "status") for item in snapshot.objects.values())
 
 
 def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
@@ -180,16 +180,17 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     if not (is_route and get_creation_time(item) and snapshot.derived(_has_statuses)):
         return
     reported_gateways = {
-        _resolve_parent_gateway(ref, table(parent, "parentRef"))
-        for parent in tables(table(item, "status").get("parents"))
+        _resolve_parent_gateway(ref, mapping_or_empty(parent, "parentRef"))
+        for parent in filter_mappings(mapping_or_empty(item, "status").get("parents"))
     }
     parent_gateways = (
-        _resolve_parent_gateway(ref, parent) for parent in tables(table(item, "spec").get("parentRefs"))
+        _resolve_parent_gateway(ref, parent)
+        for parent in filter_mappings(mapping_or_empty(item, "spec").get("parentRefs"))
     )
     if missing_gateways := [
         gateway for gateway in dict.fromkeys(parent_gateways) if gateway and gateway not in reported_gateways
     ]:
-        since = last_edit(item) or get_creation_time(item)
+        since = get_spec_write_time(item) or get_creation_time(item)
         yield Finding.of(
             ROUTE_NOT_ACCEPTED,
             ref,

@@ -10,21 +10,32 @@ import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from clusterspec.durations import duration
+from clusterspec.durations import extract_timedelta
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level, Rule
-from clusterspec.health.fields import Pods, get_creation_time, quote_condition, quote_event, to_single_line
+from clusterspec.health.fields import (
+    PodIndex,
+    get_creation_time,
+    quote_condition,
+    quote_event,
+    to_single_line,
+)
 from clusterspec.health.gitops import overtaken
 from clusterspec.health.gitops.appliers import list_applied_objects
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import failure_text, polarity, reconciliation, tasks
-from clusterspec.health.operators.failure_words import names_failure
-from clusterspec.health.operators.status_parts import Part, Status, truth_of, type_of
-from clusterspec.health.references.index import References
+from clusterspec.health.operators.failure_words import has_failure_keyword
+from clusterspec.health.operators.status_parts import (
+    CurrentStatus,
+    Part,
+    get_condition_status,
+    get_condition_type,
+)
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 
 CONDITION_FAILED = Rule(
     "ConditionFailed",
@@ -75,11 +86,11 @@ class _Failing:
     def location(self) -> str:
         """The condition's location in the status, with its listener or parent name: "listeners https"."""
         fields = self.part.fields
-        name = fields.get("name") or table(fields, "parentRef").get("name") or ""
+        name = fields.get("name") or mapping_or_empty(fields, "parentRef").get("name") or ""
         return f"{'.'.join(self.part.path)} {name}".strip() if self.part.path else ""
 
 
-def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Finding | None:
+def check_conditions(snapshot: Snapshot, ref: Ref, status: CurrentStatus, *, at_rest: bool) -> Finding | None:
     """Return a finding for failing conditions. With `at_rest` (intentionally idle), only errors count."""
     if status.summary and not status.is_ready and polarity.is_intended(status.summary):
         return None
@@ -88,7 +99,7 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: b
         for candidate in _find_failing(snapshot.get(ref), status)
         if not at_rest
         or polarity.has_failed_reason(candidate.condition)
-        or names_failure(type_of(candidate.condition))
+        or has_failure_keyword(get_condition_type(candidate.condition))
     ]
     is_down = _is_down(snapshot, ref, status)
     # Prefer the summary condition, unless another condition says more about the failure.
@@ -112,7 +123,7 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: b
     )
 
 
-def _is_down(snapshot: Snapshot, ref: Ref, status: Status) -> bool:
+def _is_down(snapshot: Snapshot, ref: Ref, status: CurrentStatus) -> bool:
     """Whether an object other than a backup is unready past its grace period, which outweighs a failed backup."""
     summary = status.summary
     if summary is None or status.is_ready or "Backup" in ref.kind:
@@ -120,13 +131,13 @@ def _is_down(snapshot: Snapshot, ref: Ref, status: Status) -> bool:
     return snapshot.age(summary.get("lastTransitionTime")) >= _grace_seconds(snapshot, ref, summary)
 
 
-def _find_failing(item: JsonObject, status: Status) -> Iterator[_Failing]:
-    generation = table(item, "metadata").get("generation")
+def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_Failing]:
+    generation = mapping_or_empty(item, "metadata").get("generation")
     all_conditions = [
         (part, status_condition) for part in status.parts for status_condition in part.conditions()
     ]
     current = {
-        (part.path, type_of(status_condition))
+        (part.path, get_condition_type(status_condition))
         for part, status_condition in all_conditions
         if _matches_generation(generation, status_condition)
     }
@@ -134,14 +145,14 @@ def _find_failing(item: JsonObject, status: Status) -> Iterator[_Failing]:
     for part, status_condition in all_conditions:
         if not polarity.is_failing(status_condition) or _is_of_a_former_parent(item, part):
             continue
-        superseded = (part.path, type_of(status_condition)) in current or (
+        superseded = (part.path, get_condition_type(status_condition)) in current or (
             ready_now and not polarity.is_of_a_backup(status_condition)
         )
         if superseded and _predates_generation(generation, status_condition):
             continue
         summary = part.summary()
-        ready = truth_of(summary) == "True" if summary else status.is_ready
-        if not ready or polarity.counts_beside_ready(status_condition):
+        ready = get_condition_status(summary) == "True" if summary else status.is_ready
+        if not ready or polarity.matters_despite_ready(status_condition):
             yield _Failing(status_condition, part)
 
 
@@ -156,19 +167,23 @@ def _predates_generation(generation: object, status_condition: JsonObject) -> bo
 
 def _is_of_a_former_parent(item: JsonObject, part: Part) -> bool:
     """Whether a route status entry is left over from a parent that is no longer in the spec."""
-    parents = [parent.get("name") for parent in tables(table(item, "spec").get("parentRefs"))]
-    name = table(part.fields, "parentRef").get("name")
+    parents = [
+        parent.get("name") for parent in filter_mappings(mapping_or_empty(item, "spec").get("parentRefs"))
+    ]
+    name = mapping_or_empty(part.fields, "parentRef").get("name")
     return bool(parents and name) and name not in parents
 
 
 def _is_only_warning(status_condition: JsonObject) -> bool:
-    return type_of(status_condition).endswith("Warning") or polarity.is_out_of_capacity(status_condition)
+    return get_condition_type(status_condition).endswith("Warning") or polarity.is_out_of_capacity(
+        status_condition
+    )
 
 
 def _derive_reason_from_type(status_condition: JsonObject) -> tuple[str, str]:
     """Return a reason and a message: "NotReady" for Ready=False, and the condition's own reason in the message."""
-    name = type_of(status_condition)
-    negate = polarity.is_good_type(status_condition) and truth_of(status_condition) != "True"
+    name = get_condition_type(status_condition)
+    negate = polarity.is_good_type(status_condition) and get_condition_status(status_condition) != "True"
     words = (str(status_condition.get("reason") or ""), to_single_line(status_condition.get("message")))
     return f"Not{name}" if negate else name, ": ".join(filter(None, words))
 
@@ -196,7 +211,7 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> F
     reason, message = _derive_reason_from_type(status_condition)
     message = message or f"{status_condition.get('type')} is {status_condition.get('status')}"
     events = _last_warnings(snapshot, ref, since)
-    if events and truth_of(status_condition) == "Unknown":
+    if events and get_condition_status(status_condition) == "Unknown":
         last = events[0]
         message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {quote_event(ref, last).text}"
     first, *further = (
@@ -217,7 +232,9 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> F
     )
 
 
-def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequence[_Failing]) -> Finding:
+def _report_object(
+    snapshot: Snapshot, ref: Ref, status: CurrentStatus, failing: Sequence[_Failing]
+) -> Finding:
     item, first = snapshot.get(ref), failing[0]
     status_condition = first.condition
     since = str(status_condition.get("lastTransitionTime") or "")
@@ -233,7 +250,7 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
         reason, message = _derive_reason_from_type(status_condition)
     if status_condition == status.summary and failure_text.is_uninformative(ref, status_condition):
         message = ": ".join(dict.fromkeys(filter(None, (message, failure_text.read_explanation(status)))))
-    retries = bool(events) and condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
+    retries = bool(events) and get_condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
     in_progress = polarity.is_under_way(status_condition) and not retries
     if retries and polarity.is_under_way(status_condition):
         reason, message = str(events[0].get("reason")), event_message
@@ -252,11 +269,11 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
     remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
     if in_progress and not within_grace and since:
         message += f"; unchanged since {since}"
-    if in_progress and truth_of(status_condition) == "Unknown" and not events:
+    if in_progress and get_condition_status(status_condition) == "Unknown" and not events:
         message += reconciliation.describe_controller(snapshot, ref)
-        remediation = reconciliation.advice(snapshot, ref)
-    references = snapshot.derived(References).of.get(ref, ())
-    is_outdated = overtaken.is_overtaken(snapshot, ref, reconciliation.last_edit(item))
+        remediation = reconciliation.advise_on_controller(snapshot, ref)
+    references = snapshot.derived(ReferenceIndex).of.get(ref, ())
+    is_outdated = overtaken.is_overtaken(snapshot, ref, reconciliation.get_spec_write_time(item))
     if failure_text.has_exhausted_helm_retries(ref, item) and not is_outdated:
         message += "; Flux has stopped retrying"
         remediation = (
@@ -278,7 +295,7 @@ def _report_object(snapshot: Snapshot, ref: Ref, status: Status, failing: Sequen
         since=since,
         # Flux tries again only after a change.
         permanent=not is_outdated
-        and (reason == "BuildFailed" or condition(item, "Stalled").get("status") == "True"),
+        and (reason == "BuildFailed" or get_condition(item, "Stalled").get("status") == "True"),
     )
 
 
@@ -286,10 +303,12 @@ def _choose_level(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) ->
     """Return the severity. An unused, unconfigured object may be an optional feature, so only warn."""
     if _is_only_warning(status_condition):
         return "warning"
-    if ref in snapshot.derived(References).to or polarity.has_failed_reason(status_condition):
+    if ref in snapshot.derived(ReferenceIndex).to or polarity.has_failed_reason(status_condition):
         return "problem"
     unused_class = (
-        ref.kind == "GatewayClass" and snapshot.knows("Gateway") and truth_of(status_condition) == "Unknown"
+        ref.kind == "GatewayClass"
+        and snapshot.knows("Gateway")
+        and get_condition_status(status_condition) == "Unknown"
     )
     return (
         "warning"
@@ -301,11 +320,13 @@ def _choose_level(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) ->
 def _grace_seconds(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> float:
     """Return the grace period, which is longer for backups and for objects with a timeout or dependencies."""
     item = snapshot.get(ref)
-    spec = table(item, "spec")
-    if polarity.is_of_a_backup(status_condition) or tasks.copies_data(ref):
+    spec = mapping_or_empty(item, "spec")
+    if polarity.is_of_a_backup(status_condition) or tasks.is_backup_or_restore(ref):
         return _BACKUP_GRACE_SECONDS
-    timeout = duration(spec.get("timeout")).total_seconds()
+    timeout = extract_timedelta(spec.get("timeout")).total_seconds()
     has_dependencies = (
-        ref in snapshot.derived(Pods).of or list_applied_objects(snapshot, ref, item) or spec.get("dependsOn")
+        ref in snapshot.derived(PodIndex).of
+        or list_applied_objects(snapshot, ref, item)
+        or spec.get("dependsOn")
     )
     return max(timeout, _DEPENDENT_GRACE_SECONDS) if timeout or has_dependencies else CONDITION_FAILED.grace

@@ -15,13 +15,13 @@ from clusterspec.health.fields import get_creation_time, quote_event, to_single_
 from clusterspec.health.operators import descriptions, reconciliation
 from clusterspec.health.operators.failure_words import (
     camel_case,
+    has_failure_keyword,
     indicates_unhealthy_state,
-    names_failure,
-    words,
+    split_words,
 )
-from clusterspec.health.operators.status_parts import Part, Status
+from clusterspec.health.operators.status_parts import CurrentStatus, Part
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 
 STATUS_FAILED = Rule(
     "StatusFailed",
@@ -74,14 +74,14 @@ _LONGEST_REASON_WORDS = 4
 _MAX_QUOTED_MESSAGES = 3
 
 
-def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> Iterator[Finding]:
+def find_failures(snapshot: Snapshot, ref: Ref, status: CurrentStatus, *, at_rest: bool) -> Iterator[Finding]:
     """Yield a finding for each status field that reports a failure, top-level fields first.
 
     `at_rest` means that the object is intentionally idle, so only explicit errors are reported.
     """
     for part in status.parts:
         for key, state in part.states().items():
-            if names_failure(state) or (
+            if has_failure_keyword(state) or (
                 not at_rest and (indicates_unhealthy_state(state) or _WARNING_STATE.fullmatch(state))
             ):
                 yield _report_state(ref, part, key, _choose_level(status, part, key))
@@ -95,11 +95,11 @@ def failures(snapshot: Snapshot, ref: Ref, status: Status, *, at_rest: bool) -> 
 def can_be_reason(word: str) -> bool:
     """Whether a state value can become the reason of a finding."""
     return indicates_unhealthy_state(word) or bool(
-        _WARNING_STATE.fullmatch("_".join(words(word))) or _PENDING_STATE.fullmatch(word)
+        _WARNING_STATE.fullmatch("_".join(split_words(word))) or _PENDING_STATE.fullmatch(word)
     )
 
 
-def _choose_level(status: Status, part: Part, key: str) -> Level:
+def _choose_level(status: CurrentStatus, part: Part, key: str) -> Level:
     """Return the severity of a failing status field.
 
     If the object as a whole reports that it is healthy, the field only causes a warning, unless it describes actual
@@ -108,7 +108,7 @@ def _choose_level(status: Status, part: Part, key: str) -> Level:
     if _WARNING_STATE.fullmatch(part.fields[key]):
         return "warning"
     contradicted = status.works if part.path else status.is_ready
-    is_operational = not _OPERATIONAL_KEYWORDS.isdisjoint(words(" ".join((*part.path[:1], key))))
+    is_operational = not _OPERATIONAL_KEYWORDS.isdisjoint(split_words(" ".join((*part.path[:1], key))))
     return "problem" if is_operational or not contradicted else "warning"
 
 
@@ -123,7 +123,7 @@ def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
         ref,
         ": ".join(filter(None, (f"its {field} is {state}", text))),
         Evidence(f"status of {ref}", text or state),
-        reason=camel_case(state) if len(words(state)) <= _LONGEST_REASON_WORDS else "",
+        reason=camel_case(state) if len(split_words(state)) <= _LONGEST_REASON_WORDS else "",
         remediation=_build_remediation(ref),
         level=level,
         since=part.read_transition_time(),
@@ -136,13 +136,13 @@ def _build_remediation(ref: Ref) -> str:
 
 def _read_message(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
     """Return the first explanatory text in a status part. An error may be a mapping with a message."""
-    texts = (table(part.fields, key).get("message") or part.fields.get(key) for key in keys)
+    texts = (mapping_or_empty(part.fields, key).get("message") or part.fields.get(key) for key in keys)
     return to_single_line(next((text for text in texts if isinstance(text, str) and text), ""))
 
 
 def _read_nested_messages(part: Part) -> str:
     """Return the messages of a table of details, such as Ceph's ``details.OSD_FULL.message``, errors first."""
-    details = [table(detail) for detail in descriptions.values_at(part.fields, "*.*")]
+    details = [mapping_or_empty(detail) for detail in descriptions.values_at(part.fields, "*.*")]
     details.sort(key=lambda detail: not indicates_unhealthy_state(detail.get("severity")))
     return _join_messages(detail.get("message") for detail in details)
 
@@ -173,7 +173,7 @@ def _check_pending(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Fi
 
 def _check_stuck_start(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Finding]:
     """Warn about a transitional state that has lasted a day. Without an error, the wait may be intended."""
-    since = top_level.read_transition_time() or reconciliation.last_status_write(snapshot.get(ref))
+    since = top_level.read_transition_time() or reconciliation.get_status_write_time(snapshot.get(ref))
     if not since or snapshot.age(since) < _STARTING_LIMIT_SECONDS:
         return
     for key, state in top_level.states().items():
@@ -211,7 +211,7 @@ def _is_new(snapshot: Snapshot, ref: Ref) -> bool:
     return snapshot.age(get_creation_time(snapshot.get(ref))) < STATUS_FAILED.grace
 
 
-def known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
+def find_known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
     """Return a finding if an `[[operator]]` entry classifies the object's state as a problem or warning.
 
     These configuration entries describe what the status values of a custom resource mean.

@@ -15,10 +15,10 @@ from typing import Any, cast
 from clusterspec.health.operators import descriptions
 from clusterspec.health.operators.failure_words import camel_case
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd
 
-SUMMARIES = ("Ready", "Available", "Healthy")
+SUMMARY_CONDITIONS = ("Ready", "Available", "Healthy")
 """The condition types that summarize a whole object, in order of preference."""
 # history, previousHealth, recentMaintenance, desiredState, lastState, lastAppliedSpec, Crossplane's atProvider
 _PAST_OR_DESIRED_KEY = re.compile(
@@ -53,17 +53,17 @@ class Part:
     def conditions(self) -> list[JsonObject]:
         """Return the last condition of each type, from a list or a map. Some controllers append duplicates."""
         raw_conditions = self.fields.get("conditions")
-        all_conditions = tables(raw_conditions) or [
-            {"type": name, **table(condition)}
-            for name, condition in table(raw_conditions).items()
-            if table(condition)
+        all_conditions = filter_mappings(raw_conditions) or [
+            {"type": name, **mapping_or_empty(condition)}
+            for name, condition in mapping_or_empty(raw_conditions).items()
+            if mapping_or_empty(condition)
         ]
         return list({str(condition.get("type")): condition for condition in all_conditions}.values())
 
     def summary(self) -> JsonObject | None:
         """Return the Ready, Available or Healthy condition."""
-        by_type = {type_of(condition): condition for condition in self.conditions()}
-        return next((by_type[name] for name in SUMMARIES if name in by_type), None)
+        by_type = {get_condition_type(condition): condition for condition in self.conditions()}
+        return next((by_type[name] for name in SUMMARY_CONDITIONS if name in by_type), None)
 
     def states(self) -> dict[str, str]:
         """Return the fields whose names indicate a state, phase, health or result."""
@@ -90,7 +90,7 @@ class Part:
         return next((str(time) for time in times if parse_timestamp(time)), "")
 
 
-class Status:
+class CurrentStatus:
     """An object's status, without superseded operations and the fields that `[[operator]]` entries ignore.
 
     Attributes:
@@ -104,15 +104,15 @@ class Status:
     """
 
     def __init__(self, snapshot: Snapshot, item: JsonObject) -> None:
-        fields: object = table(item, "status")
-        for entry in descriptions.entries_for(snapshot, item):
+        fields: object = mapping_or_empty(item, "status")
+        for entry in descriptions.find_matching_entries(snapshot, item):
             for path in entry.ignore:
-                fields = _remove_path(fields, descriptions.steps(path)[1:])
+                fields = _remove_path(fields, descriptions.parse_field_path(path)[1:])
         if argocd.is_application(item) and argocd.Application(item).is_operation_overtaken:
-            fields = _remove_path(fields, descriptions.steps("operationState"))
-        self.top = Part((), table(fields))
+            fields = _remove_path(fields, descriptions.parse_field_path("operationState"))
+        self.top = Part((), mapping_or_empty(fields))
         self.summary = self.top.summary()
-        self.is_ready = self.summary is not None and truth_of(self.summary) == "True"
+        self.is_ready = self.summary is not None and get_condition_status(self.summary) == "True"
         overall = [value for key, value in self.top.states().items() if key in {"phase", "state", "status"}]
         self.has_succeeded = any(map(_SUCCEEDED.fullmatch, overall))
         self.works = (
@@ -125,12 +125,12 @@ class Status:
         self.parts = [self.top] if self.has_succeeded else [*_walk_parts(self.top)]
 
 
-def type_of(condition: JsonObject) -> str:
+def get_condition_type(condition: JsonObject) -> str:
     """Return the type of a condition as Kubernetes would spell it: "AppReady" for "example.org/app-ready"."""
     return camel_case(str(condition.get("type") or "").rpartition("/")[2])
 
 
-def truth_of(condition: JsonObject) -> str:
+def get_condition_status(condition: JsonObject) -> str:
     """Return "True", "False" or "Unknown". Argo CD's conditions have no status, and exist only while they hold."""
     return str(condition.get("status", "True")).title()
 
@@ -140,8 +140,8 @@ def _walk_parts(part: Part) -> Iterator[Part]:
     for key, value in part.fields.items() if len(part.path) < _MAX_DEPTH else ():
         if not isinstance(value, dict | list) or _PAST_OR_DESIRED_KEY.search(key):
             continue
-        members = tables(cast("object", value))
-        for fields in members or [table(cast("object", value))]:
+        members = filter_mappings(cast("object", value))
+        for fields in members or [mapping_or_empty(cast("object", value))]:
             inner = Part((*part.path, key), fields)
             # Skip finished tasks in collections (history), and entries that describe other objects.
             is_finished_task = (members or part.path) and inner.read_end_time()
@@ -162,12 +162,14 @@ def _remove_path(node: object, steps: Sequence[tuple[str, str]]) -> object:
         elif condition_type and isinstance(value, list):
             filtered[key] = [
                 condition
-                for condition in tables(cast("object", value))
+                for condition in filter_mappings(cast("object", value))
                 if condition.get("type") != condition_type
             ]
         elif condition_type:
             filtered[key] = {
-                name: condition for name, condition in table(value).items() if name != condition_type
+                name: condition
+                for name, condition in mapping_or_empty(value).items()
+                if name != condition_type
             }
         elif remaining_steps:
             filtered[key] = _remove_path(value, remaining_steps)

@@ -14,7 +14,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.operators.rules import SUSPENDED
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import PAUSED
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 # Field managers that indicate a manual change, such as kubectl-patch or the flux CLI. A web dashboard passes on the
 # browser's user agent ("Mozilla").
@@ -32,15 +32,20 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 def is_suspended(item: JsonObject) -> bool:
     """Whether an object is suspended or paused, which makes its status stale."""
-    return any(table(item, "spec").get(suspend_field) is True for suspend_field in _RULE_BY_SUSPEND_FIELD)
+    return any(
+        mapping_or_empty(item, "spec").get(suspend_field) is True for suspend_field in _RULE_BY_SUSPEND_FIELD
+    )
 
 
 def _find_manual_write(item: JsonObject, suspend_field: str) -> JsonObject | None:
-    if table(item, "spec").get(suspend_field) is not True or "deletionTimestamp" in item["metadata"]:
+    if (
+        mapping_or_empty(item, "spec").get(suspend_field) is not True
+        or "deletionTimestamp" in item["metadata"]
+    ):
         return None
     managed_entries = [
         managed_entry
-        for managed_entry in tables(item["metadata"].get("managedFields"))
+        for managed_entry in filter_mappings(item["metadata"].get("managedFields"))
         if suspend_field in _spec_fields(managed_entry)
     ]
     # kubectl that applies a whole manifest owns other fields too.
@@ -61,7 +66,7 @@ def _spec_fields(managed_entry: JsonObject) -> list[str]:
         name.removeprefix("spec.") for name in managed_entry.get("fields") or () if name.startswith("spec.")
     ]
     return field_names or [
-        name[2:] for name in table(managed_entry, "fieldsV1", "f:spec") if name.startswith("f:")
+        name[2:] for name in mapping_or_empty(managed_entry, "fieldsV1", "f:spec") if name.startswith("f:")
     ]
 
 

@@ -7,14 +7,14 @@ from collections import defaultdict
 from collections.abc import Hashable
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_creation_time, labels, owner
+from clusterspec.health.fields import get_creation_time, get_labels, get_owner
 from clusterspec.health.operators import overdue
 from clusterspec.health.operators.polarity import has_failed_reason
-from clusterspec.health.operators.status_parts import Part, Status
+from clusterspec.health.operators.status_parts import CurrentStatus, Part
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
-from clusterspec.kube.conditions import condition, conditions
-from clusterspec.kube.flux import applier
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.conditions import get_condition, list_conditions
+from clusterspec.kube.flux import get_flux_owner
 
 # Kinds: Backup, PipelineRun, CertificateRequest, VirtualMachineInstanceMigration, DataUpload
 _TASK_KIND = re.compile(
@@ -35,13 +35,15 @@ def _plain_kind(ref: Ref) -> str:
     return ref.kind.partition(".")[0]
 
 
-def copies_data(ref: Ref) -> bool:
+def is_backup_or_restore(ref: Ref) -> bool:
     """Whether an object is a backup or a restore, which may legitimately take hours."""
     return bool(_COPYING_KIND.search(_plain_kind(ref)))
 
 
 def _is_task(ref: Ref, item: JsonObject) -> bool:
-    looks_like_task = _TASK_KIND.search(_plain_kind(ref)) or Part((), table(item, "status")).read_end_time()
+    looks_like_task = (
+        _TASK_KIND.search(_plain_kind(ref)) or Part((), mapping_or_empty(item, "status")).read_end_time()
+    )
     return (
         bool(item and looks_like_task)
         and ref.kind not in {"Job", "CronJob"}
@@ -55,10 +57,10 @@ def is_history(snapshot: Snapshot, ref: Ref) -> bool:
     The latest run of a schedule is always reported. Earlier runs are obsolete, as are old one-off tasks and the child
     objects of a task that has succeeded or is itself obsolete.
     """
-    item, parent = snapshot.get(ref), owner(snapshot, ref)
+    item, parent = snapshot.get(ref), get_owner(snapshot, ref)
     parent_item = snapshot.get(parent) if parent else {}
-    if parent_item.get("kind") == "Certificate" and not condition(parent_item, "Issuing"):
-        return condition(parent_item, "Ready").get("status") == "True"
+    if parent_item.get("kind") == "Certificate" and not get_condition(parent_item, "Issuing"):
+        return get_condition(parent_item, "Ready").get("status") == "True"
     if (
         parent
         and _is_task(parent, parent_item)
@@ -73,9 +75,9 @@ def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
     series = _series_of(snapshot, ref)
     if series and snapshot.derived(_newest_of_series)[series] > _read_start_time(item):
         return True
-    scheduled = _schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or owner(snapshot, ref)
+    scheduled = _schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or get_owner(snapshot, ref)
     # A task that is declared in Git is still wanted.
-    if scheduled or applier(item) or not _read_end_time(item):
+    if scheduled or get_flux_owner(item) or not _read_end_time(item):
         return False
     replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > _read_start_time(item)
     return snapshot.age(_read_end_time(item)) > (_REPLACED_SECONDS if replaced else _EXPIRY_SECONDS)
@@ -83,7 +85,7 @@ def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
 
 def _read_start_time(item: JsonObject) -> str:
     """Return a task's start time, which can precede its creation: Velero recreates Backups from storage."""
-    started = Part((), table(item, "status")).read_start_time()
+    started = Part((), mapping_or_empty(item, "status")).read_start_time()
     is_earlier = "1971" < started < get_creation_time(item)  # Go writes the year 1 for no time
     return started if is_earlier else get_creation_time(item)
 
@@ -93,24 +95,26 @@ def _read_end_time(item: JsonObject) -> str:
 
     KEDA's ScaledJob, for example, is named like a task but is reconciled continuously.
     """
-    status = Part((), table(item, "status"))
+    status = Part((), mapping_or_empty(item, "status"))
     summary = status.summary()
     if summary and summary.get("status") != "True":
         return status.read_end_time()
-    changes = (str(task_condition.get("lastTransitionTime") or "") for task_condition in conditions(item))
+    changes = (
+        str(task_condition.get("lastTransitionTime") or "") for task_condition in list_conditions(item)
+    )
     return status.read_end_time() or max((*changes, get_creation_time(item)))
 
 
 def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:
-    completion_conditions = [condition(item, name) for name in ("Succeeded", "Complete", "Completed")]
-    return Status(snapshot, item).has_succeeded or any(
+    completion_conditions = [get_condition(item, name) for name in ("Succeeded", "Complete", "Completed")]
+    return CurrentStatus(snapshot, item).has_succeeded or any(
         task_condition.get("status") == "True" and not has_failed_reason(task_condition)
         for task_condition in completion_conditions
     )
 
 
 def _schedule_label(item: JsonObject) -> str:
-    return next((value for key, value in labels(item).items() if _SCHEDULE_LABEL.search(key)), "")
+    return next((value for key, value in get_labels(item).items() if _SCHEDULE_LABEL.search(key)), "")
 
 
 def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
@@ -120,10 +124,11 @@ def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
     if ref.kind.endswith("Request"):
         numbered = numbered or re.fullmatch(r"(.*-)\w+", ref.name)
     stem = item["metadata"].get("generateName") or (numbered[1] if numbered else "")
-    series_name = re.sub(r"\d+-$", "", stem) or _schedule_label(item) or owner(snapshot, ref)
+    series_name = re.sub(r"\d+-$", "", stem) or _schedule_label(item) or get_owner(snapshot, ref)
     # One schedule may back up several volumes. Each volume has its own series of runs.
     source = str(
-        table(item, "spec", "source").get("persistentVolumeClaimName") or labels(item).get("backup-volume")
+        mapping_or_empty(item, "spec", "source").get("persistentVolumeClaimName")
+        or get_labels(item).get("backup-volume")
     )
     return (ref.kind, ref.namespace, series_name, source) if series_name else None
 

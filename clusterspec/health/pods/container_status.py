@@ -7,17 +7,17 @@ from dataclasses import dataclass
 from typing import Any
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers, get_creation_time
+from clusterspec.health.fields import get_containers, get_creation_time
 from clusterspec.health.logs import causes
 from clusterspec.health.logs.causes import ContainerLog
 from clusterspec.health.pods import restarts
 from clusterspec.health.pods.probes import (
-    Kind,
     Probe,
+    ProbeKind,
 )
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 
 _LOOP_RESTARTS = 3
 _HOUR_SECONDS = 3600
@@ -55,18 +55,20 @@ class ContainerStatus:
     @property
     def spec(self) -> JsonObject:
         """The container's entry in the pod spec."""
-        return next((spec for spec in containers(self.pod) if spec["name"] == self._name), dict[str, Any]())
+        return next(
+            (spec for spec in get_containers(self.pod) if spec["name"] == self._name), dict[str, Any]()
+        )
 
     @property
     def is_init(self) -> bool:
         """Whether this is an init container that must complete before the others start."""
-        return self.spec in parts(self.pod, "spec", "initContainers") and not self.is_sidecar
+        return self.spec in get_list(self.pod, "spec", "initContainers") and not self.is_sidecar
 
     @property
     def is_sidecar(self) -> bool:
         """Whether this is a sidecar: an init container that keeps running."""
         return (
-            self.spec in parts(self.pod, "spec", "initContainers")
+            self.spec in get_list(self.pod, "spec", "initContainers")
             and self.spec.get("restartPolicy") == "Always"
         )
 
@@ -85,15 +87,15 @@ class ContainerStatus:
 
     @property
     def _started(self) -> str:
-        return part(self.status, "state", "running").get("startedAt") or ""
+        return get_mapping(self.status, "state", "running").get("startedAt") or ""
 
     @property
     def _is_running(self) -> bool:
-        return "running" in part(self.status, "state")
+        return "running" in get_mapping(self.status, "state")
 
     @property
     def _is_task(self) -> bool:
-        return part(self.pod, "spec").get("restartPolicy", "Always") != "Always"
+        return get_mapping(self.pod, "spec").get("restartPolicy", "Always") != "Always"
 
     def _events(self, reason: str, message_prefix: str) -> list[JsonObject]:
         # spec.containers{app}
@@ -101,11 +103,11 @@ class ContainerStatus:
         return [
             event
             for event in self.snapshot.events(self.ref, reason)
-            if part(event, "involvedObject").get("fieldPath", "").partition("{")[2] in field_suffixes
+            if get_mapping(event, "involvedObject").get("fieldPath", "").partition("{")[2] in field_suffixes
             and str(event.get("message")).startswith(message_prefix)
         ]
 
-    def _probe(self, kind: Kind) -> Probe:
+    def _probe(self, kind: ProbeKind) -> Probe:
         return Probe(kind, self.spec, self._events("Unhealthy", f"{kind.title()} probe"))
 
     def _log(self, *, previous: bool) -> ContainerLog:
@@ -128,8 +130,11 @@ class ContainerStatus:
             or not self._ended_by_itself()
         ):
             return False
-        since_end, lifetime = self.snapshot.age(termination.get("finishedAt")), restarts.lifetime(termination)
-        is_down = "terminated" in part(self.status, "state")
+        since_end, lifetime = (
+            self.snapshot.age(termination.get("finishedAt")),
+            restarts.get_run_seconds(termination),
+        )
+        is_down = "terminated" in get_mapping(self.status, "state")
         if termination.get("reason") == "OOMKilled":
             return is_down or since_end < _HOUR_SECONDS
         if is_down:
@@ -153,7 +158,8 @@ class ContainerStatus:
         if self._restarts > 1:
             return killing_probe.has_failed_since(self._started) or uptime < killing_probe.allowed_seconds
         was_killed_at_first_deadline = (
-            restarts.lifetime(self.ended) <= killing_probe.allowed_seconds + self._termination_seconds()
+            restarts.get_run_seconds(self.ended)
+            <= killing_probe.allowed_seconds + self._termination_seconds()
         )
         return was_killed_at_first_deadline and killing_probe.has_failed_since(self._started)
 
@@ -190,7 +196,7 @@ class ContainerStatus:
         )
 
     def _termination_seconds(self) -> float:
-        return part(self.pod, "spec").get("terminationGracePeriodSeconds", 30)
+        return get_mapping(self.pod, "spec").get("terminationGracePeriodSeconds", 30)
 
     def _killing_probes(self) -> tuple[Probe, Probe]:
         return self._probe("startup"), self._probe("liveness")
@@ -229,7 +235,7 @@ class ContainerStatus:
         uptime = self.snapshot.age(self._started)
         if not self._ended_by_itself():
             return uptime
-        unready_seconds = self.snapshot.age(condition(self.pod, "Ready").get("lastTransitionTime"))
+        unready_seconds = self.snapshot.age(get_condition(self.pod, "Ready").get("lastTransitionTime"))
         seconds_with_earlier_runs = (
             unready_seconds
             if self._restarts > 1

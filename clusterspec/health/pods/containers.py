@@ -19,7 +19,7 @@ from clusterspec.health.access import rights
 from clusterspec.health.fields import get_creation_time, is_ready, quote_event, to_single_line
 from clusterspec.health.logs import crashes
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
-from clusterspec.health.logs.lines import FULL
+from clusterspec.health.logs.lines import NO_SPACE_PATTERN
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED
 from clusterspec.health.network.services import Service
 from clusterspec.health.pods import image_pulls, restarts
@@ -36,8 +36,8 @@ from clusterspec.health.pods.probes import (
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import last_seen
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.text import pluralize
 
 CRASH_LOOP_BACK_OFF = Rule(
@@ -61,7 +61,7 @@ CREATE_CONTAINER_ERROR = Rule(
     own_reasons=("CreateContainerConfigError", "RunContainerError", "PostStartHookError"),
 )
 
-STARTING = frozenset({"", "ContainerCreating", "PodInitializing"})
+STARTING_REASONS = frozenset({"", "ContainerCreating", "PodInitializing"})
 """Waiting reasons that occur during a normal start."""
 _PULL_ERROR_REASONS = frozenset({"ErrImagePull", "ImagePullBackOff", "RegistryUnavailable"})
 _REMEDIATIONS = (
@@ -96,11 +96,11 @@ class Container(ContainerStatus):
 
     def findings(self) -> Iterator[Finding]:
         """Yield the container's failure, then findings for other objects that its log shows to be at fault."""
-        waiting = part(self.status, "state", "waiting")
+        waiting = get_mapping(self.status, "state", "waiting")
         reason = waiting.get("reason") or ""
         if reason in _PULL_ERROR_REASONS:
             yield self._report_pull_failure(waiting)
-        elif reason not in {*STARTING, "CrashLoopBackOff"}:
+        elif reason not in {*STARTING_REASONS, "CrashLoopBackOff"}:
             yield self._report_create_failure(waiting)
         elif reason == "CrashLoopBackOff" or self._is_between_crashes():
             crash, *related_findings = self.crash()
@@ -119,8 +119,8 @@ class Container(ContainerStatus):
         """Report a ready container that repeatedly logs RBAC denials or a full volume."""
         log = self._log(previous=False)
         for pattern, related_findings in (
-            (rights.FORBIDDEN, log.find_rbac_denials),
-            (FULL, log.find_full_pvcs),
+            (rights.FORBIDDEN_PATTERN, log.find_rbac_denials),
+            (NO_SPACE_PATTERN, log.find_full_pvcs),
         ):
             if len(list(filter(pattern.search, log.text.splitlines()))) > 1:
                 yield from map(log.of_workload, related_findings("warning"))
@@ -144,7 +144,7 @@ class Container(ContainerStatus):
             reason=reason,
             remediation=remediation,
             related=(self.ref,),
-            since=condition(self.pod, "Ready").get("lastTransitionTime") or "",
+            since=get_condition(self.pod, "Ready").get("lastTransitionTime") or "",
         )
 
     def _advise_reading_log(self, *, previous: bool = False) -> str:
@@ -172,7 +172,7 @@ class Container(ContainerStatus):
             self.ref.namespace,
         )
         state = Evidence(f"state of {self.ref}", f"{reason}: {error_text}")
-        if restarts.KILLED_AT_START.search(error_text):
+        if restarts.OOM_AT_START_PATTERN.search(error_text):
             return self._report_oom_kill("at its start", state)
         invalid = reason in {INVALID_IMAGE_NAME.reason, *INVALID_IMAGE_NAME.own_reasons}
         rule = INVALID_IMAGE_NAME if invalid else CREATE_CONTAINER_ERROR
@@ -220,10 +220,10 @@ class Container(ContainerStatus):
         # only repeats the end of the log.
         runtime_error = (
             to_single_line(termination.get("message"))
-            if termination.get("reason") in restarts.NOT_EXECUTED
+            if termination.get("reason") in restarts.START_ERROR_REASONS
             else ""
         )
-        if termination.get("reason") == "OOMKilled" or restarts.KILLED_AT_START.search(runtime_error):
+        if termination.get("reason") == "OOMKilled" or restarts.OOM_AT_START_PATTERN.search(runtime_error):
             yield self._report_oom_kill(f"({exit_summary})", state, *log.quote_tail())
         elif killing_probe := self.find_killing_probe():
             killed = f"has been killed {self._restarts} times" if self._restarts > 1 else "was killed"
@@ -235,9 +235,7 @@ class Container(ContainerStatus):
             )
             yield from self._explain_probe_failure(finding, killing_probe, log)
         elif suspected_probe := self.guess_killing_probe():
-            message = (
-                f"keeps exiting ({exit_summary}) after {restarts.lifetime(termination):.0f} s; suspect: "
-            )
+            message = f"keeps exiting ({exit_summary}) after {restarts.get_run_seconds(termination):.0f} s; suspect: "
             message += f"its {suspected_probe.kind} probe {suspected_probe.explain(log.complaint())}"
             advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"
             yield from self._explain_probe_failure(
@@ -288,7 +286,7 @@ class Container(ContainerStatus):
             return known_remediation
         if code in _COMMAND_NOT_RUN:
             return "Correct the container's command, or use an image that contains the executable."
-        if self.ended.get("reason") in restarts.NOT_EXECUTED:
+        if self.ended.get("reason") in restarts.START_ERROR_REASONS:
             return f"The program never started. Read the container runtime's error: `{self.ref.kubectl('describe')}`"
         if crash_rule and crash_rule.remediation:
             return crash_rule.remediation
@@ -299,7 +297,7 @@ class Container(ContainerStatus):
         return self._advise_reading_log(previous=self._is_running)
 
     def _report_oom_kill(self, detail: str, *evidence: Evidence) -> Finding:
-        if limit := restarts.memory_limit(self.pod, self.spec):
+        if limit := restarts.describe_memory_limit(self.pod, self.spec):
             # `kubectl edit` cannot change the limits of a pod, or of a Job's template.
             can_be_edited = self.workload.kind not in {"Pod", "Job"}
             how_to = f": `{self.workload.kubectl('edit')}`" if can_be_edited else "."

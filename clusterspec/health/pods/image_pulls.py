@@ -13,7 +13,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import quote_event
 from clusterspec.health.pods import pull_errors
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 
 IMAGE_PULL_BACK_OFF = Rule(
     "ImagePullBackOff",
@@ -44,7 +44,9 @@ def explain_pull_failure(
 ) -> Finding:
     """Complete a "cannot pull" finding with the image and the cause in the kubelet's message."""
     failure, explanation = pull_errors.classify(kubelet_message)
-    is_new = snapshot.age(part(snapshot.get(pod), "status").get("startTime")) < IMAGE_PULL_BACK_OFF.grace
+    is_new = (
+        snapshot.age(get_mapping(snapshot.get(pod), "status").get("startTime")) < IMAGE_PULL_BACK_OFF.grace
+    )
     finding = replace(
         finding,
         message=f"{finding.message} {image}: {explanation}" if explanation else f"{finding.message} {image}",
@@ -52,14 +54,14 @@ def explain_pull_failure(
         permanent=failure.permanent,
         young=failure.transient and is_new,
     )
-    if failure in {pull_errors.UNREACHED, pull_errors.SERVER_ERROR}:
+    if failure in {pull_errors.REGISTRY_UNREACHABLE, pull_errors.SERVER_ERROR}:
         return replace(finding, because=(Ref("Host", "", image.partition("/")[0].partition(":")[0]),))
     return _add_pull_secrets(snapshot, pod, finding) if failure is pull_errors.DENIED else finding
 
 
 def _add_pull_secrets(snapshot: Snapshot, pod: Ref, finding: Finding) -> Finding:
     names = (
-        pull_secret.get("name", "") for pull_secret in parts(snapshot.get(pod), "spec", "imagePullSecrets")
+        pull_secret.get("name", "") for pull_secret in get_list(snapshot.get(pod), "spec", "imagePullSecrets")
     )
     pull_secrets = tuple(Ref("Secret", pod.namespace, name) for name in names)
     # If Secrets were not read, rely on the kubelet's Event: Unable to retrieve some image pull secrets (login); …

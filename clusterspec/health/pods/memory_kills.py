@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, containers
+from clusterspec.health.fields import PodIndex, get_containers
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 OOM_KILLED_WITHIN_A_DAY = Rule(
     "OOMKilledWithinADay",
@@ -43,11 +43,11 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
     """Report workloads with a container whose last restart, within a day, followed an OOM kill."""
     for ref, pod in snapshot.of("Pod").items():
         statuses = (
-            *parts(pod, "status", "initContainerStatuses"),
-            *parts(pod, "status", "containerStatuses"),
+            *get_list(pod, "status", "initContainerStatuses"),
+            *get_list(pod, "status", "containerStatuses"),
         )
         for status in statuses:
-            terminated = part(status, "lastState", "terminated")
+            terminated = get_mapping(status, "lastState", "terminated")
             if (
                 terminated.get("reason") == "OOMKilled"
                 and snapshot.age(terminated.get("finishedAt")) < _WINDOW_SECONDS
@@ -55,7 +55,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
                 name, finished_at = status["name"], terminated["finishedAt"]
                 yield Finding.of(
                     OOM_KILLED_WITHIN_A_DAY,
-                    snapshot.derived(Pods).top(ref),
+                    snapshot.derived(PodIndex).top(ref),
                     f"container {name} ran out of memory at {_describe_memory_limit(pod, name)}, last at {finished_at}",
                     Evidence(f"last state of {ref}", f"OOMKilled, {status.get('restartCount', 0)} restarts"),
                     reason=terminated["reason"],
@@ -67,7 +67,9 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
 
 
 def _describe_memory_limit(pod: JsonObject, name: str) -> str:
-    for container in containers(pod):
-        if container.get("name") == name and (limit := part(container, "resources", "limits").get("memory")):
+    for container in get_containers(pod):
+        if container.get("name") == name and (
+            limit := get_mapping(container, "resources", "limits").get("memory")
+        ):
             return f"its limit of {limit}"
     return "its node's memory capacity"

@@ -7,10 +7,10 @@ import shlex
 from itertools import dropwhile
 from typing import cast
 
-from clusterspec.health.fields import containers
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.health.fields import get_containers
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
-FIELD = "program"
+PROGRAM_FIELD = "program"
 """Field that a snapshot adds next to a probe's `command`."""
 _SHELL = re.compile(r"(?:.*/)?(?:ba|da|a|z)?sh")
 _PROGRAM = re.compile(r"(?:[\w.+-]*/)*([A-Za-z][\w.+-]{0,39})")
@@ -20,11 +20,11 @@ _PREAMBLE = re.compile(r"\s*(?:$|#|set [-+]|(?:export )?\w+=\S*\s*$)")
 
 def record_probe_programs(pod: JsonObject) -> None:
     """Record the program of each probe's shell script before the command is scrubbed."""
-    for container in containers(pod):
+    for container in get_containers(pod):
         for kind in ("startup", "liveness", "readiness"):
-            action = table(container, f"{kind}Probe", "exec")
+            action = mapping_or_empty(container, f"{kind}Probe", "exec")
             if program := _find_script_program(action.get("command")):
-                action[FIELD] = program
+                action[PROGRAM_FIELD] = program
 
 
 def _find_script_program(command: object) -> str:

@@ -10,9 +10,9 @@ from typing import Literal
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import to_single_line
 from clusterspec.health.pods import probe_commands
-from clusterspec.health.pods.restarts import SIGNALLED, lifetime, seconds_between
+from clusterspec.health.pods.restarts import SIGNAL_EXIT_CODES, get_run_seconds, seconds_between
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 READINESS_FLAPS = Rule(
     "ReadinessFlaps",
@@ -55,7 +55,7 @@ READINESS_PROBE_FAILED = Rule(
     symptom=True,
 )
 
-Kind = Literal["startup", "liveness", "readiness"]
+ProbeKind = Literal["startup", "liveness", "readiness"]
 # Readiness probe failed: HTTP probe failed with statuscode: 404
 _PERMANENT_ERROR = re.compile(r"statuscode: 40[0-5]|executable file not found|HTTP response to HTTPS")
 """Probe errors that a slow start cannot explain."""
@@ -67,7 +67,7 @@ _FLAPPING_QUIET_SECONDS = 3600
 
 def count_occurrences(event: JsonObject) -> int:
     """Return how often an Event has occurred."""
-    return part(event, "series").get("count") or event.get("count") or 1
+    return get_mapping(event, "series").get("count") or event.get("count") or 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,14 +81,14 @@ class Probe:
 
     """
 
-    kind: Kind
+    kind: ProbeKind
     container: JsonObject
     failures: Sequence[JsonObject]
 
     @property
     def spec(self) -> JsonObject:
         """The probe's spec; empty if the container has no such probe."""
-        return part(self.container, f"{self.kind}Probe")
+        return get_mapping(self.container, f"{self.kind}Probe")
 
     @property
     def delay_seconds(self) -> int:
@@ -127,12 +127,16 @@ class Probe:
 
     @property
     def _request(self) -> JsonObject:
-        return part(self.spec, "httpGet") or part(self.spec, "tcpSocket") or part(self.spec, "grpc")
+        return (
+            get_mapping(self.spec, "httpGet")
+            or get_mapping(self.spec, "tcpSocket")
+            or get_mapping(self.spec, "grpc")
+        )
 
     @property
     def asks_undeclared_port(self) -> bool:
         """Whether the container declares ports but not the probed one. Many healthy containers do this."""
-        ports = parts(self.container, "ports")
+        ports = get_list(self.container, "ports")
         declared_ports = {port.get(field) for port in ports for field in ("containerPort", "name")}
         return bool(self._request and ports) and self._request.get("port") not in declared_ports
 
@@ -147,8 +151,8 @@ class Probe:
     @property
     def _command(self) -> str:
         """A description of an exec probe, such as "the command pg_isready"."""
-        action = part(self.spec, "exec")
-        program = action.get(probe_commands.FIELD) or next(iter(action.get("command") or ()), "")
+        action = get_mapping(self.spec, "exec")
+        program = action.get(probe_commands.PROGRAM_FIELD) or next(iter(action.get("command") or ()), "")
         return f"the command {program}" if program and not program.startswith("[") else "a command"
 
     def describe(self) -> str:
@@ -156,7 +160,7 @@ class Probe:
         request = self._request
         target = f"port {request.get('port')}{request.get('path', '')}" if request else self._command
         if self.asks_undeclared_port:
-            declared = ", ".join(str(port.get("containerPort")) for port in parts(self.container, "ports"))
+            declared = ", ".join(str(port.get("containerPort")) for port in get_list(self.container, "ports"))
             target += f", but the container declares {declared}"
         return target if self.kind == "readiness" else f"{target}; within {self.allowed_seconds} s"
 
@@ -177,7 +181,7 @@ class Probe:
 
         `end` is the container's `terminated` state.
         """
-        return bool(self.spec) and lifetime(end) >= max(1, self.allowed_seconds - self.period_seconds)
+        return bool(self.spec) and get_run_seconds(end) >= max(1, self.allowed_seconds - self.period_seconds)
 
     def fits(self, end: JsonObject, termination_seconds: float) -> bool:
         """Whether the container's run time matches a kill by this probe after it failed from the start.
@@ -188,7 +192,7 @@ class Probe:
         attempt_seconds = max(self.period_seconds, self.spec.get("timeoutSeconds", 1))
         max_run_seconds = self.delay_seconds + attempt_seconds * (self.threshold + 1) + _KILL_SLACK_SECONDS
         max_run_seconds += self.spec.get("terminationGracePeriodSeconds", termination_seconds)
-        return self.could_kill(end) and lifetime(end) <= max_run_seconds
+        return self.could_kill(end) and get_run_seconds(end) <= max_run_seconds
 
     def has_killed(self, end: JsonObject, termination_seconds: float) -> bool:
         """Whether the kubelet killed the container because this probe failed.
@@ -199,7 +203,7 @@ class Probe:
         # A program may exit with any code on SIGTERM, so the run time is the only indicator.
         timing_matches = self.fits(end, termination_seconds)
         reached_threshold = self.count >= self.threshold
-        if code in SIGNALLED:
+        if code in SIGNAL_EXIT_CODES:
             return timing_matches or bool(self.failures)
         return reached_threshold and (timing_matches or code == 0)
 

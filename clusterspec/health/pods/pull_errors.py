@@ -61,7 +61,7 @@ DENIED = Failure(
 )
 _CONNECTIVITY_ADVICE = "Check that the registry is running, and that the node can resolve and reach it."
 # dial tcp: lookup registry.example.org: no such host
-UNREACHED = Failure(
+REGISTRY_UNREACHABLE = Failure(
     rf"{messages.NO_CONNECTION.pattern.removeprefix('(?i)')}|\bdial tcp|connection reset|\bEOF$",
     "the node cannot reach the registry ({})",
     _CONNECTIVITY_ADVICE,
@@ -103,7 +103,7 @@ _FAILURES = (
         permanent=True,
     ),
     SERVER_ERROR,
-    UNREACHED,
+    REGISTRY_UNREACHABLE,
 )
 _RPC_ERROR = re.compile(r"rpc error: code = \w+ desc = ")
 _RUNTIME_PREFIX = re.compile(
@@ -123,9 +123,9 @@ def classify(message: str) -> tuple[Failure, str]:
     message = _RPC_ERROR.sub("", message)
     failure, text = _classify_single_source(_MIRRORS.sub("", message))
     # An air-gapped cluster depends on its mirrors.
-    if failure in {UNREACHED, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
+    if failure in {REGISTRY_UNREACHABLE, UNKNOWN} and (mirrors := _MIRRORS.search(message)):
         mirror_failure, mirror_text = _classify_single_source(mirrors[1].strip("[]"))
-        if mirror_failure not in {UNREACHED, UNKNOWN}:
+        if mirror_failure not in {REGISTRY_UNREACHABLE, UNKNOWN}:
             # A mirror may lack an image that the registry has, so only a denial changes the classification.
             return (
                 mirror_failure if mirror_failure is DENIED else failure,
@@ -143,6 +143,6 @@ def _classify_single_source(message: str) -> tuple[Failure, str]:
         if error_match := re.search(failure.pattern, error_text, re.IGNORECASE):
             # The end of an error is nearest to its cause.
             return failure, failure.text.format(
-                to_single_line(clauses[-1]) if failure is UNREACHED else error_match[0]
+                to_single_line(clauses[-1]) if failure is REGISTRY_UNREACHABLE else error_match[0]
             )
     return UNKNOWN, to_single_line("".join(clauses[-1:]))

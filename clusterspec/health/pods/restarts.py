@@ -7,19 +7,19 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import is_alive, labels, owner
+from clusterspec.health.fields import get_labels, get_owner, is_alive
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, parse_timestamp
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 
-SIGNALLED = (137, 143)
+SIGNAL_EXIT_CODES = (137, 143)
 """The exit codes of SIGKILL and SIGTERM."""
-NOT_EXECUTED = frozenset({"StartError", "ContainerCannotRun"})
+START_ERROR_REASONS = frozenset({"StartError", "ContainerCannotRun"})
 """Termination reasons whose message comes from the container runtime rather than the program."""
 # runc create failed: unable to start container process: container init was OOM-killed (memory limit too low?)
-KILLED_AT_START = re.compile(r"OOM-killed")
-_STOPPED_FROM_OUTSIDE = (0, *SIGNALLED, 255)
+OOM_AT_START_PATTERN = re.compile(r"OOM-killed")
+_STOPPED_FROM_OUTSIDE = (0, *SIGNAL_EXIT_CODES, 255)
 """Exit codes of a container that was stopped externally.
 
 A restarted container runtime assigns 255 to the containers that died while it was down.
@@ -32,14 +32,14 @@ _STEADY_SECONDS = 120
 """A container that ran at least this long was not in a fast crash loop."""
 
 
-def statuses(pod: JsonObject) -> list[JsonObject]:
+def list_container_statuses(pod: JsonObject) -> list[JsonObject]:
     """Return the statuses of a pod's init containers, then those of its other containers."""
-    return [*parts(pod, "status", "initContainerStatuses"), *parts(pod, "status", "containerStatuses")]
+    return [*get_list(pod, "status", "initContainerStatuses"), *get_list(pod, "status", "containerStatuses")]
 
 
 def get_last_termination(status: JsonObject) -> JsonObject:
     """Return a container's last terminated state; empty if it never terminated."""
-    return part(status, "state", "terminated") or part(status, "lastState", "terminated")
+    return get_mapping(status, "state", "terminated") or get_mapping(status, "lastState", "terminated")
 
 
 def seconds_between(earlier: object, later: object) -> float:
@@ -48,16 +48,16 @@ def seconds_between(earlier: object, later: object) -> float:
     return (end - start).total_seconds() if start and end else 0
 
 
-def lifetime(end: JsonObject) -> float:
+def get_run_seconds(end: JsonObject) -> float:
     """Return how many seconds a container ran, given its `terminated` state as `end`."""
     return seconds_between(end.get("startedAt"), end.get("finishedAt"))
 
 
-def memory_limit(pod: JsonObject, container: JsonObject) -> str:
+def describe_memory_limit(pod: JsonObject, container: JsonObject) -> str:
     """Return the limit at which a container is killed, such as "its limit of 32Mi"; "" if it has none."""
-    if container_limit := part(container, "resources", "limits").get("memory"):
+    if container_limit := get_mapping(container, "resources", "limits").get("memory"):
         return f"its limit of {container_limit}"
-    pod_limit = part(pod, "spec", "resources", "limits").get("memory")
+    pod_limit = get_mapping(pod, "spec", "resources", "limits").get("memory")
     return f"its pod's limit of {pod_limit}" if pod_limit else ""
 
 
@@ -72,14 +72,14 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
     if not node.name or not end.get("finishedAt") or end.get("reason") == "OOMKilled":
         return False
     age = snapshot.age(end["finishedAt"])
-    node_changed = snapshot.age(condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
+    node_changed = snapshot.age(get_condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
     if _was_stopped(end) and abs(node_changed - age) <= _CORRELATION_SECONDS:
         return True
     if was_stopped_before_boot(snapshot, pod, end):
         return True
     stopped, survivors, stopped_workloads = set[Ref](), set[Ref](), set[Ref]()
     for other_pod, status in _list_node_containers(snapshot, node):
-        other_termination, running = get_last_termination(status), part(status, "state", "running")
+        other_termination, running = get_last_termination(status), get_mapping(status, "state", "running")
         if (
             running
             and _has_stop_exit_code(other_termination)
@@ -103,7 +103,7 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
 
 def get_node_ready_time(snapshot: Snapshot, pod: JsonObject) -> str:
     """Return when a pod's node became Ready; "" if the node is unknown or not Ready."""
-    ready = condition(snapshot.get(node_of(pod)), "Ready")
+    ready = get_condition(snapshot.get(node_of(pod)), "Ready")
     return (ready.get("lastTransitionTime") or "") if ready.get("status") == "True" else ""
 
 
@@ -115,10 +115,10 @@ def was_stopped_before_boot(snapshot: Snapshot, pod: JsonObject, termination: Js
 
 def identify_replica_group(snapshot: Snapshot, pod: Ref) -> Ref:
     """Return a key that a pod shares with its replicas and replacements, even if their workload was not collected."""
-    controller = owner(snapshot, pod)
+    controller = get_owner(snapshot, pod)
     if controller is None or controller.kind == "Node":
         return pod
-    template_hash = labels(snapshot.get(pod)).get("pod-template-hash")
+    template_hash = get_labels(snapshot.get(pod)).get("pod-template-hash")
     return Ref(controller.kind, pod.namespace, controller.name.removesuffix(f"-{template_hash}"))
 
 
@@ -127,7 +127,7 @@ def _has_stop_exit_code(termination: JsonObject) -> bool:
 
 
 def _was_stopped(termination: JsonObject) -> bool:
-    return _has_stop_exit_code(termination) and lifetime(termination) >= _STEADY_SECONDS
+    return _has_stop_exit_code(termination) and get_run_seconds(termination) >= _STEADY_SECONDS
 
 
 def list_node_pods(snapshot: Snapshot, node: Ref) -> list[Ref]:
@@ -137,7 +137,7 @@ def list_node_pods(snapshot: Snapshot, node: Ref) -> list[Ref]:
 
 def _list_node_containers(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:
     for pod in list_node_pods(snapshot, node):
-        yield from ((pod, status) for status in parts(snapshot.get(pod), "status", "containerStatuses"))
+        yield from ((pod, status) for status in get_list(snapshot.get(pod), "status", "containerStatuses"))
 
 
 def _pods_by_node(snapshot: Snapshot) -> dict[Ref, list[Ref]]:

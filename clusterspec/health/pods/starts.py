@@ -14,8 +14,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.fields import (
-    Pods,
-    containers,
+    PodIndex,
+    get_containers,
     get_creation_time,
     get_desired_replicas,
     is_alive,
@@ -25,13 +25,17 @@ from clusterspec.health.fields import (
     to_single_line,
 )
 from clusterspec.health.nodes import pod_network
-from clusterspec.health.pods.restarts import KILLED_AT_START, identify_replica_group, memory_limit
+from clusterspec.health.pods.restarts import (
+    OOM_AT_START_PATTERN,
+    describe_memory_limit,
+    identify_replica_group,
+)
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition, conditions
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition, list_conditions
 
 CONTAINER_CREATING = Rule(
     "ContainerCreating",
@@ -125,7 +129,7 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
     `grace` is the time, in seconds, that the pod may take to become ready once its containers are created.
     """
     pod = snapshot.get(ref)
-    status, node = part(pod, "status"), node_of(pod)
+    status, node = get_mapping(pod, "status"), node_of(pod)
     pending = status.get("phase", "Pending") == "Pending"
     # After a reboot, a pod keeps the phase Running while its volumes and network are set up again.
     is_being_set_up = pending or pod_network.lacks_sandbox(pod)
@@ -135,12 +139,12 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
         event = min(events, key=lambda event: "timed out waiting" in event.get("message", ""))
         return _build_event_finding(snapshot, workload, ref, event)
     gates = [
-        condition(pod, gate["conditionType"]) or {"type": gate["conditionType"]}
-        for gate in parts(pod, "spec", "readinessGates")
+        get_condition(pod, gate["conditionType"]) or {"type": gate["conditionType"]}
+        for gate in get_list(pod, "spec", "readinessGates")
     ]
     unmet_conditions = [
         pod_condition
-        for pod_condition in (*gates, condition(pod, "Ready"))
+        for pod_condition in (*gates, get_condition(pod, "Ready"))
         if pod_condition and pod_condition.get("status") != "True"
     ]
     since = status.get("startTime") or get_creation_time(pod)
@@ -153,7 +157,7 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
             if unmet_conditions
             else ""
         )
-        since = condition(pod, "Ready").get("lastTransitionTime") or since
+        since = get_condition(pod, "Ready").get("lastTransitionTime") or since
     references = list_pod_references(snapshot, ref.namespace, pod) if is_being_set_up else ()
     return Finding.of(
         rule,
@@ -174,7 +178,8 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
 def _seconds_on_node(snapshot: Snapshot, node: Ref, since: object) -> float:
     """Return the seconds since `since` or the node's last Ready change: pods restart when a node returns."""
     return min(
-        snapshot.age(since), snapshot.age(condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
+        snapshot.age(since),
+        snapshot.age(get_condition(snapshot.get(node), "Ready").get("lastTransitionTime")),
     )
 
 
@@ -184,17 +189,17 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
         _RULE_OF_EVENT[event["reason"]],
         to_single_line(event.get("message")),
     )
-    node, started, remediation = node_of(pod), part(pod, "status").get("startTime"), rule.remediation
-    if part(pod, "status").get("phase") == "Running":
-        started = condition(pod, "Ready").get("lastTransitionTime") or started
+    node, started, remediation = node_of(pod), get_mapping(pod, "status").get("startTime"), rule.remediation
+    if get_mapping(pod, "status").get("phase") == "Running":
+        started = get_condition(pod, "Ready").get("lastTransitionTime") or started
     if rule is FAILED_MOUNT:
         full_message = str(event.get("message"))
         remediation = next(
             (text for pattern, text in _MOUNT_REMEDIATIONS if pattern.search(full_message)), remediation
         )
     is_permanent = rule is FAILED_MOUNT and bool(_VOLUME_ABSENT.search(message))
-    if KILLED_AT_START.search(message):
-        limit = next(filter(None, (memory_limit(pod, spec) for spec in containers(pod))), "")
+    if OOM_AT_START_PATTERN.search(message):
+        limit = next(filter(None, (describe_memory_limit(pod, spec) for spec in get_containers(pod))), "")
         message = (
             f"the sandbox of pod {ref.name} is OOM-killed: it runs out of memory at {limit or 'its limit'}"
         )
@@ -232,13 +237,13 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
 
 def _find_unready_csi_drivers(snapshot: Snapshot, node: Ref) -> list[Ref]:
     """Return the DaemonSets that install a CSI driver on a node, and are not ready there."""
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     return [
         ref
         for ref, daemon_set in snapshot.of("DaemonSet").items()
         if any(
-            "/plugins" in part(volume, "hostPath").get("path", "")
-            for volume in parts(daemon_set, "spec", "template", "spec", "volumes")
+            "/plugins" in get_mapping(volume, "hostPath").get("path", "")
+            for volume in get_list(daemon_set, "spec", "template", "spec", "volumes")
         )
         and not any(is_ready(pod) and node_of(pod) == node for _, pod in pods.alive(ref))
     ]
@@ -249,7 +254,7 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
 
     An evicted pod remains until garbage collection, so its presence alone is not a problem.
     """
-    pods = snapshot.derived(Pods).of.get(workload, [])
+    pods = snapshot.derived(PodIndex).of.get(workload, [])
     if not any(_is_terminated_by_node(snapshot.get(ref)) for ref in pods):
         return
     if workload.kind == "Pod":
@@ -269,7 +274,7 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     )
     if is_short_of_pods or len(recent_evictions) > 1:
         since, ref = recent_evictions[-1]
-        status, node = part(snapshot.get(ref), "status"), node_of(snapshot.get(ref))
+        status, node = get_mapping(snapshot.get(ref), "status"), node_of(snapshot.get(ref))
         status_message = to_single_line(status.get("message"))
         forbidden = _FORBIDDEN_BY_NODE.match(status["reason"])
         headline = (
@@ -301,8 +306,8 @@ def _index_replicas(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
 
 def _is_terminated_by_node(pod: JsonObject) -> bool:
     status, is_long_running = (
-        part(pod, "status"),
-        part(pod, "spec").get("restartPolicy", "Always") == "Always",
+        get_mapping(pod, "status"),
+        get_mapping(pod, "spec").get("restartPolicy", "Always") == "Always",
     )
     reason = status.get("reason", "")
     by_node = _ENDED_BY_NODE.match(reason) or _FORBIDDEN_BY_NODE.match(reason)
@@ -311,5 +316,5 @@ def _is_terminated_by_node(pod: JsonObject) -> bool:
 
 def _last_change(pod: JsonObject) -> str:
     return max(
-        (pod_condition.get("lastTransitionTime") or "" for pod_condition in conditions(pod)), default=""
+        (pod_condition.get("lastTransitionTime") or "" for pod_condition in list_conditions(pod)), default=""
     ) or get_creation_time(pod)

@@ -7,15 +7,15 @@ from collections.abc import Iterator
 from typing import Any, cast
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import template
+from clusterspec.health.fields import get_pod_template
 from clusterspec.health.ingress import route_backends
 from clusterspec.health.network.service_names import find_service_references
-from clusterspec.health.references.model import Need, Reference, Role
+from clusterspec.health.references.model import NeededWhen, Reference, ReferenceRole
 from clusterspec.health.references.pods import list_live_pod_references, list_pod_references
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.objects import kind_of
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.objects import qualify_kind
 
 _KINDS_BY_FIELD = (
     # secretRef, passwordSecretKeyRef
@@ -30,7 +30,7 @@ _KINDS_BY_FIELD = (
     (re.compile(r"providerRef"), "Provider"),
 )
 """The target kind implied by a field name, for references without an explicit kind."""
-_ROLES_BY_FIELD: dict[str, Role] = {
+_ROLES_BY_FIELD: dict[str, ReferenceRole] = {
     "certificateRefs": "certificate",
     "issuerRef": "issuer",
     "ca": "authority",
@@ -61,24 +61,25 @@ def list_custom_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> It
     """Yield the references of an object whose kind has no dedicated extractor."""
     if ref.kind in _HISTORICAL_KINDS or "deletionTimestamp" in item["metadata"]:
         return
-    spec = table(item, "spec")
+    spec = mapping_or_empty(item, "spec")
     yield from list_live_pod_references(snapshot, ref)
     yield from route_backends.list_route_backends(snapshot, ref, item)
-    if template(item):
-        yield from list_pod_references(snapshot, ref.namespace, template(item))
+    if get_pod_template(item):
+        yield from list_pod_references(snapshot, ref.namespace, get_pod_template(item))
     if ref.kind == "Gateway":
         yield Reference(Ref("GatewayClass", "", str(spec.get("gatewayClassName"))), "its class")
     if ref.kind == "IngressRoute":
-        if name := table(spec, "tls").get("secretName"):
+        if name := mapping_or_empty(spec, "tls").get("secretName"):
             yield Reference(Ref("Secret", ref.namespace, name), "its certificate", role="certificate")
         spec = {
             "routes": [
-                {**route, "backendRefs": route.get("services")} for route in tables(spec.get("routes"))
+                {**route, "backendRefs": route.get("services")}
+                for route in filter_mappings(spec.get("routes"))
             ]
         }
     if ref.kind == "ExternalSecret" and not _reads_its_store(spec):
         spec = {key: value for key, value in spec.items() if key != "secretStoreRef"}
-    if chart := table(item, "status").get("helmChart"):
+    if chart := mapping_or_empty(item, "status").get("helmChart"):
         namespace, _, name = str(chart).partition("/")
         yield Reference(Ref("HelmChart", namespace, name), "its chart", "perhaps", role="source")
     yield from _find_references_in_field(snapshot, ref, "spec", spec)
@@ -86,8 +87,8 @@ def list_custom_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> It
 
 def _reads_its_store(spec: JsonObject) -> bool:
     """Whether an ExternalSecret uses its secretStoreRef. Entries with a sourceRef do not."""
-    entries = [*tables(spec.get("data")), *tables(spec.get("dataFrom"))]
-    return not entries or not all(table(entry, "sourceRef") for entry in entries)
+    entries = [*filter_mappings(spec.get("data")), *filter_mappings(spec.get("dataFrom"))]
+    return not entries or not all(mapping_or_empty(entry, "sourceRef") for entry in entries)
 
 
 def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: object) -> Iterator[Reference]:
@@ -115,11 +116,11 @@ def _find_references_in_field(snapshot: Snapshot, ref: Ref, field: str, value: o
         yield from find_service_references(snapshot, ref.namespace, value, f"its {field}")
 
 
-def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> Need:
+def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject, target: Ref) -> NeededWhen:
     """Return when the target is needed: always ("now"), at the next "start", or optionally ("perhaps")."""
     if mapping.get("optional") or mapping.get("weight") == 0 or _OUTPUT_FIELD.search(field):
         return "perhaps"
-    is_ready = condition(snapshot.get(ref), "Ready").get("status") == "True"
+    is_ready = get_condition(snapshot.get(ref), "Ready").get("status") == "True"
     if is_ready and target.kind == "Secret" and target not in snapshot.objects and "namespace" not in mapping:
         # The operator may look the Secret up in its own namespace.
         return "perhaps" if any(secret.name == target.name for secret in snapshot.of("Secret")) else "start"
@@ -141,7 +142,7 @@ def _resolve_target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObjec
         return None
     group = mapping.get("group") or mapping.get("apiGroup")
     version = f"{group}/" if group and group != "core" else mapping.get("apiVersion")
-    kind = kind_of(str(mapping.get("kind") or implied_kind), str(version) if version else None)
+    kind = qualify_kind(str(mapping.get("kind") or implied_kind), str(version) if version else None)
     if kind in _CLUSTER_SCOPED or kind.startswith("Cluster") or Ref(kind, "", name) in snapshot.objects:
         return Ref(kind, "", name)
     if namespace := str(mapping.get("namespace") or ref.namespace):

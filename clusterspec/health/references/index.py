@@ -7,29 +7,29 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS
+from clusterspec.health.fields import WORKLOAD_KINDS
 from clusterspec.health.ingress.classes import uses_tls_secrets
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.references.custom_resources import list_custom_references
 from clusterspec.health.references.model import Reference
 from clusterspec.health.references.pods import list_workload_references
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts, table
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
 from clusterspec.kube import routes
 
-ROUTES = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute", "IngressRoute")
-WEBHOOKS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+ROUTE_KINDS = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute", "IngressRoute")
+WEBHOOK_KINDS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
 # nginx.ingress.kubernetes.io/auth-tls-secret: shop/clients
-NAMES_A_SECRET = re.compile(r"nginx\.ingress\.kubernetes\.io/(auth|auth-tls|proxy-ssl)-secret")
+SECRET_ANNOTATION_PATTERN = re.compile(r"nginx\.ingress\.kubernetes\.io/(auth|auth-tls|proxy-ssl)-secret")
 """Annotations of an Ingress whose value is the name of a Secret."""
 _MIDDLEWARES_ANNOTATION = "traefik.ingress.kubernetes.io/router.middlewares"
 # shop-login@kubernetescrd
 _MIDDLEWARE = re.compile(r"([\w.-]+)@kubernetescrd")
-_KINDS_WITH_PODS = frozenset({*WORKLOADS, "Pod", "Job", "CronJob"})
+_KINDS_WITH_PODS = frozenset({*WORKLOAD_KINDS, "Pod", "Job", "CronJob"})
 
 
-class References:
+class ReferenceIndex:
     """The reference graph of a snapshot. Obtain it with `snapshot.derived(References)`.
 
     Attributes:
@@ -54,30 +54,34 @@ class References:
 
 def _secret_written_by(ref: Ref, item: JsonObject) -> str:
     """Return the name of the Secret that a Certificate, an ExternalSecret, a SealedSecret or the like writes."""
-    spec = table(item, "spec")
+    spec = mapping_or_empty(item, "spec")
     if ref.kind == "Certificate":
         return str(spec.get("secretName") or "")
     if ref.kind.endswith("Secret") and ref.kind not in {"Secret", "PushSecret"}:
-        return str(table(spec, "target").get("name") or table(spec, "destination").get("name") or ref.name)
+        return str(
+            mapping_or_empty(spec, "target").get("name")
+            or mapping_or_empty(spec, "destination").get("name")
+            or ref.name
+        )
     return ""
 
 
 def _list_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
-    spec = table(item, "spec")
+    spec = mapping_or_empty(item, "spec")
     if ref.kind in _KINDS_WITH_PODS:
         yield from list_workload_references(snapshot, ref, item)
     elif ref.kind == "Ingress":
         yield from _list_ingress_references(ref, item, has_secrets=uses_tls_secrets(snapshot, item))
-        yield from _list_annotation_references(snapshot, ref, part(item, "metadata", "annotations"))
-    elif ref.kind in WEBHOOKS:
-        for webhook in parts(item, "webhooks"):
+        yield from _list_annotation_references(snapshot, ref, get_mapping(item, "metadata", "annotations"))
+    elif ref.kind in WEBHOOK_KINDS:
+        for webhook in get_list(item, "webhooks"):
             yield from _list_server_references(
-                part(webhook, "clientConfig", "service"), f"the webhook {webhook['name']}"
+                get_mapping(webhook, "clientConfig", "service"), f"the webhook {webhook['name']}"
             )
     elif ref.kind == "APIService":
-        yield from _list_server_references(part(spec, "service"), "its server")
+        yield from _list_server_references(get_mapping(spec, "service"), "its server")
     elif ref.kind in {"RoleBinding", "ClusterRoleBinding"}:
-        role = part(item, "roleRef")
+        role = get_mapping(item, "roleRef")
         yield Reference(
             Ref(role["kind"], ref.namespace if role["kind"] == "Role" else "", role["name"]), "its role"
         )
@@ -113,9 +117,9 @@ def _list_ingress_references(ingress: Ref, item: JsonObject, *, has_secrets: boo
         if backend := entry.backend:
             where = f"the backend of {entry.host or '*'}{entry.path}"
             yield Reference(backend.service, where, port=backend.port, host=entry.host, path=entry.path)
-    if name := routes.declared_class(item):
+    if name := routes.get_spec_ingress_class(item):
         yield Reference(Ref("IngressClass", "", name), "its class")
-    for tls in routes.tls(item) if has_secrets else ():
+    for tls in routes.list_tls_entries(item) if has_secrets else ():
         if tls.secret:
             secret = Ref("Secret", ingress.namespace, tls.secret)
             for host in tls.hosts or [""]:
@@ -128,10 +132,10 @@ def _list_annotation_references(
     for key, value in annotations.items():
         where = f"its annotation {key.rpartition('/')[2]}"
         # Earlier clusterspec releases redacted the Secret names in these annotations when saving a snapshot.
-        if NAMES_A_SECRET.fullmatch(key) and not value.startswith("[redacted"):
+        if SECRET_ANNOTATION_PATTERN.fullmatch(key) and not value.startswith("[redacted"):
             namespace, _, name = value.rpartition("/")
             yield Reference(Ref("Secret", namespace or ingress.namespace, name), where)
-        for host, port in addresses(value) if key.endswith("/auth-url") else ():
+        for host, port in extract_addresses(value) if key.endswith("/auth-url") else ():
             if ".svc" in host and (target := resolve_service(snapshot, host, "")):
                 yield Reference(target, where, port=port)
     if snapshot.knows("Middleware"):

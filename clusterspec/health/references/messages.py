@@ -7,15 +7,15 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import template
+from clusterspec.health.fields import get_pod_template
 from clusterspec.health.logs import signatures
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.service_names import resolve_service
-from clusterspec.health.references.index import WEBHOOKS
+from clusterspec.health.references.index import WEBHOOK_KINDS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part, parts, table
+from clusterspec.jsonobjects import get_list, get_mapping, mapping_or_empty
 
-DNS_FAILURE = re.compile(rf"{signatures.UNRESOLVED.pattern}|\bnxdomain\b")
+DNS_FAILURE = re.compile(rf"{signatures.UNRESOLVED_HOST_PATTERN.pattern}|\bnxdomain\b")
 # dial tcp 10.96.0.7:6379: i/o timeout
 NO_RESPONSE = re.compile(
     r"(?i)timed? ?out|etimedout|deadline exceeded|no route to host|unreachable|no response"
@@ -55,7 +55,7 @@ def find_blamed_objects(snapshot: Snapshot, message: str, namespace: str) -> tup
     ]
     causes += (Ref(*awaited) for awaited in _AWAITED_OBJECT.findall(message))
     causes += (Ref("ResourceQuota", namespace, name) for name in _QUOTA.findall(message))
-    causes += webhooks(snapshot, message)
+    causes += find_mentioned_webhooks(snapshot, message)
     if "unable to handle the request" in message or "unable to fetch metrics" in message:
         causes += (
             ref
@@ -65,14 +65,14 @@ def find_blamed_objects(snapshot: Snapshot, message: str, namespace: str) -> tup
     return tuple(dict.fromkeys((*causes, *find_unreachable_services(snapshot, message, namespace))))
 
 
-def webhooks(snapshot: Snapshot, message: str) -> list[Ref]:
+def find_mentioned_webhooks(snapshot: Snapshot, message: str) -> list[Ref]:
     """Return the configurations of the webhooks that a message names."""
     names = _WEBHOOK.findall(message)
     return [
         ref
-        for kind in (WEBHOOKS if names else ())
+        for kind in (WEBHOOK_KINDS if names else ())
         for ref, item in snapshot.of(kind).items()
-        if any(webhook["name"] in names for webhook in parts(item, "webhooks"))
+        if any(webhook["name"] in names for webhook in get_list(item, "webhooks"))
     ]
 
 
@@ -87,7 +87,7 @@ def find_unreachable_services(
     for error_line in filter(NO_CONNECTION.search, reversed(text.splitlines())):
         # Remove the DNS server's address: a server that responds "no such host" is reachable.
         failure = _LOOKUP.sub(r"lookup \1: no such host", error_line)
-        hosts = [host for host, _ in addresses(failure, service_names, anywhere=anywhere)]
+        hosts = [host for host, _ in extract_addresses(failure, service_names, anywhere=anywhere)]
         hosts += _ADDRESS.findall(failure)
         hosts += _UNRESOLVED.findall(failure) if DNS_FAILURE.search(failure) else ()
         yield from filter(None, (resolve_service(snapshot, host, namespace) for host in hosts))
@@ -98,16 +98,16 @@ def find_dns_services(snapshot: Snapshot) -> list[Ref]:
     return [
         ref
         for ref, service in snapshot.of("Service", "kube-system").items()
-        if any(port["port"] == _DNS_PORT for port in parts(service, "spec", "ports"))
+        if any(port["port"] == _DNS_PORT for port in get_list(service, "spec", "ports"))
     ]
 
 
-def controllers(snapshot: Snapshot, group: str, resource: str, verb: str) -> list[Ref]:
+def find_controllers_by_permission(snapshot: Snapshot, group: str, resource: str, verb: str) -> list[Ref]:
     """Return the workloads whose ServiceAccount explicitly has a permission, which identifies a controller."""
     roles = {
         ref.name
         for ref, role in snapshot.of("ClusterRole").items()
-        for rule in parts(role, "rules")
+        for rule in get_list(role, "rules")
         if group in (rule.get("apiGroups") or ())
         and {resource, "*" if group else resource} & {*(rule.get("resources") or ())}
         and {verb, "*"} & {*(rule.get("verbs") or ())}
@@ -115,8 +115,8 @@ def controllers(snapshot: Snapshot, group: str, resource: str, verb: str) -> lis
     return [
         workload
         for binding in snapshot.of("ClusterRoleBinding").values()
-        if part(binding, "roleRef").get("name") in roles
-        for subject in parts(binding, "subjects")
+        if get_mapping(binding, "roleRef").get("name") in roles
+        for subject in get_list(binding, "subjects")
         for workload in snapshot.derived(_index_by_service_account).get(
             (subject.get("namespace", ""), subject["name"]), ()
         )
@@ -127,6 +127,8 @@ def _index_by_service_account(snapshot: Snapshot) -> dict[tuple[str, str], list[
     workloads = defaultdict[tuple[str, str], list[Ref]](list)
     for kind in ("Deployment", "StatefulSet", "DaemonSet"):
         for ref, item in snapshot.of(kind).items():
-            service_account = table(template(item), "spec").get("serviceAccountName") or "default"
+            service_account = (
+                mapping_or_empty(get_pod_template(item), "spec").get("serviceAccountName") or "default"
+            )
             workloads[ref.namespace, service_account].append(ref)
     return workloads

@@ -9,13 +9,13 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.fields import Pods, get_creation_time, get_desired_replicas, is_ready, owner
-from clusterspec.health.references.index import References
+from clusterspec.health.fields import PodIndex, get_creation_time, get_desired_replicas, get_owner, is_ready
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.routes import covers
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.routes import matches_hostname
 from clusterspec.text import join_with_and, pluralize
 
 KEY_NOT_FOUND = Rule(
@@ -37,7 +37,7 @@ SERVICE_PORT_NOT_FOUND = Rule(
     permanent=True,
 )
 
-__all__ = ["Uses", "analyze", "covers", "lacks_port"]
+__all__ = ["Uses", "analyze", "lacks_port", "matches_hostname"]
 Uses = Sequence[tuple[Ref, Reference]]
 """The objects that refer to a target, each with its reference."""
 _MAX_REFERRERS_SHOWN = 5
@@ -46,7 +46,7 @@ _MAX_NAMES_COMPARED = 2000
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report referenced objects that do not exist, or that lack a referenced key or port."""
-    for target, uses in snapshot.derived(References).to.items():
+    for target, uses in snapshot.derived(ReferenceIndex).to.items():
         item = snapshot.get(target)
         if snapshot.lacks(target):
             if unmet := [use for use in uses if not _can_bind_static_volume(snapshot, *use)]:
@@ -60,9 +60,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 def _can_bind_static_volume(snapshot: Snapshot, referrer: Ref, reference: Reference) -> bool:
     """Whether a PVC can bind to a static volume by class name, which needs no StorageClass object."""
     classes_of_free_volumes = (
-        part(volume, "spec").get("storageClassName")
+        get_mapping(volume, "spec").get("storageClassName")
         for volume in snapshot.of("PersistentVolume").values()
-        if part(volume, "status").get("phase") == "Available"
+        if get_mapping(volume, "status").get("phase") == "Available"
     )
     return referrer.kind == "PersistentVolumeClaim" and reference.target.name in classes_of_free_volumes
 
@@ -89,7 +89,7 @@ def _report_missing_object(snapshot: Snapshot, target: Ref, uses: Uses) -> Findi
 
 
 def _check_keys(snapshot: Snapshot, target: Ref, item: JsonObject, uses: Uses) -> Iterator[Finding]:
-    keys = part(item, "data")
+    keys = get_mapping(item, "data")
     if unmet := [
         (referrer, reference) for referrer, reference in uses if reference.key and reference.key not in keys
     ]:
@@ -118,8 +118,8 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
     reported_uses = required or uses
     referrers = tuple(dict.fromkeys(referrer for referrer, _ in reported_uses))
     producers = (
-        *snapshot.derived(References).makers.get(target, ()),
-        *filter(None, [owner(snapshot, target)]),
+        *snapshot.derived(ReferenceIndex).makers.get(target, ()),
+        *filter(None, [get_owner(snapshot, target)]),
     )
     if producers:
         remediation = f"Find out why its controller has not created it: `{producers[0].kubectl('describe')}`"
@@ -155,19 +155,19 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
 
 def _is_running(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
-    ready = sum(is_ready(pod) for _, pod in snapshot.derived(Pods).alive(ref))
-    return ready >= get_desired_replicas(ref, item) or condition(item, "Ready").get("status") == "True"
+    ready = sum(is_ready(pod) for _, pod in snapshot.derived(PodIndex).alive(ref))
+    return ready >= get_desired_replicas(ref, item) or get_condition(item, "Ready").get("status") == "True"
 
 
 def _list_port_numbers_and_names(service: JsonObject) -> list[str]:
-    ports = parts(service, "spec", "ports")
+    ports = get_list(service, "spec", "ports")
     return [str(value) for port in ports for value in (port["port"], port.get("name")) if value]
 
 
 def _describe_ports(service: JsonObject) -> str:
     """List each port of a Service once, with its name: "8080 (http) and 9090"."""
     descriptions: list[str] = []
-    for port in parts(service, "spec", "ports"):
+    for port in get_list(service, "spec", "ports"):
         number, name = str(port["port"]), port.get("name")
         descriptions.append(f"{number} ({name})" if name and name != number else number)
     return join_with_and([*dict.fromkeys(descriptions)])
@@ -176,7 +176,7 @@ def _describe_ports(service: JsonObject) -> str:
 def lacks_port(service: JsonObject, reference: Reference) -> bool:
     """Whether a reference names a port that its Service does not have."""
     # Clients of a headless Service connect directly to its pods, on any port.
-    direct = part(service, "spec").get("clusterIP") == "None" and reference.need == "perhaps"
+    direct = get_mapping(service, "spec").get("clusterIP") == "None" and reference.need == "perhaps"
     offered = _list_port_numbers_and_names(service)
     return bool(reference.port and offered) and str(reference.port) not in offered and not direct
 

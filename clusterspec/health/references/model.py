@@ -7,9 +7,9 @@ from typing import Literal
 
 from clusterspec.findings.ref import Ref
 
-Need = Literal["now", "start", "perhaps"]
+NeededWhen = Literal["now", "start", "perhaps"]
 """When a target is needed: always ("now"), at the next start or renewal, or possibly never ("perhaps")."""
-Role = Literal[
+ReferenceRole = Literal[
     "",
     "certificate",  # the Secret that a route serves
     "issuer",
@@ -25,7 +25,7 @@ Role = Literal[
     "peers",  # the headless Service that gives StatefulSet pods their DNS records
 ]
 """The purpose of a reference, for rules that depend on it."""
-SUPPLIERS = frozenset[Role]({"issuer", "store"})
+SUPPLIER_ROLES = frozenset[ReferenceRole]({"issuer", "store"})
 """Roles of targets that supply an object's content."""
 
 
@@ -48,10 +48,10 @@ class Reference:
 
     target: Ref
     where: str
-    need: Need = "now"
+    need: NeededWhen = "now"
     key: str = ""
     port: int | str = 0
     host: str = ""
     path: str = ""
-    role: Role = ""
+    role: ReferenceRole = ""
     volume: str = ""

@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import get_creation_time, labels, selects
+from clusterspec.health.fields import get_creation_time, get_labels, matches_label_selector
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.objects import kind_of
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.objects import qualify_kind
 from clusterspec.text import join_with_and
 
 TARGET_NOT_FOUND = Rule(
@@ -34,8 +34,8 @@ _SECTIONS = {"Gateway": "listeners", "HTTPRoute": "rules", "GRPCRoute": "rules",
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the objects whose ``targetRef`` or ``targetRefs`` name something absent."""
     for ref, item in snapshot.objects.items():
-        spec = table(item, "spec")
-        target_refs = tables([spec.get("targetRef"), *tables(spec.get("targetRefs"))])
+        spec = mapping_or_empty(item, "spec")
+        target_refs = filter_mappings([spec.get("targetRef"), *filter_mappings(spec.get("targetRefs"))])
         targets = [
             target for target_ref in target_refs if (target := _resolve_target(snapshot, ref, target_ref))
         ]
@@ -49,7 +49,9 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         elif mismatch := next(_describe_missing_sections(snapshot, ref, target_refs), ""):
             yield _build_finding(snapshot, ref, mismatch, "Correct the sectionName in its targetRef.")
         elif not target_refs and (
-            mismatch := _describe_unmatched_selectors(snapshot, ref, tables(spec.get("targetSelectors")))
+            mismatch := _describe_unmatched_selectors(
+                snapshot, ref, filter_mappings(spec.get("targetSelectors"))
+            )
         ):
             yield _build_finding(
                 snapshot, ref, mismatch, "Correct the selector, or label the intended targets."
@@ -64,7 +66,8 @@ def _describe_missing_sections(
         target, section = _resolve_target(snapshot, policy, target_ref), target_ref.get("sectionName")
         if target and target in snapshot.objects and section and (field := _SECTIONS.get(target.kind)):
             names = [
-                str(entry.get("name")) for entry in tables(table(snapshot.get(target), "spec").get(field))
+                str(entry.get("name"))
+                for entry in filter_mappings(mapping_or_empty(snapshot.get(target), "spec").get(field))
             ]
             if section not in names:
                 yield f"it has no effect on {target}, which has no section {section}"
@@ -74,7 +77,7 @@ def _describe_unmatched_selectors(snapshot: Snapshot, policy: Ref, selectors: li
     kinds = list(dict.fromkeys(str(selector.get("kind")) for selector in selectors))
     is_known = bool(kinds) and all(snapshot.knows(kind, policy.namespace) for kind in kinds)
     selected = (
-        selects(selector, labels(item))
+        matches_label_selector(selector, get_labels(item))
         for selector in selectors
         for item in snapshot.of(
             str(selector.get("kind")), None if "namespaces" in selector else policy.namespace
@@ -100,7 +103,7 @@ def _resolve_target(snapshot: Snapshot, policy: Ref, target_ref: JsonObject) -> 
     if not (isinstance(kind, str) and isinstance(name, str) and name and has_group):
         return None
     group = "" if target_ref.get("group") == "core" else target_ref.get("group")
-    kind = kind_of(kind, f"{group}/" if group else str(target_ref.get("apiVersion") or ""))
+    kind = qualify_kind(kind, f"{group}/" if group else str(target_ref.get("apiVersion") or ""))
     is_cluster_scoped = any(not other.namespace for other in snapshot.of(kind))
     namespace = str(target_ref.get("namespace") or policy.namespace)
     return Ref(kind, "" if is_cluster_scoped else namespace, name) if is_cluster_scoped or namespace else None

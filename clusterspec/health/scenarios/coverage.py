@@ -14,12 +14,12 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
 from clusterspec.health.analysis import collect_findings
 from clusterspec.health.causes import walk
-from clusterspec.health.fields import Pods, is_ready, is_scratch
-from clusterspec.health.references.index import References
+from clusterspec.health.fields import PodIndex, is_ready, is_scratch
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.scenarios.definitions import Scenario, scenario_of
-from clusterspec.health.scenarios.selection import reports
+from clusterspec.health.scenarios.selection import is_reported_by
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import NotJudged
 from clusterspec.text import join_with_and, pluralize
 
@@ -89,7 +89,7 @@ def _measure_objects(snapshot: Snapshot, check: Check) -> Coverage:
     starting = _find_starting_objects(snapshot, check)
     logs = tuple(_unread_logs(snapshot)) if check == "workloads" else ()
     gaps = (*unread, *_list_starting_gaps(check, starting), *logs)
-    top_owner = snapshot.derived(Pods).top
+    top_owner = snapshot.derived(PodIndex).top
     checked_count = sum(top_owner(ref) not in starting for ref in objects) if starting else len(objects)
     if why := _explain_undecided(snapshot, check, objects, starting):
         return Coverage("unknown", why, checked_count, gaps)
@@ -116,7 +116,7 @@ def _explain_undecided(
     if snapshot.clock_inferred:
         state = _IN_PROGRESS_TEXTS.get(check, "is not ready yet and may be within its grace period")
         return f"{_summarize_refs(starting)} {state}, and the file has no capture time"
-    top_owner = snapshot.derived(Pods).top
+    top_owner = snapshot.derived(PodIndex).top
     if any(top_owner(ref) not in starting and _shows_health(snapshot, check, ref) for ref in objects):
         return ""
     if check == "workloads":
@@ -133,7 +133,7 @@ def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
             finding.young or finding.suspect for finding in snapshot.derived(collect_findings).get(ref, ())
         )
     counts = ("readyReplicas", "availableReplicas", "numberReady")
-    return is_ready(item) if ref.kind == "Pod" else any(map(table(item, "status").get, counts))
+    return is_ready(item) if ref.kind == "Pod" else any(map(mapping_or_empty(item, "status").get, counts))
 
 
 def unknown_kinds(snapshot: Snapshot) -> list[str]:
@@ -222,7 +222,7 @@ def _is_known(snapshot: Snapshot, kind: str, namespace: str) -> bool:
 def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
     """Return, by kind, the objects that are needed and neither in the snapshot nor known to be absent."""
     targets = defaultdict[str, list[Ref]](list)
-    for target, uses in snapshot.derived(References).to.items():
+    for target, uses in snapshot.derived(ReferenceIndex).to.items():
         if target in snapshot.objects or snapshot.lacks(target):
             continue
         if any(
@@ -237,11 +237,11 @@ def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
 
 def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
     """Whether nothing is running and the file has no pod information for at least one Service."""
-    selectors = ((ref.namespace, table(snapshot.get(ref), "spec", "selector")) for ref in services)
+    selectors = ((ref.namespace, mapping_or_empty(snapshot.get(ref), "spec", "selector")) for ref in services)
     unavailable = any(
         selector
         and not snapshot.knows("Pod", namespace)
-        and not snapshot.derived(Pods).labelled(namespace, selector)
+        and not snapshot.derived(PodIndex).labelled(namespace, selector)
         for namespace, selector in selectors
     )
     workloads = (ref for kind in scenario_of("workloads").kinds for ref in snapshot.of(kind))
@@ -254,10 +254,16 @@ def _find_starting_objects(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
     Warnings do not count as problems.
     """
     problems = (
-        finding for finding in walk.findings(snapshot) if finding.level == "problem" and not finding.suspect
+        finding
+        for finding in walk.list_confirmed_findings(snapshot)
+        if finding.level == "problem" and not finding.suspect
     )
     failing_objects = {finding.object for finding in problems}
-    within_grace = (finding for finding in walk.within_grace(snapshot) if reports(snapshot, check, finding))
+    within_grace = (
+        finding
+        for finding in walk.list_findings_in_grace(snapshot)
+        if is_reported_by(snapshot, check, finding)
+    )
     return dict.fromkeys(finding.object for finding in within_grace if finding.object not in failing_objects)
 
 

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
-from clusterspec.health.backups.plans import declares_a_backup
+from clusterspec.health.backups.plans import is_backup_plan
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.redundancy import is_replicated_storage
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,12 +67,12 @@ _KINDS_FOR_SCHEDULING = ("CSINode", "PersistentVolume", "PersistentVolumeClaim",
 
 
 def _is_flux_controller(snapshot: Snapshot, ref: Ref) -> bool:
-    labels = part(snapshot.get(ref), "metadata", "labels")
+    labels = get_mapping(snapshot.get(ref), "metadata", "labels")
     return labels.get("app.kubernetes.io/part-of") == "flux" or ref.name in _CONTROLLERS_OF_FLUX
 
 
 def _is_aggregated_api(snapshot: Snapshot, ref: Ref) -> bool:
-    return bool(part(snapshot.get(ref), "spec", "service"))
+    return bool(get_mapping(snapshot.get(ref), "spec", "service"))
 
 
 def _has_webhooks(snapshot: Snapshot, ref: Ref) -> bool:
@@ -196,11 +196,11 @@ SCENARIOS: Mapping[Check, Scenario] = {
         whole_cluster=True,
     ),
     "backups": Scenario(
-        "backups-work", "No backup is failing or overdue", "backup", optional=True, selects=declares_a_backup
+        "backups-work", "No backup is failing or overdue", "backup", optional=True, selects=is_backup_plan
     ),
 }
 """The scenarios of ``clusterspec check``. Ids and titles mirror the feature files."""
-FURTHER: Mapping[Check, Scenario] = {
+EXTRA_SCENARIOS: Mapping[Check, Scenario] = {
     "next-secrets": Scenario(
         "next-pods-have-secrets",
         "The Secrets that pod templates refer to exist",
@@ -298,7 +298,7 @@ FURTHER: Mapping[Check, Scenario] = {
         "No backup would be interrupted",
         "backup",
         optional=True,
-        selects=declares_a_backup,
+        selects=is_backup_plan,
         custom_kinds=("Backup", "CronJob", "Job", "ReplicationSource", "Snapshot"),
     ),
     "skew": Scenario(
@@ -315,4 +315,4 @@ FURTHER: Mapping[Check, Scenario] = {
 
 def scenario_of(check: Check) -> Scenario:
     """Return the scenario of a check, whether or not ``clusterspec check`` runs it."""
-    return SCENARIOS.get(check) or FURTHER[check]
+    return SCENARIOS.get(check) or EXTRA_SCENARIOS[check]

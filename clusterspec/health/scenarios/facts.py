@@ -12,9 +12,9 @@ from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS, is_scratch
+from clusterspec.health.fields import WORKLOAD_KINDS, is_scratch
 from clusterspec.health.scenarios.definitions import SCENARIOS
-from clusterspec.health.scenarios.selection import of_scenario
+from clusterspec.health.scenarios.selection import select_findings
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.storage import Claim, parse_pvc
 from clusterspec.probes.workloads.availability import (
@@ -26,16 +26,18 @@ from clusterspec.probes.workloads.availability import (
 )
 
 
-def availability(snapshot: Snapshot) -> Availability:
+def summarize_availability(snapshot: Snapshot) -> Availability:
     """Return the workload count and the workloads that have problems."""
     problems = defaultdict[Ref, list[Finding]](list)
-    for finding in of_scenario(snapshot, "workloads"):
+    for finding in select_findings(snapshot, "workloads"):
         if finding.level == "problem":
             problems[finding.object].append(finding)
-    return Availability(SCENARIOS["workloads"].count(snapshot), unhealthy(snapshot, problems))
+    return Availability(SCENARIOS["workloads"].count(snapshot), list_unhealthy_workloads(snapshot, problems))
 
 
-def unhealthy(snapshot: Snapshot, findings: Mapping[Ref, Sequence[Finding]]) -> tuple[Unhealthy, ...]:
+def list_unhealthy_workloads(
+    snapshot: Snapshot, findings: Mapping[Ref, Sequence[Finding]]
+) -> tuple[Unhealthy, ...]:
     """Return the given workloads with their pod counts and findings."""
     return tuple(
         replace(_count_pods(snapshot, ref), troubles=tuple(map(_convert_finding, findings[ref])))
@@ -45,7 +47,7 @@ def unhealthy(snapshot: Snapshot, findings: Mapping[Ref, Sequence[Finding]]) -> 
 
 def _count_pods(snapshot: Snapshot, ref: Ref) -> Unhealthy:
     key = ref.kind, ref.namespace, ref.name
-    return count_pods(key, snapshot.get(ref)) if ref.kind in WORKLOADS else Unhealthy(*key)
+    return count_pods(key, snapshot.get(ref)) if ref.kind in WORKLOAD_KINDS else Unhealthy(*key)
 
 
 def _convert_finding(finding: Finding) -> Trouble:
@@ -53,7 +55,7 @@ def _convert_finding(finding: Finding) -> Trouble:
     return Trouble(classify_reason(finding.reason), finding.reason, pod, message=finding.message)
 
 
-def deleted_claims(snapshot: Snapshot) -> list[Claim]:
+def list_terminating_pvcs(snapshot: Snapshot) -> list[Claim]:
     """Return the Terminating PVCs, except those that scenarios created."""
     return [
         parse_pvc(pvc)

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.causes import outages, walk
 from clusterspec.health.causes.model import Cause
-from clusterspec.health.fields import Pods, get_desired_replicas, is_ready, is_scratch
+from clusterspec.health.fields import PodIndex, get_desired_replicas, is_ready, is_scratch
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports.model import Application, Hop, Scenario
 
@@ -20,7 +20,7 @@ States = Mapping[tuple[str, str], str]
 """Maps a finding's (object, reason) to "problem", "warning" or "accepted" (tolerated by the user)."""
 
 
-def applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[Application, ...]:
+def list_applications(snapshot: Snapshot, scenarios: Sequence[Scenario]) -> tuple[Application, ...]:
     """Return the websites, then the workloads. `scenarios` are the results for this snapshot."""
     states: dict[tuple[str, str], str] = {}
     for scenario in scenarios:
@@ -64,13 +64,15 @@ def _build_application(
 
 
 def _list_websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
-    pods = snapshot.derived(Pods)
-    for host, causes in snapshot.derived(outages.websites).items():
+    pods = snapshot.derived(PodIndex)
+    for host, causes in snapshot.derived(outages.map_hosts_to_causes).items():
         cause = min(causes, key=lambda cause: _look_up_state(cause, states) != "problem")
         namespace = cause.path[1].namespace if len(cause.path) > 1 else ""
         if cause.finding is not None:
             failure_state = (
-                "down" if host in snapshot.derived(outages.hosts_down).get(cause.finding, ()) else "failing"
+                "down"
+                if host in snapshot.derived(outages.map_findings_to_down_hosts).get(cause.finding, ())
+                else "failing"
             )
             state = "accepted" if _look_up_state(cause, states) == "accepted" else failure_state
             yield _build_application("Website", host, namespace, state, "", cause)
@@ -83,12 +85,12 @@ def _list_websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
 
 
 def _list_workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:
-    pods = snapshot.derived(Pods)
+    pods = snapshot.derived(PodIndex)
     causes: dict[Ref, list[Cause]] = {}
-    for finding in walk.findings(snapshot):
+    for finding in walk.list_confirmed_findings(snapshot):
         if finding.object.kind in _WORKLOAD_KINDS or finding.object in pods.of:
             causes.setdefault(finding.object, []).append(walk.explain(snapshot, finding))
-    starting = {recent_finding.object for recent_finding in walk.within_grace(snapshot)}
+    starting = {recent_finding.object for recent_finding in walk.list_findings_in_grace(snapshot)}
     refs = {*(ref for kind in _WORKLOAD_KINDS for ref in snapshot.of(kind)), *causes}
     for ref in sorted(refs, key=lambda ref: (ref.namespace, ref.name, ref.kind)):
         if snapshot.namespace not in {"", ref.namespace} or is_scratch(snapshot, ref):

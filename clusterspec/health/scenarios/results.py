@@ -17,10 +17,10 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
 from clusterspec.findings.rules import QUOTA_NEARLY_FULL
 from clusterspec.health.causes.model import Cause
-from clusterspec.health.causes.outages import hosts_down
+from clusterspec.health.causes.outages import map_findings_to_down_hosts
 from clusterspec.health.causes.walk import explain
-from clusterspec.health.scenarios.selection import of_scenario
-from clusterspec.health.settings.acceptance import Acceptance, Sorted, accept
+from clusterspec.health.scenarios.selection import select_findings
+from clusterspec.health.settings.acceptance import Acceptance, Sorted, apply_acceptances
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
@@ -45,11 +45,11 @@ def evaluate_scenario(
     causes_by_root = defaultdict[Finding, list[Cause]](list)
     accepted: dict[Finding, str] = {}
     matched = set[str]()
-    for finding in of_scenario(snapshot, check):
+    for finding in select_findings(snapshot, check):
         first = explain(snapshot, finding)
         for cause in (first, *first.others):
             root = cause.finding or finding
-            chain = accept((*cause.symptoms, root), acceptances, today)
+            chain = apply_acceptances((*cause.symptoms, root), acceptances, today)
             accepted.update(chain.accepted)
             matched |= chain.matched
             is_intended = (
@@ -67,7 +67,7 @@ def evaluate_scenario(
     )
 
 
-def sort(
+def classify_findings(
     findings: Iterable[Finding], expectations: Expectations, acceptances: Sequence[Acceptance], today: date
 ) -> Sorted[Finding]:
     """Drop disabled findings, and split the rest into problems, warnings and accepted findings."""
@@ -75,10 +75,10 @@ def sort(
         finding
         for finding in findings
         if not expectations.is_disabled(
-            finding.reason, finding.rule or catalogue.rule_of(finding.reason), finding.slug
+            finding.reason, finding.rule or catalogue.find_rule(finding.reason), finding.slug
         )
     )
-    remaining = accept(enabled, acceptances, today)
+    remaining = apply_acceptances(enabled, acceptances, today)
     problems, warnings = _split_by_level(remaining.open, expectations)
     return replace(remaining, open=problems, warnings=warnings)
 
@@ -126,5 +126,5 @@ def _summarize_root_cause(snapshot: Snapshot, root: Finding, causes: Sequence[Ca
         effects=tuple(
             dict.fromkeys(str(effect.object) for effect in effects if effect.object != root.object)
         ),
-        affects=snapshot.derived(hosts_down).get(root, ()) if confirmed else (),
+        affects=snapshot.derived(map_findings_to_down_hosts).get(root, ()) if confirmed else (),
     )

@@ -15,7 +15,7 @@ from clusterspec.findings.rule import Check
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.access import grants
 from clusterspec.health.backups.problems import concerns_a_backup
-from clusterspec.health.causes.walk import findings
+from clusterspec.health.causes.walk import list_confirmed_findings
 from clusterspec.health.certificates.validity import NOT_RENEWED
 from clusterspec.health.fields import is_scratch
 from clusterspec.health.gitops.ownership_conflicts import WRITTEN_TWICE
@@ -29,27 +29,29 @@ from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import next_pods, stalled_rollouts
-from clusterspec.kube.conditions import condition
+from clusterspec.kube.conditions import get_condition
 
 _KINDS_REFERENCED_BY_TEMPLATES = frozenset(
     {"ConfigMap", "PersistentVolumeClaim", "PriorityClass", "RuntimeClass", "ServiceAccount", "StorageClass"}
 )
 
 
-def of_scenario(snapshot: Snapshot, check: Check) -> list[Finding]:
+def select_findings(snapshot: Snapshot, check: Check) -> list[Finding]:
     """Return the findings that a scenario reports, before root cause analysis."""
-    shared = (finding for finding in findings(snapshot) if reports(snapshot, check, finding))
-    return list(dict.fromkeys((*shared, *on_request(snapshot, check))))
+    shared = (
+        finding for finding in list_confirmed_findings(snapshot) if is_reported_by(snapshot, check, finding)
+    )
+    return list(dict.fromkeys((*shared, *select_opt_in_findings(snapshot, check))))
 
 
-def reports(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
+def is_reported_by(snapshot: Snapshot, check: Check, finding: Finding) -> bool:
     """Whether a scenario reports a finding. Several scenarios can report the same one."""
     return finding.check == check or (
         check in _SHARED_FINDING_FILTERS and _SHARED_FINDING_FILTERS[check](snapshot, finding)
     )
 
 
-def on_request(snapshot: Snapshot, check: Check) -> list[Finding]:
+def select_opt_in_findings(snapshot: Snapshot, check: Check) -> list[Finding]:
     """Return a scenario's opt-in findings.
 
     They describe states that may be intentional, so root cause analysis ignores them.
@@ -78,7 +80,7 @@ def _match_subject(check: Check, broader_check: Check) -> Callable[[Snapshot, Fi
 
 
 def _node_is_down(snapshot: Snapshot, finding: Finding) -> bool:
-    ready = condition(snapshot.get(finding.object), "Ready")
+    ready = get_condition(snapshot.get(finding.object), "Ready")
     return finding.rule is NODE_UNHEALTHY and ready.get("status") != "True"
 
 
@@ -99,7 +101,9 @@ def _several_certificates(snapshot: Snapshot) -> list[Finding]:
 
     Their reason becomes SeveralCertificates, the name that `[[accepted]]` entries in inventories use.
     """
-    written_twice = (finding for finding in findings(snapshot) if finding.rule is WRITTEN_TWICE)
+    written_twice = (
+        finding for finding in list_confirmed_findings(snapshot) if finding.rule is WRITTEN_TWICE
+    )
     return [replace(finding, reason="SeveralCertificates") for finding in written_twice]
 
 
@@ -126,7 +130,7 @@ _OPT_IN_ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "controllers": next_pods.find_unmanaged_pods,
     "administrators": grants.find_cluster_admin_pods,
     "replicas": stalled_rollouts.find_scaled_to_zero,
-    "budgets": stalled_rollouts.strict_budgets,
+    "budgets": stalled_rollouts.find_strict_pdbs,
     "rollouts": stalled_rollouts.find_unfinished_rollouts,
     "paused": stalled_rollouts.find_paused_deployments,
     **next_node.ANALYZERS,

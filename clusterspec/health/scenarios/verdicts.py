@@ -19,7 +19,7 @@ from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.scenarios.results import evaluate_scenario
 from clusterspec.health.settings.acceptance import Acceptance, Sorted
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.reports.causes import cause_of
+from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.model import Observation, Scenario, Step, Verdict
 from clusterspec.text import first_line
 
@@ -33,7 +33,9 @@ _VERDICT_WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
 }
 
 
-def scenarios(snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date) -> tuple[Scenario, ...]:
+def evaluate_scenarios(
+    snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date
+) -> tuple[Scenario, ...]:
     """Evaluate every health scenario and return the results.
 
     `acceptances` are the `[[accepted]]` entries with which the user tolerates findings.
@@ -57,7 +59,7 @@ def _run_scenario(
         str(scenario_coverage.judged),
         fact=scenario_coverage.judged,
     )
-    observations = (count, *table.overviews(snapshot, check))
+    observations = (count, *table.build_overviews(snapshot, check))
     first_step, *other_steps = (replace(step, verdict=verdict) for step in scenario.steps)
     steps = (
         replace(first_step, error=error, observed=first_line(error), observations=observations),
@@ -73,11 +75,11 @@ def with_findings(scenario: Scenario, findings: Sorted[Finding]) -> Scenario:
     """Return a copy of a scenario result with its problems, warnings and accepted findings filled in."""
     return replace(
         scenario,
-        diagnosis=tuple(map(cause_of, findings.open)),
+        diagnosis=tuple(map(finding_to_cause, findings.open)),
         causes=tuple(dict.fromkeys(finding.reason for finding in findings.open)),
         root=findings.open[0].reason if findings.open else "",
-        warnings=tuple(map(cause_of, findings.warnings)),
-        accepted=tuple(cause_of(finding, why) for finding, why in findings.accepted),
+        warnings=tuple(map(finding_to_cause, findings.warnings)),
+        accepted=tuple(finding_to_cause(finding, why) for finding, why in findings.accepted),
         matched=tuple(sorted(findings.matched)),
     )
 
@@ -88,14 +90,14 @@ def load_health_scenarios() -> Mapping[str, Scenario]:
     scenarios_by_id: dict[str, Scenario] = {}
     for file in sorted(paths.FEATURES.glob("*/*.feature")):
         if f"@{_TAG}" in file.read_text(encoding="utf-8"):
-            feature_scenarios = of_feature(file.relative_to(paths.FEATURES).as_posix()).values()
+            feature_scenarios = load_feature_scenarios(file.relative_to(paths.FEATURES).as_posix()).values()
             scenarios_by_id |= {
                 scenario.id: scenario for scenario in feature_scenarios if _TAG in scenario.tags
             }
     return scenarios_by_id
 
 
-def of_feature(name: str) -> Mapping[str, Scenario]:
+def load_feature_scenarios(name: str) -> Mapping[str, Scenario]:
     """Return the scenarios of a feature file, such as "platform/health.feature", by id."""
     file = paths.FEATURES / name
     feature: Any = Parser().parse(file.read_text(encoding="utf-8")).get("feature")

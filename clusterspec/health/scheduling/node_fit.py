@@ -13,10 +13,10 @@ from clusterspec.health.nodes.roles import (
     is_reservation_marker,
 )
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
-from clusterspec.kube.quantities import quantity
-from clusterspec.probes.recovery.scheduler import objections
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.quantities import parse_quantity
+from clusterspec.probes.recovery.scheduler import explain_node_mismatch
 
 STATE_TAINTS = (
     "node.kubernetes.io/",
@@ -35,23 +35,25 @@ _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
 
 def node_of(pod: JsonObject) -> Ref:
     """Return the node of a pod; its name is "" if the pod has none."""
-    return Ref("Node", "", part(pod, "spec").get("nodeName", ""))
+    return Ref("Node", "", get_mapping(pod, "spec").get("nodeName", ""))
 
 
-def claims_of(namespace: str, spec: JsonObject) -> list[Ref]:
+def list_pvcs(namespace: str, spec: JsonObject) -> list[Ref]:
     """Return the PVCs among the volumes of a pod spec."""
-    names = (part(volume, "persistentVolumeClaim").get("claimName") for volume in parts(spec, "volumes"))
+    names = (
+        get_mapping(volume, "persistentVolumeClaim").get("claimName") for volume in get_list(spec, "volumes")
+    )
     return [Ref("PersistentVolumeClaim", namespace, name) for name in names if name]
 
 
-def volume_of(snapshot: Snapshot, claim: Ref) -> Ref:
+def get_bound_pv(snapshot: Snapshot, claim: Ref) -> Ref:
     """Return a PVC's PersistentVolume; its name is "" if the PVC is unbound."""
-    return Ref("PersistentVolume", "", part(snapshot.get(claim), "spec").get("volumeName", ""))
+    return Ref("PersistentVolume", "", get_mapping(snapshot.get(claim), "spec").get("volumeName", ""))
 
 
 def find_volume_nodes(snapshot: Snapshot, volume: Ref) -> list[Ref]:
     """Return the nodes from which a volume can be used."""
-    required = part(snapshot.get(volume), "spec", "nodeAffinity", "required")
+    required = get_mapping(snapshot.get(volume), "spec", "nodeAffinity", "required")
     return find_selected_nodes(
         snapshot, {"affinity": {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}}
     )
@@ -59,18 +61,18 @@ def find_volume_nodes(snapshot: Snapshot, volume: Ref) -> list[Ref]:
 
 def find_selected_nodes(snapshot: Snapshot, spec: JsonObject) -> list[Ref]:
     """Return the nodes that match the nodeSelector and the node affinity of a pod, whatever their taints."""
-    constraints = {field: part(spec, field) for field in ("nodeSelector", "affinity")}
+    constraints = {field: get_mapping(spec, field) for field in ("nodeSelector", "affinity")}
     return [
         ref
         for ref, node in snapshot.of("Node").items()
-        if not any(objections(constraints, {"metadata": node["metadata"]}))
+        if not any(explain_node_mismatch(constraints, {"metadata": node["metadata"]}))
     ]
 
 
 def find_eligible_nodes(snapshot: Snapshot, namespace: str, spec: JsonObject) -> list[Ref]:
     """Return the selected nodes from which all volumes of a pod can be used."""
     nodes_per_volume = [
-        set(find_volume_nodes(snapshot, volume_of(snapshot, pvc))) for pvc in claims_of(namespace, spec)
+        set(find_volume_nodes(snapshot, get_bound_pv(snapshot, pvc))) for pvc in list_pvcs(namespace, spec)
     ]
     return [
         node
@@ -81,7 +83,7 @@ def find_eligible_nodes(snapshot: Snapshot, namespace: str, spec: JsonObject) ->
 
 def can_host_pod(node: JsonObject, spec: JsonObject) -> bool:
     """Whether the taints and the size of a node would let a pod run there, if the node were schedulable and empty."""
-    return not deliberate_taints(node, spec) and has_room(node, spec)
+    return not list_blocking_admin_taints(node, spec) and has_room(node, spec)
 
 
 def tolerates_all(node: JsonObject, spec: JsonObject) -> bool:
@@ -89,12 +91,12 @@ def tolerates_all(node: JsonObject, spec: JsonObject) -> bool:
     return not _list_untolerated_taints(node, spec)
 
 
-def deliberate_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
+def list_blocking_admin_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     """Return the administrator-set taints that keep a pod off a node."""
     return [taint for taint in _list_untolerated_taints(node, spec) if not is_state_taint(taint["key"])]
 
 
-def state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
+def list_blocking_state_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
     """Return the state taints, such as not-ready, that keep a pod off a node."""
     return [taint for taint in _list_untolerated_taints(node, spec) if is_state_taint(taint["key"])]
 
@@ -109,22 +111,22 @@ def is_state_taint(key: str) -> bool:
 
 def get_unschedulable_since(node: JsonObject, spec: JsonObject) -> str | None:
     """Return since when a cordon or node state has excluded a pod: "" if unknown, None if schedulable."""
-    ready = condition(node, "Ready")
-    times = [taint.get("timeAdded") or "" for taint in state_taints(node, spec)]
+    ready = get_condition(node, "Ready")
+    times = [taint.get("timeAdded") or "" for taint in list_blocking_state_taints(node, spec)]
     if ready.get("status") != "True":
         times.append(ready.get("lastTransitionTime") or "")
-    if part(node, "spec").get("unschedulable") and not _is_tolerated(_CORDON, spec):
+    if get_mapping(node, "spec").get("unschedulable") and not _is_tolerated(_CORDON, spec):
         times.append("")
     return min(filter(None, times), default="") if times else None
 
 
 def _list_untolerated_taints(node: JsonObject, spec: JsonObject) -> list[JsonObject]:
-    return [taint for taint in parts(node, "spec", "taints") if not _is_tolerated(taint, spec)]
+    return [taint for taint in get_list(node, "spec", "taints") if not _is_tolerated(taint, spec)]
 
 
 def _is_tolerated(taint: JsonObject, spec: JsonObject) -> bool:
     node = {"metadata": {"name": ""}, "spec": {"taints": [taint]}}
-    return not any(objections({"tolerations": parts(spec, "tolerations")}, node))
+    return not any(explain_node_mismatch({"tolerations": get_list(spec, "tolerations")}, node))
 
 
 def has_room(node: JsonObject, spec: JsonObject) -> bool:
@@ -134,13 +136,13 @@ def has_room(node: JsonObject, spec: JsonObject) -> bool:
 
 def list_insufficient_resources(node: JsonObject, spec: JsonObject) -> list[str]:
     """Return the resources of which a container requests more than a node has."""
-    allocatable = part(node, "status", "allocatable")
-    requests = (part(container, "resources", "requests") for container in parts(spec, "containers"))
+    allocatable = get_mapping(node, "status", "allocatable")
+    requests = (get_mapping(container, "resources", "requests") for container in get_list(spec, "containers"))
     with suppress(ValueError):
         return [
             resource
             for request in requests
             for resource, amount in request.items()
-            if allocatable and quantity(amount) > quantity(allocatable.get(resource, 0))
+            if allocatable and parse_quantity(amount) > parse_quantity(allocatable.get(resource, 0))
         ]
     return []

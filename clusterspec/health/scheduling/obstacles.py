@@ -9,12 +9,12 @@ from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import labels
+from clusterspec.health.fields import get_labels
 from clusterspec.health.nodes import roles
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
 
 VOLUME_NODE_CONFLICT = Rule(
@@ -63,7 +63,7 @@ _POD_AFFINITY = Obstacle(
     r"pod affinity", "Start the pod that its podAffinity requires, or correct that rule."
 )
 # 2 node(s) had volume node affinity conflict
-VOLUME = Obstacle(r"volume node affinity|volume's node affinity", VOLUME_NODE_CONFLICT.remediation)
+VOLUME_AFFINITY = Obstacle(r"volume node affinity|volume's node affinity", VOLUME_NODE_CONFLICT.remediation)
 # 3 node(s) didn't match Pod's node affinity/selector
 _SELECTOR = Obstacle(r"affinity|selector", "Correct its nodeSelector or affinity, or label a node.")
 # 1 node(s) had untolerated taint {dedicated: gpu}; since Kubernetes 1.34 only: untolerated taint(s)
@@ -78,7 +78,7 @@ _UNSEEN_LABELS = Obstacle(
 )
 _POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, _PORT, _POD_AFFINITY)
 _NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)
-_OBSTACLES_BY_PRIORITY = (UNBOUND_PVC, *_POD_OBSTACLES, _UNKNOWN, VOLUME, *_NODE_OBSTACLES)
+_OBSTACLES_BY_PRIORITY = (UNBOUND_PVC, *_POD_OBSTACLES, _UNKNOWN, VOLUME_AFFINITY, *_NODE_OBSTACLES)
 """Obstacles, most informative first.
 
 The scheduler reports the first filter that each node failed. A node that failed a late filter came closest to fitting
@@ -185,15 +185,17 @@ def _classify_reason(text: str) -> Obstacle:
 
 
 def _describe_selector(spec: JsonObject) -> list[str]:
-    pairs = ", ".join(f"{key}={value}" for key, value in part(spec, "nodeSelector").items())
+    pairs = ", ".join(f"{key}={value}" for key, value in get_mapping(spec, "nodeSelector").items())
     return [f"its nodeSelector is {pairs}"] if pairs else []
 
 
 def _describe_constraints(spec: JsonObject) -> list[str]:
     """Describe a pod's nodeSelector and required node affinity."""
     terms = (
-        " and ".join(map(_format_expression, (*parts(term, "matchExpressions"), *parts(term, "matchFields"))))
-        for term in parts(spec, *_REQUIRED_AFFINITY_PATH, "nodeSelectorTerms")
+        " and ".join(
+            map(_format_expression, (*get_list(term, "matchExpressions"), *get_list(term, "matchFields")))
+        )
+        for term in get_list(spec, *_REQUIRED_AFFINITY_PATH, "nodeSelectorTerms")
     )
     affinity = ", or ".join(filter(None, terms))
     return [*_describe_selector(spec), *([f"its node affinity is {affinity}"] if affinity else ())]
@@ -210,16 +212,16 @@ def _without_exclusions(spec: JsonObject) -> JsonObject:
         {
             field: [
                 expression
-                for expression in parts(term, field)
+                for expression in get_list(term, field)
                 if expression.get("operator") not in {"NotIn", "DoesNotExist"}
             ]
             for field in ("matchExpressions", "matchFields")
         }
-        for term in parts(spec, *_REQUIRED_AFFINITY_PATH, "nodeSelectorTerms")
+        for term in get_list(spec, *_REQUIRED_AFFINITY_PATH, "nodeSelectorTerms")
     ]
     required = {"nodeSelectorTerms": terms} if terms else {}
     return {
-        "nodeSelector": part(spec, "nodeSelector"),
+        "nodeSelector": get_mapping(spec, "nodeSelector"),
         "affinity": {"nodeAffinity": {_REQUIRED_AFFINITY_PATH[-1]: required}},
     }
 
@@ -246,7 +248,7 @@ class _Nodes:
         self._snapshot, self._spec = snapshot, spec
         nodes = snapshot.of("Node")
         times = {ref: node_fit.get_unschedulable_since(node, spec) for ref, node in nodes.items()}
-        self._taints = {ref: node_fit.deliberate_taints(node, spec) for ref, node in nodes.items()}
+        self._taints = {ref: node_fit.list_blocking_admin_taints(node, spec) for ref, node in nodes.items()}
         self.reserved = roles.get_reserved_nodes(snapshot)
         self.selected = node_fit.find_selected_nodes(snapshot, spec)
         self.eligible = node_fit.find_eligible_nodes(snapshot, namespace, spec)
@@ -292,7 +294,7 @@ class _Nodes:
         if not self.selected:
             return _SELECTOR, [*_describe_constraints(self._spec), self._describe_unmatched_labels()]
         if not self.eligible:
-            return VOLUME, ["none of the nodes that the pod selects can access its volumes"]
+            return VOLUME_AFFINITY, ["none of the nodes that the pod selects can access its volumes"]
         if taints := self.describe_blocking_taints():
             return _TAINT, taints
         if small := [ref for ref in self.eligible if ref in self.usable]:
@@ -327,8 +329,8 @@ class _Nodes:
         return _UNKNOWN if workers else _NO_WORKER, facts
 
     def _describe_unmatched_labels(self) -> str:
-        present = {pair for node in self._snapshot.of("Node").values() for pair in labels(node).items()}
-        selector_labels = part(self._spec, "nodeSelector").items()
+        present = {pair for node in self._snapshot.of("Node").values() for pair in get_labels(node).items()}
+        selector_labels = get_mapping(self._spec, "nodeSelector").items()
         absent = [f"{key}={value}" for key, value in selector_labels if (key, value) not in present]
         return (
             f"no node has the label {join_with_and(absent)}"
@@ -369,8 +371,8 @@ class _Nodes:
         node = self._snapshot.get(ref)
         if node_fit.get_unschedulable_since(node, self._spec) is None:
             return ""
-        if condition(node, "Ready").get("status") != "True":
+        if get_condition(node, "Ready").get("status") != "True":
             return "not Ready"
-        keys = [taint["key"] for taint in node_fit.state_taints(node, self._spec)]
+        keys = [taint["key"] for taint in node_fit.list_blocking_state_taints(node, self._spec)]
         non_cordon_keys = [key for key in keys if not key.endswith("/unschedulable")]
         return f"blocked by the taint {non_cordon_keys[0]}" if non_cordon_keys else "cordoned"

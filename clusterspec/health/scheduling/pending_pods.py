@@ -10,14 +10,14 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, get_creation_time, quote_condition, to_single_line
+from clusterspec.health.fields import PodIndex, get_creation_time, quote_condition, to_single_line
 from clusterspec.health.scheduling import node_fit, obstacles
 from clusterspec.health.scheduling.node_fit import find_volume_nodes
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import find_unpinned_host_paths
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
 
 UNSCHEDULABLE = Rule(
@@ -64,8 +64,8 @@ SCHEDULER_DOWN = Rule(
     needs=("Pod",),
 )
 
-__all__ = ["SCHEDULER", "explain_unscheduled_pod", "find_unpinned_host_paths", "find_volume_nodes"]
-SCHEDULER = Ref("Lease", "kube-system", "kube-scheduler")
+__all__ = ["SCHEDULER_LEASE", "explain_unscheduled_pod", "find_unpinned_host_paths", "find_volume_nodes"]
+SCHEDULER_LEASE = Ref("Lease", "kube-system", "kube-scheduler")
 """Represents the default scheduler, which may run as several pods or outside the cluster."""
 _DEFAULT_SCHEDULER = "default-scheduler"
 _QUEUE_SECONDS = 7 * 86400
@@ -76,13 +76,13 @@ def explain_unscheduled_pod(
     snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
 ) -> Iterator[Finding]:
     """Yield why a pod has no node."""
-    scheduled_condition = condition(pod, "PodScheduled")
+    scheduled_condition = get_condition(pod, "PodScheduled")
     if not scheduled_condition:
         yield from _report_unprocessed_pod(snapshot, workload, ref, pod)
     elif scheduled_condition.get("reason") == "SchedulingGated":
         since = scheduled_condition.get("lastTransitionTime") or get_creation_time(pod)
-        may_be_queued = part(pod, "spec").get("restartPolicy", "Always") != "Always"
-        gates = join_with_and([gate["name"] for gate in parts(pod, "spec", "schedulingGates")])
+        may_be_queued = get_mapping(pod, "spec").get("restartPolicy", "Always") != "Always"
+        gates = join_with_and([gate["name"] for gate in get_list(pod, "spec", "schedulingGates")])
         yield Finding.of(
             SCHEDULING_GATED,
             workload,
@@ -99,13 +99,13 @@ def explain_unscheduled_pod(
 def _report_unprocessed_pod(
     snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
 ) -> Iterator[Finding]:
-    spec, since = part(pod, "spec"), get_creation_time(pod)
+    spec, since = get_mapping(pod, "spec"), get_creation_time(pod)
     within_grace = snapshot.age(since) < NOT_SCHEDULED.grace
     scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER
     message = f"the scheduler {scheduler} has not processed pod {ref.name}"
     # The scheduler writes nothing while it waits for a volume on the node that it has chosen.
     possible_causes = [
-        pvc for pvc in node_fit.claims_of(ref.namespace, spec) if _is_awaiting_provisioning(snapshot.get(pvc))
+        pvc for pvc in node_fit.list_pvcs(ref.namespace, spec) if _is_awaiting_provisioning(snapshot.get(pvc))
     ]
     remediation = None
     if possible_causes:
@@ -118,13 +118,13 @@ def _report_unprocessed_pod(
     elif within_grace or _has_scheduled_since(snapshot, since):
         remediation = f"Read its Events: `{ref.kubectl('describe')}`"
     else:
-        possible_causes = [SCHEDULER]
+        possible_causes = [SCHEDULER_LEASE]
         yield Finding.of(
             SCHEDULER_DOWN,
-            SCHEDULER,
+            SCHEDULER_LEASE,
             f"the scheduler has processed no new pod since {since or 'an unknown time'}",
             related=(workload,),
-            because=snapshot.derived(Pods).labelled("kube-system", {"component": "kube-scheduler"}),
+            because=snapshot.derived(PodIndex).labelled("kube-system", {"component": "kube-scheduler"}),
             needed_by=(workload,),
             since=since,
         )
@@ -141,8 +141,8 @@ def _report_unprocessed_pod(
 
 
 def _is_awaiting_provisioning(pvc: JsonObject) -> bool:
-    has_selected_node = "volume.kubernetes.io/selected-node" in part(pvc, "metadata", "annotations")
-    return has_selected_node and part(pvc, "status").get("phase") == "Pending"
+    has_selected_node = "volume.kubernetes.io/selected-node" in get_mapping(pvc, "metadata", "annotations")
+    return has_selected_node and get_mapping(pvc, "status").get("phase") == "Pending"
 
 
 def _has_scheduled_since(snapshot: Snapshot, since: str) -> bool:
@@ -157,10 +157,10 @@ def _seconds_since_last_decision(snapshot: Snapshot) -> float:
     creation_times = (
         get_creation_time(pod)
         for pod in snapshot.of("Pod").values()
-        if condition(pod, "PodScheduled").get("reason") != "SchedulingGated"
-        and condition(pod, "PodScheduled")
-        and part(pod, "spec").get("schedulerName", _DEFAULT_SCHEDULER) == _DEFAULT_SCHEDULER
-        and any(owner["kind"] != "Node" for owner in parts(pod, "metadata", "ownerReferences"))
+        if get_condition(pod, "PodScheduled").get("reason") != "SchedulingGated"
+        and get_condition(pod, "PodScheduled")
+        and get_mapping(pod, "spec").get("schedulerName", _DEFAULT_SCHEDULER) == _DEFAULT_SCHEDULER
+        and any(owner["kind"] != "Node" for owner in get_list(pod, "metadata", "ownerReferences"))
     )
     return snapshot.age(max(creation_times, default=""))
 
@@ -168,29 +168,29 @@ def _seconds_since_last_decision(snapshot: Snapshot) -> float:
 def _report_unschedulable_pod(
     snapshot: Snapshot, workload: Ref, ref: Ref, scheduled_condition: JsonObject
 ) -> Finding:
-    spec, since = part(snapshot.get(ref), "spec"), scheduled_condition.get("lastTransitionTime") or ""
+    spec, since = get_mapping(snapshot.get(ref), "spec"), scheduled_condition.get("lastTransitionTime") or ""
     eligible = node_fit.find_eligible_nodes(snapshot, ref.namespace, spec)
     verdict = obstacles.explain_unschedulable(
         snapshot, ref.namespace, spec, to_single_line(scheduled_condition.get("message")), since
     )
     obstacle, blocking_nodes = verdict.obstacle, verdict.closed
-    pvcs = node_fit.claims_of(ref.namespace, spec)
+    pvcs = node_fit.list_pvcs(ref.namespace, spec)
     local_pvcs = [pvc for pvc in pvcs if _node_affinity(snapshot, pvc)]
     is_volume_elsewhere = bool(node_fit.find_selected_nodes(snapshot, spec)) and not eligible
-    conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME and not blocking_nodes)
+    conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME_AFFINITY and not blocking_nodes)
 
     facts = [*(verdict.facts or ["the scheduler gives no reason"])]
     facts += (_describe_volume_location(snapshot, pvc) for pvc in local_pvcs)
     if obstacle is obstacles.INSUFFICIENT_RESOURCES:
         facts += _describe_requests(spec, verdict.facts)
     if conflict:
-        remediation = obstacles.VOLUME.remediation
+        remediation = obstacles.VOLUME_AFFINITY.remediation
     elif blocking_nodes:
         remediation = f"Find out why the node is unschedulable: `{blocking_nodes[0].kubectl('describe')}`"
     else:
         remediation = obstacle.remediation or f"Read its Events: `{ref.kubectl('describe')}`"
 
-    siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(Pods).of[workload])
+    siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(PodIndex).of[workload])
     # Job pods may wait for capacity to become free, unless no node is large enough for them.
     is_task = spec.get("restartPolicy", "Always") != "Always"
     waits_for_capacity = (
@@ -209,7 +209,7 @@ def _report_unschedulable_pod(
         f"no node can run pod {ref.name}: {'; '.join(facts)}",
         quote_condition(ref, scheduled_condition),
         remediation=remediation,
-        related=(ref, *local_pvcs, *(node_fit.volume_of(snapshot, pvc) for pvc in local_pvcs)),
+        related=(ref, *local_pvcs, *(node_fit.get_bound_pv(snapshot, pvc) for pvc in local_pvcs)),
         because=pvcs if obstacle is obstacles.UNBOUND_PVC else blocking_nodes,
         young=may_be_transient and snapshot.age(since) < UNSCHEDULABLE.grace,
         since=since,
@@ -218,24 +218,24 @@ def _report_unschedulable_pod(
 
 def _describe_requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
     words = " ".join(facts).replace(",", " ").split()
-    for container in parts(spec, "containers"):
-        for resource, amount in part(container, "resources", "requests").items():
+    for container in get_list(spec, "containers"):
+        for resource, amount in get_mapping(container, "resources", "requests").items():
             if resource in words:
                 yield f"container {container['name']} requests {resource} {amount}"
 
 
 def _node_affinity(snapshot: Snapshot, pvc: Ref) -> JsonObject:
-    return part(snapshot.get(node_fit.volume_of(snapshot, pvc)), "spec", "nodeAffinity", "required")
+    return get_mapping(snapshot.get(node_fit.get_bound_pv(snapshot, pvc)), "spec", "nodeAffinity", "required")
 
 
 def _describe_volume_location(snapshot: Snapshot, pvc: Ref) -> str:
-    volume = node_fit.volume_of(snapshot, pvc)
+    volume = node_fit.get_bound_pv(snapshot, pvc)
     if nodes := find_volume_nodes(snapshot, volume):
         return f"{volume} of {pvc} is on {join_with_and([node.name for node in nodes])}"
     names = [
         name
-        for term in parts(_node_affinity(snapshot, pvc), "nodeSelectorTerms")
-        for expression in parts(term, "matchExpressions")
+        for term in get_list(_node_affinity(snapshot, pvc), "nodeSelectorTerms")
+        for expression in get_list(term, "matchExpressions")
         for name in expression.get("values") or ()
     ]
     return (

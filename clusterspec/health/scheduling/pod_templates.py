@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.kube.objects import without_ours
-from clusterspec.probes.recovery.templates import Template, templates
+from clusterspec.kube.objects import without_test_objects
+from clusterspec.probes.recovery.templates import Template, list_pod_templates
 
 
 def pod_templates(snapshot: Snapshot) -> dict[Ref, Template]:
     """Return the pod template of each workload that will start pods in the future.
 
-    `without_ours` excludes clusterspec's own test objects. Call this function as `snapshot.derived(pod_templates)` to
-    cache the result.
+    `without_test_objects` excludes clusterspec's own test objects. Call this function as
+    `snapshot.derived(pod_templates)` to cache the result.
     """
-    return {template.workload: template for template in templates(snapshot.derived(without_ours))}
+    return {
+        template.workload: template for template in list_pod_templates(snapshot.derived(without_test_objects))
+    }

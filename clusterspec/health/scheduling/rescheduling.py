@@ -1,8 +1,8 @@
 """Simulate whether pods could be rescheduled, and the effects of losing one node.
 
-`Cluster` is the scheduler simulation. `Cluster.place` returns each node's reason for rejecting a pod, or an empty
-mapping if the pod fits. `without_ours` excludes clusterspec's own test objects.
-A finding is marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
+`SimulatedCluster` is the scheduler simulation. `SimulatedCluster.place` returns each node's reason for rejecting a
+pod, or an empty mapping if the pod fits. `without_test_objects` excludes clusterspec's own test objects. A finding is
+marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
 """
 
 from __future__ import annotations
@@ -13,18 +13,18 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, labels, to_single_line
+from clusterspec.health.fields import PodIndex, get_labels, to_single_line
 from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.fields import occupies_node
-from clusterspec.kube.objects import without_ours
+from clusterspec.kube.objects import without_test_objects
 from clusterspec.probes.recovery import scheduler
-from clusterspec.probes.recovery.scheduler import Cluster, Pod
-from clusterspec.probes.recovery.templates import Template, claims_of
+from clusterspec.probes.recovery.scheduler import Pod, SimulatedCluster
+from clusterspec.probes.recovery.templates import Template, list_pvc_names
 from clusterspec.text import join_with_and, pluralize
 
 NEXT_ROLLOUT_BLOCKED = Rule(
@@ -95,7 +95,7 @@ _AUTOSCALER_STATUS = Ref("ConfigMap", "kube-system", "cluster-autoscaler-status"
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the scheduling findings that are always checked. The remaining rules run only in a scenario."""
     yield from check_rescheduling(snapshot)
-    yield from infeasible_resizes(snapshot)
+    yield from find_infeasible_resizes(snapshot)
 
 
 def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
@@ -107,7 +107,9 @@ def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
         return
     # Simulate all nodes as up. A node that is down is reported separately or is allowed to be offline, and its
     # not-ready taints are removed when it returns.
-    cluster = Cluster(snapshot.derived(without_ours), returning={node.name for node in snapshot.of("Node")})
+    cluster = SimulatedCluster(
+        snapshot.derived(without_test_objects), returning={node.name for node in snapshot.of("Node")}
+    )
     stranded = defaultdict[tuple[str, str], list[Ref]](list)
     for workload, template in snapshot.derived(pod_templates).items():
         if not _can_be_simulated(snapshot, workload, template):
@@ -137,10 +139,10 @@ def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> bool:
     """Whether the snapshot has all scheduler inputs and no pod is Pending (which is reported elsewhere)."""
-    pods = [pod for _, pod in snapshot.derived(Pods).alive(workload)]
+    pods = [pod for _, pod in snapshot.derived(PodIndex).alive(workload)]
     current_nodes = (Ref("Node", "", pod["spec"]["nodeName"]) for pod in pods if occupies_node(pod))
     runtime_class = template.spec.get("runtimeClassName")
-    pod_affinity_terms = parts(
+    pod_affinity_terms = get_list(
         template.spec, "affinity", "podAffinity", "requiredDuringSchedulingIgnoredDuringExecution"
     )
     namespaces = (
@@ -152,12 +154,12 @@ def _can_be_simulated(snapshot: Snapshot, workload: Ref, template: Template) -> 
         and all(snapshot.knows("Pod", namespace) for namespace in namespaces)
         and all(current_node in snapshot.objects for current_node in current_nodes)
         and (not runtime_class or Ref("RuntimeClass", "", runtime_class) in snapshot.objects)
-        and all(part(pod, "status").get("phase") != "Pending" for pod in pods)
+        and all(get_mapping(pod, "status").get("phase") != "Pending" for pod in pods)
     )
 
 
 def _list_running_pods(snapshot: Snapshot, workload: Ref) -> list[JsonObject]:
-    return [pod for _, pod in snapshot.derived(Pods).alive(workload) if occupies_node(pod)]
+    return [pod for _, pod in snapshot.derived(PodIndex).alive(workload) if occupies_node(pod)]
 
 
 def _apply_admission(
@@ -169,7 +171,7 @@ def _apply_admission(
 
 def _surges_first(template: Template) -> bool:
     """Whether the workload is a Deployment whose maxUnavailable rounds down to 0."""
-    update = part(template.item, "spec", "strategy", "rollingUpdate")
+    update = get_mapping(template.item, "spec", "strategy", "rollingUpdate")
     if not update or str(update.get("maxSurge")).rstrip("%") == "0":
         return False
     max_unavailable = str(update.get("maxUnavailable", "25%"))
@@ -221,14 +223,14 @@ def _report_stranded_workloads(
     )
 
 
-def infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
+def find_infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the workloads with a pod that its node can never resize as asked."""
     for ref, pod in snapshot.of("Pod").items():
         if occupies_node(pod) and (refusal := scheduler.infeasible_resize(pod)):
             detail = f": {to_single_line(refusal['message'])}" if refusal.get("message") else ""
             yield Finding.of(
                 RESIZE_INFEASIBLE,
-                snapshot.derived(Pods).top(ref),
+                snapshot.derived(PodIndex).top(ref),
                 f"the node {pod['spec']['nodeName']} cannot resize {ref}{detail}",
                 related=(ref,),
                 since=str(refusal.get("lastTransitionTime") or ""),
@@ -247,10 +249,12 @@ def check_node_loss(snapshot: Snapshot) -> Iterator[Finding]:
             yield from _check_spread(workload, template, running_pods)
         for pod in running_pods if template.replicas else ():
             replacement = Pod.of(
-                workload.namespace, _apply_admission(snapshot, template, running_pods), claims_of(pod["spec"])
+                workload.namespace,
+                _apply_admission(snapshot, template, running_pods),
+                list_pvc_names(pod["spec"]),
             )
             movable[pod["spec"]["nodeName"]].append((workload, replacement))
-    cluster = Cluster(snapshot.derived(without_ours))
+    cluster = SimulatedCluster(snapshot.derived(without_test_objects))
     for node in present:
         cluster.begin((), lost=node.name)
         unplaced: list[Evidence] = []
@@ -269,7 +273,7 @@ def check_node_loss(snapshot: Snapshot) -> Iterator[Finding]:
 def _check_spread(workload: Ref, template: Template, running_pods: Sequence[JsonObject]) -> Iterator[Finding]:
     nodes, replicas = Counter(pod["spec"]["nodeName"] for pod in running_pods), template.replicas
     # High availability is expected of workloads with several replicas, and of the cluster DNS.
-    if not nodes or (replicas <= 1 and labels(template.pod).get("k8s-app") != "kube-dns"):
+    if not nodes or (replicas <= 1 and get_labels(template.pod).get("k8s-app") != "kube-dns"):
         return
     node, pod_count = nodes.most_common(1)[0]
     if len(nodes) == 1:

@@ -12,7 +12,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import get_creation_time
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.kube.conditions import condition
+from clusterspec.kube.conditions import get_condition
 
 STORE_NOT_VALIDATED = Rule(
     "StoreNotValidated",
@@ -33,7 +33,11 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
     for kind in SCENARIOS["stores"].kinds:
         for ref, store in snapshot.of(kind).items():
             # A manifest that was never applied has no time of creation, and no status.
-            if (since := get_creation_time(store)) and not condition(store, "Ready") and ref not in reported:
+            if (
+                (since := get_creation_time(store))
+                and not get_condition(store, "Ready")
+                and ref not in reported
+            ):
                 yield Finding.of(
                     STORE_NOT_VALIDATED,
                     ref,

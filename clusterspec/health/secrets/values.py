@@ -11,13 +11,13 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Level, Rule
-from clusterspec.health.fields import Pods, containers
-from clusterspec.health.logs.lines import REFUSED
+from clusterspec.findings.rule import CONTAINER_LOGS, Level, Rule
+from clusterspec.health.fields import PodIndex, get_containers
+from clusterspec.health.logs.lines import CREDENTIALS_REFUSED_PATTERN
 from clusterspec.health.network import port_variables
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import table, tables
+from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
 
 NOT_DECRYPTED = Rule(
     "NotDecrypted",
@@ -56,7 +56,7 @@ EMPTY_VALUE = Rule(
     harmless="A chart leaves the credential of an unused feature empty.",
     check="references",
     level="warning",
-    needs=("Secret", LOGS),
+    needs=("Secret", CONTAINER_LOGS),
 )
 TRAILING_NEWLINE = Rule(
     "TrailingNewline",
@@ -67,7 +67,7 @@ TRAILING_NEWLINE = Rule(
     harmless="The program trims the value, and logs no error.",
     check="references",
     level="warning",
-    needs=("Secret", LOGS),
+    needs=("Secret", CONTAINER_LOGS),
 )
 ENCODED_TWICE = Rule(
     "EncodedTwice",
@@ -78,10 +78,10 @@ ENCODED_TWICE = Rule(
     harmless="The value is a random key in base64.",
     check="references",
     level="warning",
-    needs=("Secret", LOGS),
+    needs=("Secret", CONTAINER_LOGS),
 )
 
-FIELD = "flaws"
+FLAWS_FIELD = "flaws"
 """The field that is added to a redacted Secret. It maps each rule name to the keys with that flaw."""
 _FLAW_PATTERNS: Mapping[Rule, re.Pattern[str]] = {
     NOT_DECRYPTED: re.compile(r"ENC\[AES256_GCM,data:"),
@@ -126,7 +126,7 @@ def _is_encoded_text(value: str) -> bool:
 
 
 def _flawed_keys(snapshot: Snapshot, secret: Ref) -> list[tuple[Rule, str]]:
-    recorded_flaws = table(snapshot.get(secret), FIELD)
+    recorded_flaws = mapping_or_empty(snapshot.get(secret), FLAWS_FIELD)
     return [(rule, key) for rule in _FLAW_PATTERNS for key in recorded_flaws.get(rule.reason, ())]
 
 
@@ -144,7 +144,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     for secret in snapshot.of("Secret"):
         for rule, key in _flawed_keys(snapshot, secret):
             if rule in _REPORTED_WITHOUT_LOG:
-                uses = snapshot.derived(References).to.get(secret, ())
+                uses = snapshot.derived(ReferenceIndex).to.get(secret, ())
                 yield from (
                     _build_finding(rule, secret, key, workload)
                     for workload, use in uses
@@ -161,11 +161,11 @@ def find_blamed_variables(snapshot: Snapshot, pod: Ref, container: str, log: Evi
     """
     yield from port_variables.confirm_wrong_ports(snapshot, pod, container, log)
     variables = [*_list_secret_variables(snapshot, pod, container)]
-    authentication_failed = REFUSED.search(log.text) is not None
+    authentication_failed = CREDENTIALS_REFUSED_PATTERN.search(log.text) is not None
     credentials = [
         name for name, _, _ in variables if authentication_failed and _CREDENTIAL_NAME.search(name)
     ]
-    workload = snapshot.derived(Pods).top(pod)
+    workload = snapshot.derived(PodIndex).top(pod)
     for name, secret, key in variables:
         certain = credentials == [name] or re.search(rf"\b{re.escape(name)}\b", log.text)
         for rule in (rule for rule, flawed in _flawed_keys(snapshot, secret) if flawed == key):
@@ -178,11 +178,11 @@ def find_blamed_variables(snapshot: Snapshot, pod: Ref, container: str, log: Evi
 
 def _list_secret_variables(snapshot: Snapshot, pod: Ref, container: str) -> Iterator[tuple[str, Ref, str]]:
     """Yield the name, the Secret and the key of each variable that a container takes from a Secret."""
-    for spec in (spec for spec in containers(snapshot.get(pod)) if spec["name"] == container):
-        for variable in tables(spec.get("env")):
-            if source := table(variable, "valueFrom", "secretKeyRef"):
+    for spec in (spec for spec in get_containers(snapshot.get(pod)) if spec["name"] == container):
+        for variable in filter_mappings(spec.get("env")):
+            if source := mapping_or_empty(variable, "valueFrom", "secretKeyRef"):
                 yield variable["name"], Ref("Secret", pod.namespace, source.get("name", "")), source["key"]
-        for source in tables(spec.get("envFrom")):
-            secret = Ref("Secret", pod.namespace, table(source, "secretRef").get("name", ""))
-            for key in table(snapshot.get(secret), "data"):
+        for source in filter_mappings(spec.get("envFrom")):
+            secret = Ref("Secret", pod.namespace, mapping_or_empty(source, "secretRef").get("name", ""))
+            for key in mapping_or_empty(snapshot.get(secret), "data"):
                 yield source.get("prefix", "") + key, secret, key

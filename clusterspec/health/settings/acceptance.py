@@ -12,7 +12,7 @@ from clusterspec.findings import catalogue
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 
-ACCEPTED = "an accepted finding"
+ACCEPTED_LABEL = "an accepted finding"
 """The observation name under which a run records an accepted finding."""
 F = TypeVar("F", bound=Finding)
 
@@ -59,7 +59,7 @@ class Sorted(Generic[F]):
     matched: frozenset[str] = frozenset()
 
 
-def label(entry: Acceptance) -> str:
+def describe_entry(entry: Acceptance) -> str:
     """Return the name of an entry: "Deployment shop/*: CrashLoopBackOff"."""
     return f"{' '.join(entry.object.split())}: {entry.finding}"
 
@@ -108,7 +108,7 @@ def describe_acceptance(entry: Acceptance) -> str:
     return f"accepted until {entry.expires}: {entry.reason}"
 
 
-def accept(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
+def apply_acceptances(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
     """Separate accepted findings from open ones. An expired acceptance is noted in the open finding."""
     acceptances = tuple(acceptances)
     still_open: list[F] = []
@@ -118,7 +118,7 @@ def accept(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date
         entries = find_matching_entries(
             str(finding.object), finding.reason, acceptances, finding.rule, finding.slug
         )
-        matched.update(map(label, entries))
+        matched.update(map(describe_entry, entries))
         if not entries:
             still_open.append(finding)
         elif entries[0].expires < today:

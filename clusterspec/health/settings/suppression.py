@@ -36,12 +36,14 @@ def suppress_causes(
     matched_labels = set(scenario.matched)
 
     def mark_cause(cause: Cause) -> Cause:
-        rule = catalogue.rule_of(cause.rule or cause.reason)
+        rule = catalogue.find_rule(cause.rule or cause.reason)
         entries_by_object = [
             acceptance.find_matching_entries(name, cause.reason, acceptances, rule, cause.slug)
             for name in _list_objects(cause, scenario)
         ]
-        matched_labels.update(acceptance.label(entry) for entries in entries_by_object for entry in entries)
+        matched_labels.update(
+            acceptance.describe_entry(entry) for entries in entries_by_object for entry in entries
+        )
         if expectations.is_disabled(cause.reason, rule, cause.slug):
             return replace(cause, accepted=_DISABLED)
         if all(entries and entries[0].expires >= today for entries in entries_by_object):

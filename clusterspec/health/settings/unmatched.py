@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 
 from clusterspec.findings import catalogue
 from clusterspec.health.backups import data
-from clusterspec.health.backups.model import CLAIM
+from clusterspec.health.backups.model import PVC_KIND
 from clusterspec.health.backups.tools import group_kind
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import descriptions
@@ -18,9 +18,9 @@ from clusterspec.health.operators.descriptions import Entry, values_at
 from clusterspec.health.settings import reasons
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import REDACTED
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.reports.model import NotJudged
-from clusterspec.text import join_with_and, sentence
+from clusterspec.text import ensure_full_stop, join_with_and
 
 _MIN_SIMILARITY = 0.75
 
@@ -46,12 +46,14 @@ class _Unmatched:
         return f"“{self.name}” {self.state}: {self.why}"
 
 
-def notes(snapshot: Snapshot) -> list[str]:
+def describe_unmatched_settings(snapshot: Snapshot) -> list[str]:
     """Return one sentence per unmatched setting."""
-    return [sentence(f"The {setting.what} {setting}") for setting in snapshot.derived(_find_unmatched)]
+    return [
+        ensure_full_stop(f"The {setting.what} {setting}") for setting in snapshot.derived(_find_unmatched)
+    ]
 
 
-def gaps(snapshot: Snapshot) -> list[NotJudged]:
+def list_coverage_gaps(snapshot: Snapshot) -> list[NotJudged]:
     """Return the unmatched settings as "not checked" entries for a scenario's record."""
     return [NotJudged(1, f"1 {setting.what}", str(setting)) for setting in snapshot.derived(_find_unmatched)]
 
@@ -84,7 +86,7 @@ def _check_backup_requirements(snapshot: Snapshot) -> Iterator[_Unmatched]:
             data.format_name(pvc_or_database.ref) for pvc_or_database in data.list_data(snapshot)
         ]
         # If all PVCs are known, the mismatch is reported as a problem instead.
-        is_problem = not snapshot.namespace and snapshot.knows(CLAIM, pattern.rpartition("/")[0])
+        is_problem = not snapshot.namespace and snapshot.knows(PVC_KIND, pattern.rpartition("/")[0])
         if _is_in_scope(snapshot, pattern) and not is_problem and not _has_match(qualified_names, pattern):
             explanation = f"the pattern matches no PVC or database{_suggest_name(pattern, qualified_names)}"
             yield _Unmatched("backup requirement", pattern, explanation)
@@ -102,7 +104,7 @@ def _check_idle_workloads(snapshot: Snapshot) -> Iterator[_Unmatched]:
         qualified_names = [
             data.format_name(ref)
             for ref, item in snapshot.objects.items()
-            if "replicas" in table(item, "spec")
+            if "replicas" in mapping_or_empty(item, "spec")
         ]
         if (
             _is_in_scope(snapshot, pattern)
@@ -127,7 +129,7 @@ def _check_disabled_rules(snapshot: Snapshot) -> Iterator[_Unmatched]:
     """Yield disabled reasons that look like typos of rule names. Others may be an operator's own reasons."""
     for reason in sorted(snapshot.expectations.disabled):
         if not reasons.is_known(reason) and (
-            suggestion := _suggest_name(reason, catalogue.reasons(), reasons.TYPO_SIMILARITY)
+            suggestion := _suggest_name(reason, catalogue.list_reasons(), reasons.TYPO_SIMILARITY)
         ):
             yield _Unmatched("disabled rule", reason, f"no rule has this name{suggestion}")
 
@@ -178,10 +180,14 @@ def _describe_missing_paths(snapshot: Snapshot, entry: Entry, items: Sequence[Js
 
 def _list_similar_paths(path: str, items: Sequence[JsonObject]) -> Iterator[str]:
     """Yield candidate corrections of a path, replacing its first missing key with each key that exists."""
-    steps = [f"{key}[{selected}]" if selected else key for key, selected in descriptions.steps(path)]
+    steps = [
+        f"{key}[{selected}]" if selected else key for key, selected in descriptions.parse_field_path(path)
+    ]
     for depth in reversed(range(1, len(steps))):
         if nodes := [node for item in items for node in values_at(item, ".".join(steps[:depth]))]:
-            for key, value in {key: value for node in nodes for key, value in table(node).items()}.items():
+            for key, value in {
+                key: value for node in nodes for key, value in mapping_or_empty(node).items()
+            }.items():
                 types = values_at({"all": value}, "all.type") if "[" in steps[depth] else []
                 for step in [f"{key}[{name}]" for name in types] or [key]:
                     yield ".".join((*steps[:depth], step, *steps[depth + 1 :]))
@@ -191,7 +197,7 @@ def _list_similar_paths(path: str, items: Sequence[JsonObject]) -> Iterator[str]
 def _describe_missing_keys(entry: Entry, items: Sequence[JsonObject]) -> Iterator[str]:
     wanted: Mapping[str, descriptions.Patterns] = {"label": entry.labels, "annotation": entry.annotations}
     for noun, keys in wanted.items():
-        tables = [table(item, "metadata", f"{noun}s") for item in items] if keys else []
+        tables = [mapping_or_empty(item, "metadata", f"{noun}s") for item in items] if keys else []
         for key, patterns in keys.items():
             if values := [mapping[key] for mapping in tables if key in mapping]:
                 yield from _explain_impossible_match(f"the {noun} {key}", values, patterns)

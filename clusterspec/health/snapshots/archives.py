@@ -16,9 +16,9 @@ from clusterspec.health.snapshots import streams
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
 from clusterspec.health.snapshots.streams import Stream
 
-LARGEST = 512 * 2**20
+MAX_BYTES = 512 * 2**20
 """The size limit in bytes for one file, and for everything read from an archive or directory."""
-HINT = "; save objects with `kubectl get … -o json` or `clusterspec snapshot`"
+SAVE_OBJECTS_HINT = "; save objects with `kubectl get … -o json` or `clusterspec snapshot`"
 DOCUMENT_SUFFIXES = (".json", ".yaml", ".yml")
 _PACKED_SUFFIX = re.compile(r"\.(?:gz|bz2|xz)$")
 _LOG_BYTES = 2_000_000
@@ -62,7 +62,7 @@ class Files:
     omissions: Omissions = field(default_factory=Omissions)
 
 
-def unpack(path: Path, limit: int = LARGEST) -> Files:
+def unpack(path: Path, limit: int = MAX_BYTES) -> Files:
     """Return the files of a directory or an archive, including nested archives. "-" means stdin.
 
     Raises `Unreadable` for invalid or oversized input, and OSError if reading fails.
@@ -78,7 +78,7 @@ def unpack(path: Path, limit: int = LARGEST) -> Files:
     return reader.files
 
 
-def read(path: Path, limit: int = LARGEST) -> dict[str, bytes]:
+def read(path: Path, limit: int = MAX_BYTES) -> dict[str, bytes]:
     """Like `unpack`, but return one mapping from file name to content. Files in a directory use their path."""
     files = unpack(path, limit)
     parent = path.parent if path.is_dir() else None
@@ -88,7 +88,7 @@ def read(path: Path, limit: int = LARGEST) -> dict[str, bytes]:
     }
 
 
-def end_of(log: bytes) -> bytes:
+def tail_log(log: bytes) -> bytes:
     """Return the tail of a log, up to the size limit."""
     # Drop the partial first line, which may begin in the middle of a secret.
     return log if len(log) <= _LOG_BYTES else log[-_LOG_BYTES:].partition(b"\n")[2]
@@ -154,7 +154,7 @@ class _Reader:
             self._add_archive(name, packed, depth, is_tar=is_tar)
         elif _BINARY.search(head) and not name.endswith(".log"):
             if not name:
-                raise Unreadable(f"it is neither text nor an archive{HINT}")
+                raise Unreadable(f"it is neither text nor an archive{SAVE_OBJECTS_HINT}")
             self._omissions.add(Omitted.NO_OBJECTS, name)
         elif not name or _may_have_objects(name, head):
             self._add_document(name, stream)
@@ -227,14 +227,14 @@ class _Reader:
     def _add_text(self, name: str, stream: Stream) -> None:
         stream.seek(max(stream.size - _LOG_BYTES - 1, 0))
         end = b""
-        while chunk := stream.read(streams.CHUNK):
+        while chunk := stream.read(streams.CHUNK_BYTES):
             end = end[-_LOG_BYTES:] + chunk
             too_much = self._unpacked_bytes > self._limit * _MAX_EXPANSION_FACTOR
             if not stream.size and (stream.tell() > self._limit or too_much):
                 self._omissions.add(Omitted.BEYOND_LIMIT, name)
                 return
         # Drop a truncated last line, which may end in the middle of a secret.
-        tail = end_of(end[: end.rfind(b"\n") + 1] if stream.cut else end)
+        tail = tail_log(end[: end.rfind(b"\n") + 1] if stream.cut else end)
         self._text_bytes += len(tail)
         self.files.texts[name] = tail
 

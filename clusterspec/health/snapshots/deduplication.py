@@ -7,7 +7,7 @@ from typing import Any, cast
 from clusterspec.jsonobjects import JsonObject
 
 
-class Siblings:
+class PodFieldDeduplicator:
     """Makes pods of the same owner share their equal fields. Usable as a JSON ``object_hook``.
 
     A change to a shared field affects all of these pods, so only secret redaction (scrubbing) may modify them.

@@ -12,12 +12,12 @@ from typing import Any, cast
 
 import yaml
 
-from clusterspec.health.fields import WORKLOADS
+from clusterspec.health.fields import WORKLOAD_KINDS
 from clusterspec.health.snapshots.archives import Unreadable
-from clusterspec.health.snapshots.deduplication import Siblings
-from clusterspec.jsonobjects import table
+from clusterspec.health.snapshots.deduplication import PodFieldDeduplicator
+from clusterspec.jsonobjects import mapping_or_empty
 
-ALWAYS_WITH_STATUS = frozenset({*WORKLOADS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
+ALWAYS_WITH_STATUS = frozenset({*WORKLOAD_KINDS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
 ENDS_EARLY = "ends early"
 _NOISE = re.compile(r"(?m)^(?:Warning: |[EIW]\d{4} \d|```|\$ |Cluster info dumped to |No resources found).*")
 """Matches lines pasted from a terminal or chat: kubectl messages, code fences and prompts.
@@ -96,16 +96,16 @@ def parse(text: str, *, cut: bool = False) -> Parsed:
     return parsed
 
 
-def of_json(text: str) -> Iterator[Any]:
+def parse_json_documents(text: str) -> Iterator[Any]:
     """Yield each of the concatenated JSON documents in a text. Raises ValueError on invalid JSON."""
-    decoder, end = json.JSONDecoder(object_hook=Siblings()), 0
+    decoder, end = json.JSONDecoder(object_hook=PodFieldDeduplicator()), 0
     while start := _NON_WHITESPACE.search(text, end):
         document, end = decoder.raw_decode(text, start.start())
         yield document
 
 
 def _parse_json(text: str, parsed: Parsed) -> None:
-    decoder, end, errors = json.JSONDecoder(object_hook=Siblings()), 0, 0
+    decoder, end, errors = json.JSONDecoder(object_hook=PodFieldDeduplicator()), 0, 0
     while (visible := _NON_WHITESPACE.search(text, end)) and errors < _MAX_ERRORS:
         start = visible.start()
         if not _JSON_START.match(text, start):
@@ -122,7 +122,7 @@ def _parse_json(text: str, parsed: Parsed) -> None:
             parsed.documents += _recover_json_items(text, start, error.pos, decoder)
             continue
         # After a syntax error, indented JSON may be only a fragment of an object, such as a PVC template.
-        if not parsed.line or text[start - 1] == "\n" or table(document, "metadata").get("uid"):
+        if not parsed.line or text[start - 1] == "\n" or mapping_or_empty(document, "metadata").get("uid"):
             parsed.documents.append(document)
 
 
@@ -207,14 +207,14 @@ def _load_ignoring_noise(text: str, parsed: Parsed) -> Any:
 
 def _is_truncated(document: Any, text: str) -> bool:
     """Whether valid YAML is truncated. kubectl sorts keys, so a list's kind and a status come last."""
-    last = table(document)
+    last = mapping_or_empty(document)
     if isinstance(items := last.get("items"), list) or "items" in last:
         if [*last] == ["apiVersion", "items"] and items != []:
             return True
-        last = table(cast("list[Any]", items)[-1]) if items and [*last][-1] == "items" else {}
-    metadata, ends_mid_line = table(last, "metadata"), not text.endswith("\n")
+        last = mapping_or_empty(cast("list[Any]", items)[-1]) if items and [*last][-1] == "items" else {}
+    metadata, ends_mid_line = mapping_or_empty(last, "metadata"), not text.endswith("\n")
     if ends_mid_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
-        return "items" in table(document) or [*last][-1] in {"apiVersion", "kind", "metadata"}
+        return "items" in mapping_or_empty(document) or [*last][-1] in {"apiVersion", "kind", "metadata"}
     is_from_cluster = metadata.get("creationTimestamp") and (ends_mid_line or metadata.get("resourceVersion"))
     return bool(is_from_cluster) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
 
@@ -227,7 +227,9 @@ def _recover_yaml_items(text: str) -> Partial | None:
     listing = Partial()
     with suppress(ValueError, yaml.YAMLError):
         listing.update(
-            table(_load_yaml(text[: opening.start()] + (text[closing.start() :] if closing else "")))
+            mapping_or_empty(
+                _load_yaml(text[: opening.start()] + (text[closing.start() :] if closing else ""))
+            )
         )
     item_start = re.compile(rf"(?m)^{opening[1]}-(?:\s|\Z)")
     starts = item_start.finditer(text, opening.end(), closing.start() if closing else len(text))

@@ -15,24 +15,24 @@ from typing import Any, cast
 from clusterspec import userfiles
 from clusterspec.findings.ref import Ref
 from clusterspec.health.logs import crashes
-from clusterspec.health.logs.paths import LogPaths, Match, names_a_log
+from clusterspec.health.logs.paths import LogPathMatcher, Match, is_log_path
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshots import archives, documents, stored_objects
-from clusterspec.health.snapshots.archives import HINT, Files, Unreadable
-from clusterspec.health.snapshots.documents import Parsed, of_json
+from clusterspec.health.snapshots.archives import SAVE_OBJECTS_HINT, Files, Unreadable
+from clusterspec.health.snapshots.documents import Parsed, parse_json_documents
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
 from clusterspec.jsonobjects import JsonObject
 
 __all__ = [
     "Contents",
     "explain_empty",
+    "extract_logs",
+    "extract_objects",
     "is_plain_json",
-    "logs",
-    "objects",
-    "of_json",
     "parse",
+    "parse_json_documents",
     "read",
-    "sort",
+    "split_objects_and_logs",
 ]
 _LOG_START = "==== START logs"
 _DUMPED_LOG = re.compile(rf"(?m)^{_LOG_START} for container (\S+) of pod ([^\s/]+)/(\S+) ====\n")
@@ -87,14 +87,16 @@ def read(files: Files) -> Contents:
     if [*files.documents] == [""] and not files.cut and is_plain_json(files.documents[""]):
         text = _decode_text(files.documents.pop(""))
         try:
-            contents.documents = [("", document) for document in _repair_nulls("", text, [*of_json(text)])]
+            contents.documents = [
+                ("", document) for document in _repair_nulls("", text, [*parse_json_documents(text)])
+            ]
         except ValueError:
             _parse_file(contents, "", text, cut=False)
         return contents
     for name, content in files.documents.items():
         # A support bundle has most custom resources as both JSON and YAML. Read only the JSON.
         has_json_copy = name.endswith(".yaml") and f"{name.removesuffix('.yaml')}.json" in files.documents
-        if not (has_json_copy and stored_objects.RESOURCES in name):
+        if not (has_json_copy and stored_objects.BUNDLE_RESOURCES_DIR in name):
             _parse_file(contents, name, _decode_text(content), cut=name in files.cut)
     return contents
 
@@ -116,7 +118,7 @@ def _parse_file(contents: Contents, name: str, text: str, *, cut: bool) -> None:
     if parsed.line:
         contents.errors[name] = f"{name or 'it'} is neither JSON nor YAML (line {parsed.line})"
     contents.documents += [(name, document) for document in _repair_nulls(name, text, parsed.documents)]
-    kind, folder, rest_of_name = stored_objects.place_in_bundle(name)
+    kind, folder, rest_of_name = stored_objects.parse_bundle_path(name)
     if name in contents.errors and (kind or folder == "custom-resources"):
         contents.unread[kind.name if kind else rest_of_name.partition("/")[0]] = contents.errors[name]
     contents.parsed[name] = parsed
@@ -185,21 +187,23 @@ def _replace_null_strings(value: Any) -> None:
             holder[key] = ""
 
 
-def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing], dict[Run, str]]:
+def split_objects_and_logs(
+    files: Files, contents: Contents
+) -> tuple[list[stored_objects.Listing], dict[Run, str]]:
     """Return the objects and the logs of a dump, and record everything else in `files.omissions`."""
-    omissions, listings = files.omissions, stored_objects.listings(contents.documents)
+    omissions, listings = files.omissions, stored_objects.extract_listings(contents.documents)
     paths = (
-        LogPaths(item for listing in listings for item in listing.items)
+        LogPathMatcher(item for listing in listings for item in listing.items)
         if files.texts or len(files.documents) > 1
-        else LogPaths(())
+        else LogPathMatcher(())
     )
     # A log may contain Kubernetes objects that a program printed. They are not cluster state.
     logs_with_objects = {
-        name: archives.end_of(content)
+        name: archives.tail_log(content)
         for name, content in files.documents.items()
         if not name.endswith(archives.DOCUMENT_SUFFIXES)
         and name not in contents.dumps
-        and names_a_log(name)
+        and is_log_path(name)
         and paths.match(name)
     }
     listings = [listing for listing in listings if listing.file not in logs_with_objects]
@@ -221,7 +225,9 @@ def sort(files: Files, contents: Contents) -> tuple[list[stored_objects.Listing]
     return listings, _match_log_files(files.texts | logs_with_objects, paths, omissions) | contents.logs
 
 
-def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omissions) -> dict[Run, str]:
+def _match_log_files(
+    texts: Mapping[str, bytes], paths: LogPathMatcher, omissions: Omissions
+) -> dict[Run, str]:
     matches: list[tuple[Match, str, str]] = []
     for name, content in texts.items():
         match = paths.match(name)
@@ -232,9 +238,9 @@ def _match_log_files(texts: Mapping[str, bytes], paths: LogPaths, omissions: Omi
         ):
             matches.append((match, name, text))
             continue
-        omissions.add(Omitted.STRAY_LOG if names_a_log(name) else Omitted.NO_OBJECTS, name)
+        omissions.add(Omitted.STRAY_LOG if is_log_path(name) else Omitted.NO_OBJECTS, name)
         # sosreport keeps only the end of long output.
-        if _END_OF_LIST.search(content[-200:]) and not names_a_log(name):
+        if _END_OF_LIST.search(content[-200:]) and not is_log_path(name):
             omissions.record_damage(name, "lacks its beginning")
     logs_by_run: dict[Run, str] = {}
     # If several files hold the same log, prefer a non-empty one, then the best path match, then the longest.
@@ -255,10 +261,10 @@ def explain_empty(files: Files, contents: Contents) -> str:
         for name, error_message in contents.errors.items()
         if is_single_file or name in contents.essential
     ]:
-        return errors[0] + HINT
+        return errors[0] + SAVE_OBJECTS_HINT
     if incomplete := files.omissions.incomplete:
         return f"it is damaged or incomplete, and has no intact object: {incomplete}"
-    return f"it has no Kubernetes object{HINT}"
+    return f"it has no Kubernetes object{SAVE_OBJECTS_HINT}"
 
 
 def is_plain_json(content: bytes) -> bool:
@@ -271,21 +277,21 @@ def parse(files: Mapping[str, bytes]) -> Contents:
     contents = read(Files({name: content for name, content in files.items() if not name.endswith(".log")}))
     for name, error_message in contents.errors.items():
         if name in contents.essential and error_message not in contents.unread.values():
-            raise Unreadable(error_message + HINT)
+            raise Unreadable(error_message + SAVE_OBJECTS_HINT)
     return contents
 
 
-def objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dict[str, set[str]]]:
+def extract_objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dict[str, set[str]]]:
     """Return the objects, and a map from each kind to the namespaces in which it is listed completely."""
-    listings = stored_objects.listings(documents)
+    listings = stored_objects.extract_listings(documents)
     return [item for listing in listings for item in listing.items], stored_objects.infer_complete_from_paths(
         listings
     )
 
 
-def logs(files: Mapping[str, bytes], items: Iterable[JsonObject]) -> dict[Run, str]:
+def extract_logs(files: Mapping[str, bytes], items: Iterable[JsonObject]) -> dict[Run, str]:
     """Return the embedded logs, and the log files whose paths name one of the pods in `items`."""
     dumped = {name: _split_logs(_decode_text(content))[1] for name, content in files.items()}
     others = {name: content for name, content in files.items() if not dumped[name]}
-    logs_by_run = _match_log_files(others, LogPaths(items), Omissions())
+    logs_by_run = _match_log_files(others, LogPathMatcher(items), Omissions())
     return logs_by_run | {run: log for file_logs in dumped.values() for run, log in file_logs.items()}

@@ -15,7 +15,7 @@ from typing import Any
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshots.archives import Unreadable
-from clusterspec.jsonobjects import JsonObject, table
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
 TYPES_FILE = Path(__file__).with_name("api_types.json")
 """The fields of each built-in kind and model. "[]T" is a list of T, and "{}T" is a map of T."""
@@ -106,7 +106,7 @@ def _normalize_object(item: JsonObject, model: str, visited: dict[int, _Schema])
                 raise _Mismatch(item[key], _build_schema("string"), key)  # noqa: TRY301
         _normalize(item, _build_schema(model), visited, strict=True)
     except _Mismatch as mismatch:
-        metadata = table(item, "metadata")
+        metadata = mapping_or_empty(item, "metadata")
         parts = (item.get("kind"), metadata.get("namespace"), metadata.get("name"))
         kind, namespace, name = (part if isinstance(part, str) else "" for part in parts)
         subject = Ref(kind or "object", namespace, name)

@@ -18,24 +18,24 @@ from clusterspec.health.logs.files import FileLogs
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshot import Log, Snapshot, UnreadLog, last_seen, parse_timestamp
 from clusterspec.health.snapshots import archives, dumps, field_types, stored_objects
-from clusterspec.health.snapshots.archives import LARGEST, Unreadable
+from clusterspec.health.snapshots.archives import MAX_BYTES, Unreadable
 from clusterspec.health.snapshots.documents import Partial
 from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
 from clusterspec.health.snapshots.scrubbing import REDACTED, Scrubber
-from clusterspec.jsonobjects import JsonObject, table
-from clusterspec.kube.conditions import conditions
-from clusterspec.kube.objects import EVERYWHERE, ref_of
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.conditions import list_conditions
+from clusterspec.kube.objects import ALL_NAMESPACES, ref_of
 from clusterspec.redaction import shapes
 from clusterspec.state import formats
 
 __all__ = [
-    "LARGEST",
+    "MAX_BYTES",
     "Unreadable",
     "from_json",
     "load",
-    "of_objects",
-    "of_raw_logs",
     "save",
+    "snapshot_from_objects",
+    "snapshot_from_raw_logs",
     "to_json",
 ]
 FORMAT = formats.Format("snapshot")
@@ -45,7 +45,7 @@ _DATA_KEYS_FIELD = "namesInData"
 _KIND = "ClusterspecSnapshot"
 
 
-def of_objects(
+def snapshot_from_objects(
     items: Iterable[JsonObject],
     logs: Iterable[Log] = (),
     taken: datetime | None = None,
@@ -67,10 +67,10 @@ def of_objects(
     return snapshot
 
 
-def of_raw_logs(
+def snapshot_from_raw_logs(
     items: Iterable[JsonObject], logs: Mapping[Run, str], taken: datetime | None = None
 ) -> Snapshot:
-    """Like `of_objects`, but takes full logs and excerpts them as for a live cluster."""
+    """Like `snapshot_from_objects`, but takes full logs and excerpts them as for a live cluster."""
     return _with_logs(copy.deepcopy(list(items)), logs, taken, None)[0]
 
 
@@ -84,7 +84,7 @@ def _with_logs(
     scrubber = Scrubber()
     objects = _scrub_objects(scrubber, items, taken, complete)
     source = FileLogs(objects, logs)
-    excerpts, unread_logs = log_excerpts.gather(objects, source, logs.keys())
+    excerpts, unread_logs = log_excerpts.collect_excerpts(objects, source, logs.keys())
     # Copying the snapshot discards cached results that were derived without the logs.
     snapshot = objects.with_expectations(objects.expectations)
     snapshot.logs, snapshot.unread_logs = scrubber.finish(excerpts), tuple(unread_logs)
@@ -106,8 +106,8 @@ def _scrub_objects(
     if complete is None:
         guessed = defaultdict[str, set[str]](set)
         for ref in map(ref_of, items):
-            guessed[ref.kind].add(ref.namespace or EVERYWHERE)
-        stored_objects.spread(guessed)
+            guessed[ref.kind].add(ref.namespace or ALL_NAMESPACES)
+        stored_objects.mark_complete_cluster_wide(guessed)
         complete = guessed
     scrubber.objects(items)
     return Snapshot(items, now, complete, clock_inferred=taken is None)
@@ -127,8 +127,8 @@ def _convert_to_core_event(item: JsonObject) -> JsonObject:
 def _list_timestamps(items: Iterable[JsonObject]) -> Iterator[object]:
     for item in items:
         yield last_seen(item) if item["kind"] == "Event" else get_creation_time(item)
-        yield table(item, "spec").get("renewTime")
-        for condition in conditions(item):
+        yield mapping_or_empty(item, "spec").get("renewTime")
+        for condition in list_conditions(item):
             yield from (condition.get("lastTransitionTime"), condition.get("lastHeartbeatTime"))
 
 
@@ -140,7 +140,7 @@ def to_json(snapshot: Snapshot) -> JsonObject:
         for log in snapshot.unread_logs
     ]
     return {
-        formats.KEY: FORMAT.version,
+        formats.VERSION_KEY: FORMAT.version,
         "kind": _KIND,
         "taken": snapshot.taken.isoformat(),
         "namespace": snapshot.namespace,
@@ -203,11 +203,11 @@ def _without_redacted_data(item: JsonObject) -> JsonObject:
     if item.get("kind") == "Pod":
         return item
     restored = {
-        key: _without_redacted_data(table(value)) if table(value) else value
+        key: _without_redacted_data(mapping_or_empty(value)) if mapping_or_empty(value) else value
         for key, value in item.items()
         if key != "data" or not (isinstance(value, str) and value.startswith("[redacted: "))
     }
-    if keys := table(restored.pop(_DATA_KEYS_FIELD, None)):
+    if keys := mapping_or_empty(restored.pop(_DATA_KEYS_FIELD, None)):
         restored.setdefault(
             "data", dict.fromkeys(keys["filled"], REDACTED) | dict.fromkeys(keys["empty"], "")
         )
@@ -217,7 +217,7 @@ def _without_redacted_data(item: JsonObject) -> JsonObject:
 def _add_key_lists(item: JsonObject) -> JsonObject:
     if item["kind"] not in {"Secret", "ConfigMap"} or "data" not in item:
         return item
-    data = table(item, "data")
+    data = mapping_or_empty(item, "data")
     filled, empty = [key for key in data if data[key]], [key for key in data if not data[key]]
     return {**item, _DATA_KEYS_FIELD: {"filled": filled, "empty": empty}}
 
@@ -234,7 +234,7 @@ def load(path: Path) -> Snapshot:
     The path "-" means stdin. Raises `Unreadable`.
     """
     try:
-        return _load_files(archives.unpack(path, LARGEST))
+        return _load_files(archives.unpack(path, MAX_BYTES))
     except Unreadable:
         raise
     except OSError as error:
@@ -248,25 +248,27 @@ def load(path: Path) -> Snapshot:
 def _load_files(files: archives.Files) -> Snapshot:
     omissions, names = files.omissions, [*files.documents, *files.texts]
     contents = dumps.read(files)
-    if snapshot_documents := [pair for pair in contents.documents if table(pair[1]).get("kind") == _KIND]:
+    if snapshot_documents := [
+        pair for pair in contents.documents if mapping_or_empty(pair[1]).get("kind") == _KIND
+    ]:
         if len(snapshot_documents) > 1:
             raise Unreadable(f"it has {len(snapshot_documents)} snapshots; specify a single snapshot file")
         omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != snapshot_documents[0][0]))
         if (parsed := contents.parsed.get(snapshot_documents[0][0])) and parsed.damage:
             omissions.record_damage(snapshot_documents[0][0], parsed.damage)
         return _load_saved_snapshot(snapshot_documents[0][1], omissions)
-    listings, logs = dumps.sort(files, contents)
+    listings, logs = dumps.split_objects_and_logs(files, contents)
     if not (items := [item for listing in listings for item in listing.items]):
         raise Unreadable(dumps.explain_empty(files, contents))
     field_types.normalize_identities(items)
     if stored_objects.are_manifests(items):
         lost = f", and {omissions.incomplete}" if omissions.incomplete else ""
         raise Unreadable(
-            f"it has manifests, not the state of a cluster: no object has a status{lost}{archives.HINT}"
+            f"it has manifests, not the state of a cluster: no object has a status{lost}{archives.SAVE_OBJECTS_HINT}"
         )
     stored_objects.drop_manifests(listings, omissions)
     field_types.normalize_objects(item for listing in listings for item in listing.items)
-    complete = stored_objects.complete(listings, incomplete=bool(omissions.incomplete))
+    complete = stored_objects.find_complete_kinds(listings, incomplete=bool(omissions.incomplete))
     known = {kind: namespaces for kind, namespaces in complete.items() if kind not in contents.unread}
     snapshot, unused = _with_logs(stored_objects.deduplicate_objects(listings), logs, None, known)
     omissions.add(Omitted.OTHER_LOG, *(f"{run.pod}, container {run.container}" for run in unused))

@@ -29,7 +29,7 @@ _LONG_WORD = re.compile(r"[A-Za-z0-9]{16,}|(?:[0-9a-f]{4,}-){4}[0-9a-f]{12}")
 _DIGEST = re.compile(r"[0-9a-f]+")
 
 
-def without_assigned(text: str) -> str:
+def redact_assignments(text: str) -> str:
     """Redact the values in assignments such as `token=…` and `--password …`."""
     return _SECRET_ASSIGNMENT.sub(rf"\g<keep>{REDACTED}", text)
 
@@ -40,7 +40,7 @@ def redact_field(value: str) -> str:
     return shapes.redact_patterns(_ROUTE_MATCHER_VALUE.sub(rf"\g<keep>{REDACTED}", value))
 
 
-def without_long_tokens(text: str) -> str:
+def redact_long_tokens(text: str) -> str:
     """Redact the long words that look like random tokens."""
     return _LONG_WORD.sub(lambda word: REDACTED if is_token(word[0]) else word[0], text)
 
@@ -48,12 +48,12 @@ def without_long_tokens(text: str) -> str:
 def redact_git_text(text: str) -> str:
     """Redact the secrets in a commit subject or other text from Git. Commit hashes are kept."""
     component = match[0] if (match := _COMPONENT.match(text)) else ""
-    rest = without_assigned(redact_field(text[len(component) :]))
+    rest = redact_assignments(redact_field(text[len(component) :]))
     if _ABOUT_A_SECRET.search(text):
         for token in sorted(tokens.find_leaked_tokens(rest, [rest], ()), key=len, reverse=True):
             rest = rest.replace(token, REDACTED)
     return component + _LONG_WORD.sub(
-        lambda word: word[0] if _DIGEST.fullmatch(word[0]) else without_long_tokens(word[0]), rest
+        lambda word: word[0] if _DIGEST.fullmatch(word[0]) else redact_long_tokens(word[0]), rest
     )
 
 
@@ -64,4 +64,4 @@ def is_token(word: str) -> bool:
 
 def _strip_credentials(login: re.Match[str]) -> str:
     """Drop a URL's user info if it has a password or token. Keep plain names such as `git@`."""
-    return "" if login["password"] or without_long_tokens(login["user"]) != login["user"] else login[0]
+    return "" if login["password"] or redact_long_tokens(login["user"]) != login["user"] else login[0]

@@ -9,7 +9,7 @@ from functools import cache
 from typing import cast
 
 from clusterspec.health.snapshots import free_text
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd, flux
 
 _WORD = re.compile(r"[a-z-]{1,60}")
@@ -42,7 +42,7 @@ _ALLOWLIST = (
     _Kept(argocd.GROUP, ("Application",), ("status.**.revisions",)),
     _Kept(argocd.GROUP, ("ApplicationSet",), ("**.git.revision", "spec.syncPolicy.applicationsSync")),
     _Kept(
-        f"source.{flux.GROUP}",
+        f"source.{flux.FLUX_GROUP}",
         ("GitRepository",),
         (
             "spec.url",
@@ -52,10 +52,10 @@ _ALLOWLIST = (
             "spec.sparseCheckout",
         ),
     ),
-    _Kept(f"source.{flux.GROUP}", ("HelmChart",), ("spec.reconcileStrategy", "spec.valuesFiles")),
-    _Kept(f"kustomize.{flux.GROUP}", ("Kustomization",), ("spec.components",)),
+    _Kept(f"source.{flux.FLUX_GROUP}", ("HelmChart",), ("spec.reconcileStrategy", "spec.valuesFiles")),
+    _Kept(f"kustomize.{flux.FLUX_GROUP}", ("Kustomization",), ("spec.components",)),
     _Kept(
-        f"helm.{flux.GROUP}",
+        f"helm.{flux.FLUX_GROUP}",
         ("HelmRelease",),
         ("spec.valuesFrom.valuesKey", "spec.chart.spec.reconcileStrategy", "spec.chart.spec.valuesFiles"),
     ),
@@ -91,7 +91,7 @@ def extract_fields(item: JsonObject) -> list[tuple[JsonObject, str, str | list[s
     Each field is returned as (parent mapping, key, value).
     """
     if argocd.is_application(item):
-        argocd.number_settings(item)
+        argocd.store_settings_ids(item)
     return [(parent, key, parent.pop(key)) for parent, key in _locate_fields(item) if key in parent]
 
 
@@ -115,10 +115,10 @@ def _split_path(path: str) -> list[str]:
     return [key.replace("\\", "") for key in re.split(r"(?<!\\)\.", path)]
 
 
-def without_login(address: str) -> str:
+def strip_url_credentials(address: str) -> str:
     """Remove the credentials and the fragment from a URL, and redact any token in its path."""
     return (
-        free_text.without_long_tokens(_LOGIN.sub("", address).partition("#")[0])
+        free_text.redact_long_tokens(_LOGIN.sub("", address).partition("#")[0])
         if "://" in address
         else address
     )
@@ -132,7 +132,7 @@ def _resolve_path(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonO
     if first == "**":
         yield from _resolve_path(node, rest)
     for key in node.keys() - _USER_DEFINED_FIELDS if first == "**" else node.keys() & {first}:
-        for inner in tables(node[key]) or [table(node, key)]:
+        for inner in filter_mappings(node[key]) or [mapping_or_empty(node, key)]:
             yield from _resolve_path(inner, keys if first == "**" else rest)
 
 

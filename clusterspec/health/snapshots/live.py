@@ -12,12 +12,12 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs import selection
 from clusterspec.health.logs.requests import ApiLogs, NoLogs
-from clusterspec.health.pods.restarts import NOT_EXECUTED
+from clusterspec.health.pods.restarts import START_ERROR_REASONS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import Scrubber
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.kube.fields import name_of
-from clusterspec.kube.objects import EVERYWHERE
+from clusterspec.kube.objects import ALL_NAMESPACES
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.api_discovery import discover_listable_kinds, get_with_media_type
 from clusterspec.probes.cluster.kubeapi import Api
@@ -25,7 +25,7 @@ from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
-Secrets = Literal["none", "names", "keys"]
+SecretDetail = Literal["none", "names", "keys"]
 """How much of each Secret to read.
 
 "names" fetches only the names. "keys" fetches whole Secrets, keeps the keys and discards the values.
@@ -64,11 +64,11 @@ _SELECTORS: Mapping[str, Mapping[str, str]] = {
 }
 
 
-def take(
+def capture_snapshot(
     api: Api,
     namespace: str = "",
     *,
-    secrets: Secrets = "keys",
+    secrets: SecretDetail = "keys",
     logs: bool = True,
     before_scrubbing: Callable[[Sequence[JsonObject]], None] | None = None,
 ) -> Snapshot:
@@ -88,7 +88,7 @@ def take(
 def _take(
     api: Api,
     namespace: str,
-    secrets: Secrets,
+    secrets: SecretDetail,
     before_scrubbing: Callable[[Sequence[JsonObject]], None] | None,
     *,
     logs: bool,
@@ -105,7 +105,7 @@ def _take(
         if isinstance(response, CannotObserve):
             unread[kind.name] = response.because
             continue
-        complete[kind.name] = {namespace if namespace and kind.namespaced else EVERYWHERE}
+        complete[kind.name] = {namespace if namespace and kind.namespaced else ALL_NAMESPACES}
         if kind.kind == _CRD_KIND:
             response = [_fetch_unserved_crd(unrecorded_api, kind, item, served) for item in response]
         items += ({**item, "kind": kind.kind, "apiVersion": kind.version} for item in response)
@@ -119,7 +119,7 @@ def _take(
     scrubber.objects(items)
     objects_only = Snapshot(items, now, complete)
     source = ApiLogs(unrecorded_api, objects_only)
-    excerpts, unread_logs = log_excerpts.gather(objects_only, source if logs else NoLogs())
+    excerpts, unread_logs = log_excerpts.collect_excerpts(objects_only, source if logs else NoLogs())
     return Snapshot(
         items,
         now,
@@ -169,10 +169,12 @@ def _list_kinds(
 
 def drop_termination_messages(items: Sequence[JsonObject]) -> None:
     """Remove termination messages, which often contain log lines, unless the runtime wrote them."""
-    for status in (part(item, "status") for item in items if item["kind"] == "Pod"):
-        for container in (*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")):
-            for termination in (part(container, state, "terminated") for state in ("state", "lastState")):
-                if termination.get("reason") not in NOT_EXECUTED:
+    for status in (get_mapping(item, "status") for item in items if item["kind"] == "Pod"):
+        for container in (*get_list(status, "initContainerStatuses"), *get_list(status, "containerStatuses")):
+            for termination in (
+                get_mapping(container, state, "terminated") for state in ("state", "lastState")
+            ):
+                if termination.get("reason") not in START_ERROR_REASONS:
                     termination.pop("message", None)
 
 
@@ -210,11 +212,11 @@ def _table_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
     data, _ = get_with_media_type(
         api, "the names of the secrets", f"/api/v1/namespaces/{namespace}/secrets?{query}", _TABLE_MEDIA_TYPE
     )
-    rows = (row["cells"] for row in parts(parse_json_object(data) or {}, "rows"))
+    rows = (row["cells"] for row in get_list(parse_json_object(data) or {}, "rows"))
     return [{"metadata": {"name": name, "namespace": namespace}, "type": kind} for name, kind, *_ in rows]
 
 
-def worth_reading(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
+def select_logs_to_read(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
     """Yield (pod, container name, previous) for each log that may explain a finding.
 
     `previous` selects the log from before the last restart, as `kubectl logs --previous` does.

@@ -11,8 +11,8 @@ import re
 from base64 import b64encode
 from collections.abc import Collection, Mapping
 
-from clusterspec.health.snapshots.free_text import REDACTED, SECRET_KEYWORDS, is_token, without_assigned
-from clusterspec.redaction.redactor import STRONG, Redactor
+from clusterspec.health.snapshots.free_text import REDACTED, SECRET_KEYWORDS, is_token, redact_assignments
+from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH, Redactor
 
 _WORD = re.compile(r"\w(?:[\w.-]*\w)?")
 _MARK_OR_WORD = re.compile(rf"\[redacted[^\]\n]{{0,300}}\]|{_WORD.pattern}")
@@ -20,10 +20,10 @@ _COMMON_LOG_WORD = re.compile(rf"(?i){SECRET_KEYWORDS}")
 _LONGEST_WORD = 15
 
 
-class Mask:
+class SecretMasker:
     """Redacts a set of known secret values in text.
 
-    A secret of at least `STRONG` characters also matches inside longer words and in base64 form.
+    A secret of at least `MIN_DISTINCTIVE_LENGTH` characters also matches inside longer words and in base64 form.
 
     Args:
         secrets: Maps each secret value to the name of the variable or key that holds it.
@@ -45,11 +45,15 @@ class Mask:
         )
         # Redacting a word in "password authentication failed" would reveal that it is the password.
         wordlike_secrets = {word for word in wordlike_secrets if not _COMMON_LOG_WORD.fullmatch(word)}
-        encoded = (b64encode(word.encode()).decode() for word in wordlike_secrets if len(word) >= STRONG)
+        encoded = (
+            b64encode(word.encode()).decode()
+            for word in wordlike_secrets
+            if len(word) >= MIN_DISTINCTIVE_LENGTH
+        )
         self._encoded = _any_of([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
         self._secret = _any_of(
             [
-                re.escape(word) if len(word) >= STRONG else rf"\b{re.escape(word)}\b"
+                re.escape(word) if len(word) >= MIN_DISTINCTIVE_LENGTH else rf"\b{re.escape(word)}\b"
                 for word in wordlike_secrets
             ]
         )
@@ -65,7 +69,7 @@ class Mask:
         text = self._encoded.sub(REDACTED, self._redactor.text(text))
         if self._secret.search(text):
             text = _MARK_OR_WORD.sub(self._redact_word, text)
-        return without_assigned(text)
+        return redact_assignments(text)
 
     def _redact_word(self, match: re.Match[str]) -> str:
         word = match[0]

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 
 class Kind(NamedTuple):
@@ -120,11 +120,11 @@ def find_in_path(path: str) -> list[Kind]:
 
 def infer_kind(item: JsonObject, path: str) -> Kind | None:
     """Infer an object's kind from its selfLink, its distinctive fields or its file path."""
-    if link := _SELF_LINK.fullmatch(str(table(item, "metadata").get("selfLink"))):
+    if link := _SELF_LINK.fullmatch(str(mapping_or_empty(item, "metadata").get("selfLink"))):
         kind = _BY_WORD.get(link["plural"])
         groups = {"extensions", _group(kind.version)} if kind else set[str]()
         return kind if _group(link["version"]) in groups else None
-    writers = tables(table(item, "metadata").get("managedFields"))
+    writers = filter_mappings(mapping_or_empty(item, "metadata").get("managedFields"))
     groups = {_group(str(entry["apiVersion"])) for entry in writers if entry.get("apiVersion")}
     if item.get("apiVersion"):
         groups = {_group(str(item["apiVersion"]))}
@@ -146,7 +146,7 @@ def _group(version: str) -> str:
 def _has_fields(item: JsonObject, kind: Kind) -> bool:
     if not kind.fields:
         return item.keys().isdisjoint(("spec", "status"))
-    if kind.name in {"Namespace", "Node"} and table(item, "metadata").get("namespace"):
+    if kind.name in {"Namespace", "Node"} and mapping_or_empty(item, "metadata").get("namespace"):
         return False
     paths = (path.split(".") for path in kind.fields.split())
-    return all(last in table(item, *parent_keys) for *parent_keys, last in paths)
+    return all(last in mapping_or_empty(item, *parent_keys) for *parent_keys, last in paths)

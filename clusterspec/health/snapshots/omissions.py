@@ -6,7 +6,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from enum import Enum
 
-from clusterspec.text import clean, first_line
+from clusterspec.text import first_line, sanitize_text
 
 _NAMES_KEPT = 20
 
@@ -82,4 +82,4 @@ class Omissions:
 
 
 def _sanitize_name(name: str) -> str:
-    return first_line(clean(name.encode(errors="replace").decode()))
+    return first_line(sanitize_text(name.encode(errors="replace").decode()))

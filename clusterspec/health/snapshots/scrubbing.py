@@ -16,27 +16,27 @@ from typing import Any, cast
 from urllib.parse import parse_qsl
 
 from clusterspec.health.backups import tools as backup_tools
-from clusterspec.health.certificates.x509 import public_facts
-from clusterspec.health.fields import containers, template
+from clusterspec.health.certificates.x509 import parse_public_fields
+from clusterspec.health.fields import get_containers, get_pod_template
 from clusterspec.health.logs import signatures
 from clusterspec.health.network import corefile, port_variables
 from clusterspec.health.network.addresses import (
-    addresses,
-    bare_addresses,
+    extract_addresses,
     extract_listen_ports,
     is_address_variable,
+    parse_host_ports,
 )
 from clusterspec.health.pods import probe_commands
-from clusterspec.health.references.index import NAMES_A_SECRET
-from clusterspec.health.secrets.values import FIELD, detect_flaws
+from clusterspec.health.references.index import SECRET_ANNOTATION_PATTERN
+from clusterspec.health.secrets.values import FLAWS_FIELD, detect_flaws
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.snapshots import free_text, kept_fields, tokens
-from clusterspec.health.snapshots.deduplication import Siblings
-from clusterspec.health.snapshots.masking import Mask
+from clusterspec.health.snapshots.deduplication import PodFieldDeduplicator
+from clusterspec.health.snapshots.masking import SecretMasker
 from clusterspec.health.storage import data_paths
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.capacity import counts
-from clusterspec.redaction.redactor import STRONG
+from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH
 
 REDACTED = free_text.REDACTED
 _BUILT_IN = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
@@ -122,7 +122,7 @@ class Scrubber:
             datetime.now(UTC),
             {},
         )
-        siblings = Siblings()
+        siblings = PodFieldDeduplicator()
         for item in items:
             siblings(item)
         for item in items:
@@ -151,7 +151,7 @@ class Scrubber:
             for value, name in self._secret_names_by_value.items()
             if value not in self._names and (value in full_text or _encode_base64_prefix(value) in full_text)
         }
-        mask = Mask(secrets, {*self._names, *self._public_names}, self._kept_values.values())
+        mask = SecretMasker(secrets, {*self._names, *self._public_names}, self._kept_values.values())
         queries = sorted((query for query in self._queries if query in full_text), key=len, reverse=True)
 
         def redact_text(text: str) -> str:
@@ -168,7 +168,9 @@ class Scrubber:
     def _drop_unconfirmed_hosts(self, logged: str) -> None:
         """Drop ambiguous hosts such as `admin:1234`, a possible login, unless a log shows a failed lookup."""
         lines = logged.splitlines() if self._ambiguous_hosts else ()
-        unresolved = set(re.findall(r"[a-z0-9-]+", " ".join(filter(signatures.UNRESOLVED.search, lines))))
+        unresolved = set(
+            re.findall(r"[a-z0-9-]+", " ".join(filter(signatures.UNRESOLVED_HOST_PATTERN.search, lines)))
+        )
         for parent, key, value_without_hosts, hosts in self._ambiguous_hosts:
             if not any(host.partition(".")[0] in unresolved for host in hosts):
                 parent[key] = value_without_hosts
@@ -178,12 +180,16 @@ class Scrubber:
         managers = [_summarize_managed_fields(entry) for entry in metadata.pop("managedFields", None) or ()]
         if item["kind"] in {"Secret", "ConfigMap"} and version == "v1":
             self._scrub_data(item)
-        for container in containers(template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ():
+        for container in (
+            get_containers(get_pod_template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ()
+        ):
             if settings := data_paths.find_unmounted_data_settings(container):
-                container[data_paths.FIELD] = settings
-        self._public_names.update(str(container.get("image")) for container in containers(template(item)))
+                container[data_paths.UNMOUNTED_DATA_FIELD] = settings
+        self._public_names.update(
+            str(container.get("image")) for container in get_containers(get_pod_template(item))
+        )
         is_custom = not _BUILT_IN.fullmatch(version)
-        backup_values = backup_tools.kept_values(item)
+        backup_values = backup_tools.extract_preserved_values(item)
         self._walk(metadata, user_defined=False, status_text=False)
         rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
         if item["kind"] == "Event":
@@ -193,7 +199,7 @@ class Scrubber:
             item.update(rest)
             for key in _DROPPED_FIELDS & item.keys():
                 del item[key]
-        backup_tools.put_back(item, backup_values)
+        backup_tools.restore_preserved_values(item, backup_values)
         if isinstance(item.get("status"), dict):
             self._walk(item["status"], user_defined=False, status_text=is_custom)
         elif "status" in item:
@@ -203,30 +209,32 @@ class Scrubber:
 
     def _scrub_data(self, item: JsonObject) -> None:
         if item["kind"] == "ConfigMap":
-            if size := counts.notable_size(item):
+            if size := counts.data_size_if_large(item):
                 item[counts.SIZE_FIELD] = size
-            if refused := corefile.refused_services(item, self._lookup_snapshot.of("Service")):
-                item[corefile.FIELD] = refused
-            item["data"] = dict(part(item, "data"))
+            if refused := corefile.find_refused_services(item, self._lookup_snapshot.of("Service")):
+                item[corefile.REFUSED_SERVICES_FIELD] = refused
+            item["data"] = dict(get_mapping(item, "data"))
             for key in item["data"]:
                 self._scrub_variable(item["data"], key, key)
             item["data"].update(dict.fromkeys(item.pop("binaryData", None) or (), REDACTED))
             return
         if "data" not in item and "stringData" not in item:
             return
-        plain = {key: _decode_base64(str(value or "")) for key, value in part(item, "data").items()}
-        plain.update((key, str(value)) for key, value in part(item, "stringData").items())
+        plain = {key: _decode_base64(str(value or "")) for key, value in get_mapping(item, "data").items()}
+        plain.update((key, str(value)) for key, value in get_mapping(item, "stringData").items())
         item.pop("stringData", None)
         for key, value in plain.items():
             self._remember_secret(key, value, secret=True)
-        if validity := public_facts(plain.get("tls.crt", "")):
+        if validity := parse_public_fields(plain.get("tls.crt", "")):
             item["status"] = validity
         if value_flaws := detect_flaws(plain):
-            item[FIELD] = value_flaws
-        if mismatched_ports := port_variables.wrong_ports(
+            item[FLAWS_FIELD] = value_flaws
+        if mismatched_ports := port_variables.find_wrong_ports(
             self._lookup_snapshot, item["metadata"].get("namespace") or "", plain
         ):
-            item[port_variables.FIELD] = {key: str(service) for key, service in mismatched_ports.items()}
+            item[port_variables.WRONG_PORTS_FIELD] = {
+                key: str(service) for key, service in mismatched_ports.items()
+            }
         item["data"] = {key: value and REDACTED for key, value in plain.items()}
 
     def _remember_secret(self, name: str, value: str, *, secret: bool) -> None:
@@ -240,17 +248,19 @@ class Scrubber:
         if (
             (secret or has_sensitive_name)
             and not public
-            and (_SHORTEST_PASSWORD if has_sensitive_name else STRONG) <= len(value) <= _LONGEST_VALUE
+            and (_SHORTEST_PASSWORD if has_sensitive_name else MIN_DISTINCTIVE_LENGTH)
+            <= len(value)
+            <= _LONGEST_VALUE
         ):
             self._secret_names_by_value[value.strip()] = name
-        if len(value) >= STRONG and not value.startswith((REDACTED, "-----BEGIN")):
+        if len(value) >= MIN_DISTINCTIVE_LENGTH and not value.startswith((REDACTED, "-----BEGIN")):
             self._settings.add(value)
 
     def _scrub_variable(self, parent: JsonObject, key: str, name: str) -> None:
         """Scrub an environment variable or ConfigMap value, keeping its host even if no such Service exists."""
         value = str(parent[key])
         parent[key] = reduced = self._scrub_setting(name, value)
-        schemeless_addresses = () if _SECRET_NAME.search(name) else bare_addresses(name, value)
+        schemeless_addresses = () if _SECRET_NAME.search(name) else parse_host_ports(name, value)
         if schemeless_addresses and reduced.startswith(REDACTED) and "//" not in reduced:
             parent[key] = " ".join((reduced, *(_url(host, port) for host, port in schemeless_addresses)))
             if is_address_variable(name) and all(port for _, port in schemeless_addresses):
@@ -265,7 +275,7 @@ class Scrubber:
         if _SECRET_NAME.search(name) and "://" not in value:
             return value and REDACTED
         if value not in self._scrubbed_settings:
-            endpoints = addresses(value, self._services)
+            endpoints = extract_addresses(value, self._services)
             self._public_names.update(host for host, _ in endpoints)
             hosts = (_url(host, port) for host, port in endpoints)
             safe_value = " ".join((REDACTED, *hosts, *(f":{port}" for port in extract_listen_ports(value))))
@@ -280,13 +290,13 @@ class Scrubber:
         return safe_value
 
     def _scrub_address(self, value: str) -> str:
-        return kept_fields.without_login(self._scrub_field(value))
+        return kept_fields.strip_url_credentials(self._scrub_field(value))
 
     def _scrub_request(self, request: JsonObject) -> None:
         """Remove the query string of a probe or hook, and remember it because Events and logs repeat it."""
         full_text = str(request["path"])
         path = re.split(r"[?#;]", full_text, maxsplit=1)[0]
-        request["path"] = free_text.without_long_tokens(path)
+        request["path"] = free_text.redact_long_tokens(path)
         if request["path"] != full_text:
             self._settings.add(full_text)
         if query := full_text[len(path) :]:
@@ -297,7 +307,9 @@ class Scrubber:
     def _scrub_command(self, words: Iterable[object], *, program: bool) -> Iterator[str]:
         """Scrub a command line, keeping the program and the option names."""
         previous_word, texts = "", [str(word) for word in words]
-        self._secret_names_by_value.update(dict.fromkeys(tokens.after_password_option(" ".join(texts)), "-p"))
+        self._secret_names_by_value.update(
+            dict.fromkeys(tokens.find_password_arguments(" ".join(texts)), "-p")
+        )
         for number, word in enumerate(texts):
             if program and not number and _PROGRAM.fullmatch(word):
                 yield word
@@ -352,11 +364,11 @@ class Scrubber:
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
                 plain = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
-                names_volumes = name in backup_tools.VOLUME_LISTS and _NAMES.fullmatch(str(text))
+                names_volumes = name in backup_tools.VELERO_VOLUME_ANNOTATIONS and _NAMES.fullmatch(str(text))
                 if (
                     plain
                     or names_volumes
-                    or (NAMES_A_SECRET.fullmatch(name) and _OBJECT.fullmatch(str(text)))
+                    or (SECRET_ANNOTATION_PATTERN.fullmatch(name) and _OBJECT.fullmatch(str(text)))
                 ):
                     value[name] = self._scrub_field(str(text))
                     self._message_fields.append((value, name))
@@ -402,7 +414,7 @@ def _is_a_secret(node: JsonObject, field: str) -> bool:
     if field != "key":
         return "@" in value and "://" not in value and field.lower().endswith("host")
     selects = any(other.lower().endswith(("name", "operator", "property")) for other in node)
-    return not _KEY_OF_DATA.fullmatch(value) or not (selects or free_text.without_long_tokens(value) == value)
+    return not _KEY_OF_DATA.fullmatch(value) or not (selects or free_text.redact_long_tokens(value) == value)
 
 
 def _url(host: str, port: int) -> str:
@@ -413,7 +425,7 @@ def _summarize_managed_fields(entry: JsonObject) -> JsonObject:
     """Reduce a managedFields entry to its manager, time and top two levels of fields."""
     fields = [
         f"{top[2:]}.{inner[2:]}"
-        for top, children in part(entry, "fieldsV1").items()
+        for top, children in get_mapping(entry, "fieldsV1").items()
         for inner in cast("JsonObject", children or {})
         if inner.startswith("f:") and top != "f:status"
     ]

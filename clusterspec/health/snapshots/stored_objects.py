@@ -17,10 +17,10 @@ from clusterspec.health.snapshot import last_seen
 from clusterspec.health.snapshots import object_kinds
 from clusterspec.health.snapshots.documents import ALWAYS_WITH_STATUS, Partial
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.objects import EVERYWHERE, kind_of, ref_of
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.objects import ALL_NAMESPACES, qualify_kind, ref_of
 
-RESOURCES = "cluster-resources/"
+BUNDLE_RESOURCES_DIR = "cluster-resources/"
 """The directory of a troubleshoot.sh support bundle that holds KIND.json or KIND/NAMESPACE.json files."""
 _FIELD = re.compile(r"[^/_=\s]+")
 
@@ -49,35 +49,35 @@ class Listing:
     left_out: list[tuple[Omitted, str]] = field(default_factory=list[tuple[Omitted, str]])
 
 
-def place_in_bundle(name: str) -> tuple[object_kinds.Kind | None, str, str]:
+def parse_bundle_path(name: str) -> tuple[object_kinds.Kind | None, str, str]:
     """Split the path of a support bundle file into (kind, directory, remainder).
 
     The remainder is usually a namespace.
     """
-    folder, _, namespace = name.partition(RESOURCES)[2].rpartition(".")[0].partition("/")
+    folder, _, namespace = name.partition(BUNDLE_RESOURCES_DIR)[2].rpartition(".")[0].partition("/")
     return object_kinds.find_by_name(folder), folder, namespace
 
 
-def listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
+def extract_listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
     """Return the objects in each document, with their kinds."""
     return [_build_listing(name, document) for name, document in documents]
 
 
 def _build_listing(name: str, document: Any) -> Listing:
-    top = table(document)
+    top = mapping_or_empty(document)
     # A custom resource may have its own field called "items".
-    has_items = "items" in top and not (table(top, "metadata").get("name") and "spec" in top)
+    has_items = "items" in top and not (mapping_or_empty(top, "metadata").get("name") and "spec" in top)
     entries: Any = top["items"] if has_items else document
     is_list = has_items or type(document) is list
     listing = Listing(name, is_list=is_list, whole=is_list and type(top) is not Partial)
-    version, kind = (place_in_bundle(name)[0] or ("", ""))[:2]
+    version, kind = (parse_bundle_path(name)[0] or ("", ""))[:2]
     if str(top.get("kind")).endswith("List") and top["kind"] != "List":
         version, kind = top.get("apiVersion", ""), top["kind"].removesuffix("List")
-    listing.kind = kind_of(kind, version) if has_items else ""
+    listing.kind = qualify_kind(kind, version) if has_items else ""
     # If the collector could not read a kind, the bundle has a list of error strings instead.
-    listing.whole = listing.whole and (has_items or len(tables(entries)) == len(entries))
-    for item in tables(entries) if is_list else [top]:
-        if not table(item, "metadata").get("name"):
+    listing.whole = listing.whole and (has_items or len(filter_mappings(entries)) == len(entries))
+    for item in filter_mappings(entries) if is_list else [top]:
+        if not mapping_or_empty(item, "metadata").get("name"):
             listing.whole = False
             if has_items and item:
                 listing.left_out.append((Omitted.WITHOUT_NAME, name))
@@ -188,9 +188,9 @@ def infer_complete_from_paths(all_listings: Collection[Listing]) -> dict[str, se
     complete = defaultdict[str, set[str]](set)
     namespaces = {item["metadata"].get("namespace") for listing in all_listings for item in listing.items}
     for listing in (listing for listing in all_listings if listing.whole):
-        bundle_kind, _, namespace = place_in_bundle(listing.file)
+        bundle_kind, _, namespace = parse_bundle_path(listing.file)
         if bundle_kind and listing.kind:
-            complete[listing.kind].add(namespace or EVERYWHERE)
+            complete[listing.kind].add(namespace or ALL_NAMESPACES)
         elif not listing.items:
             path_kinds = object_kinds.find_in_path(listing.file.rpartition("/")[2])
             kind = listing.kind or next((kind.name for kind in path_kinds), "")
@@ -200,7 +200,7 @@ def infer_complete_from_paths(all_listings: Collection[Listing]) -> dict[str, se
     return complete
 
 
-def complete(all_listings: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
+def find_complete_kinds(all_listings: Collection[Listing], *, incomplete: bool) -> Mapping[str, set[str]]:
     """Map each kind to the namespaces for which the dump has all objects. `incomplete` marks data loss."""
     with_objects = [listing for listing in all_listings if listing.items]
     # Collectors may save a selection of single objects, which does not make a kind complete. Nodes are the exception:
@@ -217,17 +217,17 @@ def complete(all_listings: Collection[Listing], *, incomplete: bool) -> Mapping[
             single = not listing.is_list and not incomplete and (ref.kind == "Node" or not has_selection)
             if listing.whole or single:
                 namespaces_by_kind["Event" if ref.kind.startswith("Event.events.") else ref.kind].add(
-                    ref.namespace or EVERYWHERE
+                    ref.namespace or ALL_NAMESPACES
                 )
     if not complete_by_path and not incomplete:
-        spread(namespaces_by_kind)
+        mark_complete_cluster_wide(namespaces_by_kind)
     return namespaces_by_kind
 
 
-def spread(complete: Mapping[str, set[str]]) -> None:
+def mark_complete_cluster_wide(complete: Mapping[str, set[str]]) -> None:
     """Mark kinds seen in several namespaces as complete in all, since one kubectl call covers them all."""
     namespaces = {location for kind_namespaces in complete.values() for location in kind_namespaces} - {
-        EVERYWHERE
+        ALL_NAMESPACES
     }
     for kind_namespaces in complete.values():
         kind_namespaces.update(namespaces if len(kind_namespaces) > 1 else ())

@@ -14,7 +14,7 @@ import zlib
 from collections.abc import Callable, Iterator
 from typing import Any, cast
 
-CHUNK = 2**20
+CHUNK_BYTES = 2**20
 _READ_ERRORS = (EOFError, OSError, zlib.error, lzma.LZMAError, zipfile.BadZipFile)
 _COMPRESSIONS: dict[bytes, Callable[[Any], Any]] = {
     rb"\x1f\x8b\x08": gzip.open,
@@ -68,13 +68,13 @@ class Stream:
         """Go forward to a position."""
         if self._is_plain_file and self._source.seekable():
             self._peeked, self._position = b"", self._source.seek(position)
-        while self._position < position and self.read(min(CHUNK, position - self._position)):
+        while self._position < position and self.read(min(CHUNK_BYTES, position - self._position)):
             pass
 
     def _read_chunk(self, count: int) -> bytes:
         try:
             # Unlike read, read1 does not lose what it has unpacked before an error.
-            return b"" if self.cut else self._source.read1(min(count, CHUNK))
+            return b"" if self.cut else self._source.read1(min(count, CHUNK_BYTES))
         except _READ_ERRORS:
             self.cut = True
             return b""
@@ -165,7 +165,7 @@ def iter_truncated_zip(stream: Stream) -> Iterator[tuple[str, Stream]]:
         file = Stream(_Deflated(stream) if compression else _Member(stream, size))
         if not name.endswith("/"):
             yield name, file
-        while file.read(CHUNK):
+        while file.read(CHUNK_BYTES):
             pass
         if flags & _ZIP_SIZE_FOLLOWS:
             stream.read(max(stream.peek(_ZIP_DESCRIPTOR_BYTES + len(_ZIP_ENTRY)).find(_ZIP_ENTRY), 0))

@@ -6,9 +6,9 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from itertools import pairwise
 
-from clusterspec.redaction.redactor import STRONG
+from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH
 
-_WORD = re.compile(rf"[\w+~!#$%^*-]{{{STRONG},}}", re.ASCII)
+_WORD = re.compile(rf"[\w+~!#$%^*-]{{{MIN_DISTINCTIVE_LENGTH},}}", re.ASCII)
 _PART = re.compile(r"[A-Za-z0-9]+")
 # 123e4567-e89b-12d3-a456-426614174000    AB12-CD34-EF56
 _UUID_OR_LICENSE_KEY = re.compile(r"(?:[0-9a-f]{4,}-){3,}[0-9a-f]{4,}|(?:[0-9A-Z]{4,}-){2,}[0-9A-Z]{4,}")
@@ -33,7 +33,7 @@ _MAX_SCANNED_CHARACTERS = 200_000
 def find_leaked_tokens(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
     """Yield the configuration values, or words in them, that look like tokens and occur in a text.
 
-    Words shorter than `STRONG` characters are never treated as tokens.
+    Words shorter than `MIN_DISTINCTIVE_LENGTH` characters are never treated as tokens.
 
     Args:
         text: The log or message to search.
@@ -55,7 +55,7 @@ def find_leaked_tokens(text: str, settings: Iterable[str], public: Iterable[str]
             yield setting
 
 
-def after_password_option(command: str) -> list[str]:
+def find_password_arguments(command: str) -> list[str]:
     """Return the values of `-p` in a command, unless they are short words, paths or addresses."""
     return [
         value
@@ -72,7 +72,7 @@ def _is_token(word: str, public_parts: Collection[str]) -> bool:
         and re.search(r"\d", word)
     ):
         return True
-    return any(len(part) >= STRONG and _is_random(part) for part in parts)
+    return any(len(part) >= MIN_DISTINCTIVE_LENGTH and _is_random(part) for part in parts)
 
 
 def _is_random(part: str) -> bool:

@@ -11,10 +11,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import longhorn
 from clusterspec.health.operators.status_fields import STATUS_FAILED
 from clusterspec.health.pods.starts import FAILED_ATTACH_VOLUME, FAILED_MOUNT
-from clusterspec.health.scheduling.node_fit import volume_of
+from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import CLAIM_PENDING
-from clusterspec.jsonobjects import table, tables
+from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
 
 # Rook prefixes the drivers with its operator's namespace. A driver without a prefix may use an external Ceph.
 _ROOK_DRIVER = re.compile(r"(?P<namespace>.+)\.(?P<type>rbd|cephfs|nfs)\.csi\.ceph\.com")
@@ -53,23 +53,28 @@ def _list_failing_pvcs(snapshot: Snapshot, finding: Finding) -> Iterator[Ref]:
         # The kubelet's list of unattached volumes includes those that work.
         names = set(re.findall(r"[\w.-]+", finding.message.partition("unattached volumes")[0]))
         for pod in finding.related:
-            for volume in tables(table(snapshot.get(pod), "spec").get("volumes")):
-                pvc_name = table(volume, "persistentVolumeClaim").get("claimName", "")
+            for volume in filter_mappings(mapping_or_empty(snapshot.get(pod), "spec").get("volumes")):
+                pvc_name = mapping_or_empty(volume, "persistentVolumeClaim").get("claimName", "")
                 pvc = Ref("PersistentVolumeClaim", pod.namespace, pvc_name)
-                if pvc_name and not names.isdisjoint((volume["name"], volume_of(snapshot, pvc).name)):
+                if pvc_name and not names.isdisjoint((volume["name"], get_bound_pv(snapshot, pvc).name)):
                     yield pvc
 
 
 def _find_unusable_volume(snapshot: Snapshot, pvc: Ref) -> Iterator[Ref]:
     """Yield a PVC's Longhorn Volume, unless it has a working replica."""
-    volume = longhorn.volumes(snapshot).get(pvc)
-    if volume and table(snapshot.get(volume), "status").get("robustness") not in ("healthy", "degraded"):
+    volume = longhorn.map_pvcs_to_volumes(snapshot).get(pvc)
+    if volume and mapping_or_empty(snapshot.get(volume), "status").get("robustness") not in (
+        "healthy",
+        "degraded",
+    ):
         yield volume
 
 
 def _read_driver(snapshot: Snapshot, pvc: Ref) -> str:
-    storage_class = Ref("StorageClass", "", table(snapshot.get(pvc), "spec").get("storageClassName") or "")
-    csi = table(snapshot.get(volume_of(snapshot, pvc)), "spec", "csi")
+    storage_class = Ref(
+        "StorageClass", "", mapping_or_empty(snapshot.get(pvc), "spec").get("storageClassName") or ""
+    )
+    csi = mapping_or_empty(snapshot.get(get_bound_pv(snapshot, pvc)), "spec", "csi")
     return str(csi.get("driver") or snapshot.get(storage_class).get("provisioner"))
 
 
@@ -82,7 +87,7 @@ def _find_ceph_outage(snapshot: Snapshot, pvc: Ref, problems: dict[Ref, Finding]
     for ref, cluster in clusters.items():
         if ref not in problems or (len(clusters) > 1 and ref.namespace != driver["namespace"]):
             continue
-        checks = table(cluster, "status", "ceph", "details")
+        checks = mapping_or_empty(cluster, "status", "ceph", "details")
         relevant_checks = [
             name for name in checks if driver["type"] != "rbd" or not name.startswith(_FILE_SYSTEM_CHECKS)
         ]

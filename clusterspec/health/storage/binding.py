@@ -6,26 +6,26 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import labels, selects
+from clusterspec.health.fields import get_labels, matches_label_selector
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.quantities import quantity
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.quantities import parse_quantity
 from clusterspec.text import join_with_and
 
 
-def claim_of(volume: JsonObject) -> Ref:
+def get_bound_pvc(volume: JsonObject) -> Ref:
     """Return the PVC that a volume is bound to or reserved for; its name is "" if there is none."""
-    claim = part(volume, "spec", "claimRef")
+    claim = get_mapping(volume, "spec", "claimRef")
     return Ref("PersistentVolumeClaim", claim.get("namespace", ""), claim.get("name", ""))
 
 
 def find_mismatched_volumes(snapshot: Snapshot, ref: Ref) -> dict[Ref, str]:
     """Return why each available candidate volume does not match a PVC, closest match first."""
-    pvc_spec = part(snapshot.get(ref), "spec")
+    pvc_spec = get_mapping(snapshot.get(ref), "spec")
     mismatches: dict[Ref, list[str]] = {}
     for name, volume in _list_candidates(snapshot, pvc_spec, "Available"):
         reasons = [*_describe_mismatches(pvc_spec, volume)]
-        if (holder := claim_of(volume)).name and holder != ref:
+        if (holder := get_bound_pvc(volume)).name and holder != ref:
             reasons.append(f"is reserved for PVC {holder.namespace}/{holder.name}")
         if reasons:
             mismatches[name] = reasons
@@ -37,11 +37,11 @@ def find_mismatched_volumes(snapshot: Snapshot, ref: Ref) -> dict[Ref, str]:
 
 def find_bound_matches(snapshot: Snapshot, ref: Ref) -> dict[Ref, Ref]:
     """Return the volumes that would match a PVC but are already bound, each with the PVC that holds it."""
-    pvc_spec = part(snapshot.get(ref), "spec")
+    pvc_spec = get_mapping(snapshot.get(ref), "spec")
     return {
-        name: claim_of(volume)
+        name: get_bound_pvc(volume)
         for name, volume in _list_candidates(snapshot, pvc_spec, "Bound")
-        if claim_of(volume) != ref
+        if get_bound_pvc(volume) != ref
         and (pvc_spec.get("volumeName") or not any(_describe_mismatches(pvc_spec, volume)))
     }
 
@@ -55,26 +55,28 @@ def _list_candidates(
             if pvc_spec.get("volumeName")
             else _has_same_class(pvc_spec, volume)
         )
-        if is_candidate and part(volume, "status").get("phase") == phase:
+        if is_candidate and get_mapping(volume, "status").get("phase") == phase:
             yield ref, volume
 
 
 def _has_same_class(pvc_spec: JsonObject, volume: JsonObject) -> bool:
-    return (part(volume, "spec").get("storageClassName") or "") == (pvc_spec.get("storageClassName") or "")
+    return (get_mapping(volume, "spec").get("storageClassName") or "") == (
+        pvc_spec.get("storageClassName") or ""
+    )
 
 
 def _describe_mismatches(pvc_spec: JsonObject, volume: JsonObject) -> Iterator[str]:
-    spec, selector = part(volume, "spec"), part(pvc_spec, "selector")
+    spec, selector = get_mapping(volume, "spec"), get_mapping(pvc_spec, "selector")
     if not _has_same_class(pvc_spec, volume):
         yield f"has the class {spec.get('storageClassName') or '(none)'}"
-    if not selects(selector, labels(volume)):
-        terms = [f"{key}={value}" for key, value in part(selector, "matchLabels").items()]
-        terms += (str(expression.get("key")) for expression in parts(selector, "matchExpressions"))
+    if not matches_label_selector(selector, get_labels(volume)):
+        terms = [f"{key}={value}" for key, value in get_mapping(selector, "matchLabels").items()]
+        terms += (str(expression.get("key")) for expression in get_list(selector, "matchExpressions"))
         yield f"lacks the labels of the PVC's selector ({', '.join(terms)})"
-    requested = part(pvc_spec, "resources", "requests").get("storage")
-    capacity = part(spec, "capacity").get("storage")
+    requested = get_mapping(pvc_spec, "resources", "requests").get("storage")
+    capacity = get_mapping(spec, "capacity").get("storage")
     with suppress(ValueError):
-        if quantity(capacity) < quantity(requested):
+        if parse_quantity(capacity) < parse_quantity(requested):
             yield f"has a capacity of {capacity}, less than the {requested} requested"
     if lacking := {*(pvc_spec.get("accessModes") or ())} - {*(spec.get("accessModes") or ())}:
         yield f"lacks the access mode {join_with_and(sorted(lacking))}"

@@ -11,13 +11,19 @@ from dataclasses import dataclass
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, get_creation_time, quote_event, template, to_single_line
+from clusterspec.health.fields import (
+    PodIndex,
+    get_creation_time,
+    get_pod_template,
+    quote_event,
+    to_single_line,
+)
 from clusterspec.health.references import messages
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import binding
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.text import join_with_and
 
 CLAIM_PENDING = Rule(
@@ -95,29 +101,29 @@ class _Explanation:
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the findings of all PVCs and volumes."""
     for ref, pvc in snapshot.of("PersistentVolumeClaim").items():
-        phase = part(pvc, "status").get("phase")
+        phase = get_mapping(pvc, "status").get("phase")
         if "deletionTimestamp" in pvc["metadata"]:
             continue
         if phase == "Lost":
-            yield Finding.of(CLAIM_LOST, ref, f"its {node_fit.volume_of(snapshot, ref)} is gone")
+            yield Finding.of(CLAIM_LOST, ref, f"its {node_fit.get_bound_pv(snapshot, ref)} is gone")
         elif phase == "Pending":
             yield from _check_pending_pvc(snapshot, ref, pvc)
     for ref, volume in snapshot.of("PersistentVolume").items():
-        if (status := part(volume, "status")).get("phase") == "Failed":
+        if (status := get_mapping(volume, "status")).get("phase") == "Failed":
             yield Finding.of(VOLUME_FAILED, ref, to_single_line(status.get("message")))
     yield from find_unpinned_host_paths(snapshot)
 
 
 def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterator[Finding]:
-    spec = part(pvc, "spec")
+    spec = get_mapping(pvc, "spec")
     storage_class = snapshot.get(Ref("StorageClass", "", spec.get("storageClassName") or ""))
     pods = [
         (name, pod)
-        for workload, _ in snapshot.derived(References).to.get(ref, ())
-        for name, pod in snapshot.derived(Pods).alive(workload)
-        if ref in node_fit.claims_of(ref.namespace, part(pod, "spec"))
+        for workload, _ in snapshot.derived(ReferenceIndex).to.get(ref, ())
+        for name, pod in snapshot.derived(PodIndex).alive(workload)
+        if ref in node_fit.list_pvcs(ref.namespace, get_mapping(pod, "spec"))
     ]
-    has_node = "volume.kubernetes.io/selected-node" in part(pvc, "metadata", "annotations")
+    has_node = "volume.kubernetes.io/selected-node" in get_mapping(pvc, "metadata", "annotations")
     events = snapshot.events(ref)[:1]
     binds_late = storage_class.get("volumeBindingMode") == "WaitForFirstConsumer" and not spec.get(
         "volumeName"
@@ -151,9 +157,13 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
         notes.append(explanation.text)
         remediation = explanation.remediation if rule is CLAIM_PENDING else remediation
 
-    dependencies = [reference.target for reference in snapshot.derived(References).of.get(ref, ())]
+    dependencies = [reference.target for reference in snapshot.derived(ReferenceIndex).of.get(ref, ())]
     is_unexplained = storage_class and not events and not explanation
-    provisioners = messages.controllers(snapshot, "", "persistentvolumes", "create") if is_unexplained else []
+    provisioners = (
+        messages.find_controllers_by_permission(snapshot, "", "persistentvolumes", "create")
+        if is_unexplained
+        else []
+    )
     yield Finding.of(
         rule,
         ref,
@@ -175,10 +185,10 @@ def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[
 
     `static` means that no provisioner will create a volume for the PVC.
     """
-    requested_volume = node_fit.volume_of(snapshot, ref)
+    requested_volume = node_fit.get_bound_pv(snapshot, ref)
     for name, volume in snapshot.of("PersistentVolume").items():
-        is_intended = name == requested_volume or binding.claim_of(volume) == ref
-        if is_intended and part(volume, "status").get("phase") == "Released":
+        is_intended = name == requested_volume or binding.get_bound_pvc(volume) == ref
+        if is_intended and get_mapping(volume, "status").get("phase") == "Released":
             yield _Explanation(
                 name,
                 f"{name} is Released, and still reserved for an earlier PVC",
@@ -206,13 +216,13 @@ def find_unpinned_host_paths(snapshot: Snapshot) -> Iterator[Finding]:
     A volume that is dynamically provisioned or has a multi-node access mode is assumed to be on a shared file system.
     """
     for ref, volume in snapshot.of("PersistentVolume").items():
-        spec, pvc = part(volume, "spec"), binding.claim_of(volume)
-        provisioned = "pv.kubernetes.io/provisioned-by" in part(volume, "metadata", "annotations")
+        spec, pvc = get_mapping(volume, "spec"), binding.get_bound_pvc(volume)
+        provisioned = "pv.kubernetes.io/provisioned-by" in get_mapping(volume, "metadata", "annotations")
         shared = any(mode.endswith("Many") for mode in spec.get("accessModes") or ())
         if provisioned or shared or not spec.get("hostPath") or spec.get("nodeAffinity"):
             continue
-        for workload, _ in snapshot.derived(References).to.get(pvc, ()):
-            pod = part(template(snapshot.get(workload)), "spec")
+        for workload, _ in snapshot.derived(ReferenceIndex).to.get(pvc, ()):
+            pod = get_mapping(get_pod_template(snapshot.get(workload)), "spec")
             selected = node_fit.find_selected_nodes(snapshot, pod)
             nodes = [node.name for node in selected if node_fit.can_host_pod(snapshot.get(node), pod)]
             if (

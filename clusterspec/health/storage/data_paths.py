@@ -10,11 +10,11 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from clusterspec.jsonobjects import JsonObject, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings
 
-FIELD = "dataOnNoVolume"
+UNMOUNTED_DATA_FIELD = "dataOnNoVolume"
 """Field added to a scrubbed container: the variables and options that point outside its volumes."""
-DATABASE = re.compile(
+DATABASE_SETTING_PATTERN = re.compile(
     r"(?i)PGDATA|--dbpath|--storage\.tsdb\.path|.*(?:\b|_)(?:db|database|sqlite3?)[_.-]+(?:file|path|ur[il])"
 )
 _DATA = re.compile(
@@ -30,13 +30,14 @@ _PATH = re.compile(r"(?:sqlite\w*:///|file:(?://)?)?(/[^\s$?]*)(?:\?.*)?")
 def find_unmounted_data_settings(container: JsonObject) -> list[str]:
     """Return the names of a container's data path settings; [] if any of the paths overlaps a volume mount."""
     mounts = [
-        _normalize_directory(str(mount.get("mountPath"))) for mount in tables(container.get("volumeMounts"))
+        _normalize_directory(str(mount.get("mountPath")))
+        for mount in filter_mappings(container.get("volumeMounts"))
     ]
     data_paths = {
         name: _normalize_directory(path[1])
         for name, value in _list_settings(container)
         if (path := _PATH.fullmatch(value))
-        and (DATABASE.fullmatch(name) or _DATA.fullmatch(name))
+        and (DATABASE_SETTING_PATTERN.fullmatch(name) or _DATA.fullmatch(name))
         and not _DISPOSABLE_DATA.search(f"{name} {value}")
     }
     mounted = any(
@@ -53,7 +54,8 @@ def _normalize_directory(path: str) -> str:
 
 def _list_settings(container: JsonObject) -> Iterator[tuple[str, str]]:
     yield from (
-        (str(variable.get("name")), str(variable.get("value"))) for variable in tables(container.get("env"))
+        (str(variable.get("name")), str(variable.get("value")))
+        for variable in filter_mappings(container.get("env"))
     )
     words = [str(word) for key in ("command", "args") for word in container.get(key) or ()]
     for word, following in pairwise((*words, "")):

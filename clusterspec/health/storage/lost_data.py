@@ -11,13 +11,19 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.backups import emptiness
-from clusterspec.health.backups.objects import Users, is_made_by_a_tool, uid_of
+from clusterspec.health.backups.objects import PvcUsers, is_made_by_a_tool, uid_of
 from clusterspec.health.backups.tools import group_kind
-from clusterspec.health.fields import get_creation_time, get_desired_replicas, is_scratch, labels, owner
-from clusterspec.health.scheduling.node_fit import volume_of
+from clusterspec.health.fields import (
+    get_creation_time,
+    get_desired_replicas,
+    get_labels,
+    get_owner,
+    is_scratch,
+)
+from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.storage.binding import claim_of
-from clusterspec.jsonobjects import table
+from clusterspec.health.storage.binding import get_bound_pvc
+from clusterspec.jsonobjects import mapping_or_empty
 
 VOLUME_DATA_GONE = Rule(
     "VolumeDataGone",
@@ -53,13 +59,13 @@ _VOLUME_KIND_BY_DRIVER = {
 def analyze_further(snapshot: Snapshot, _known: object) -> Iterator[Finding]:
     """Yield the PVCs whose data is gone."""
     for ref, volume in snapshot.of("PersistentVolume").items():
-        pvc = claim_of(volume)
+        pvc = get_bound_pvc(volume)
         manifest = snapshot.get(pvc)
-        if table(manifest, "status").get("phase") != "Bound" or is_scratch(snapshot, pvc):
+        if mapping_or_empty(manifest, "status").get("phase") != "Bound" or is_scratch(snapshot, pvc):
             continue
-        if volume_of(snapshot, pvc) == ref:
+        if get_bound_pv(snapshot, pvc) == ref:
             yield from _check_driver_volume(snapshot, pvc, ref)
-        elif table(volume, "status").get("phase") == "Released":
+        elif mapping_or_empty(volume, "status").get("phase") == "Released":
             yield from _check_recreated_pvc(snapshot, pvc, ref)
 
 
@@ -72,7 +78,7 @@ def _index_driver_volumes(snapshot: Snapshot) -> dict[tuple[str, str], list[Ref]
 
 
 def _check_driver_volume(snapshot: Snapshot, pvc: Ref, ref: Ref) -> Iterator[Finding]:
-    csi = table(snapshot.get(ref), "spec", "csi")
+    csi = mapping_or_empty(snapshot.get(ref), "spec", "csi")
     kind, handle = _VOLUME_KIND_BY_DRIVER.get(str(csi.get("driver"))), csi.get("volumeHandle")
     if kind is None or not handle:
         return
@@ -95,10 +101,10 @@ def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterat
     manifest, old_volume, new_volume = (
         snapshot.get(pvc),
         snapshot.get(former_pv),
-        snapshot.get(volume_of(snapshot, pvc)),
+        snapshot.get(get_bound_pv(snapshot, pvc)),
     )
-    is_retained = table(old_volume, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
-    former_uid = str(table(old_volume, "spec", "claimRef").get("uid") or "")
+    is_retained = mapping_or_empty(old_volume, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
+    former_uid = str(mapping_or_empty(old_volume, "spec", "claimRef").get("uid") or "")
     is_different_pvc = not former_uid or former_uid != uid_of(manifest)
     # A volume that is older than its PVC was deliberately chosen for its data.
     is_new = bool(new_volume) and get_creation_time(old_volume) < get_creation_time(
@@ -106,8 +112,8 @@ def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterat
     ) <= get_creation_time(new_volume)
     if not (is_retained and is_different_pvc and is_new) or _is_temporary(snapshot, pvc):
         return
-    evidence = emptiness.evidence(snapshot, pvc, old_volume)
-    was_populated = emptiness.has_a_source(manifest) and not emptiness.restores_nothing(snapshot, pvc)
+    evidence = emptiness.describe_data_loss(snapshot, pvc, old_volume)
+    was_populated = emptiness.has_a_source(manifest) and not emptiness.was_restored_empty(snapshot, pvc)
     if emptiness.is_same_place(new_volume, old_volume) or (was_populated and not evidence):
         return
     state = evidence or "it is unknown whether its data was restored"
@@ -123,14 +129,14 @@ def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterat
 
 
 def _is_temporary(snapshot: Snapshot, pvc: Ref) -> bool:
-    owner_ref = owner(snapshot, pvc)
+    owner_ref = get_owner(snapshot, pvc)
     is_deleted = "deletionTimestamp" in snapshot.get(pvc)["metadata"]
     return is_deleted or is_made_by_a_tool(snapshot, pvc) or bool(owner_ref and owner_ref.kind == "Pod")
 
 
 def _has_peers(snapshot: Snapshot, pvc: Ref) -> bool:
-    workloads = snapshot.derived(Users).workloads.get(pvc, ())
-    return "cnpg.io/cluster" in labels(snapshot.get(pvc)) or any(
+    workloads = snapshot.derived(PvcUsers).workloads.get(pvc, ())
+    return "cnpg.io/cluster" in get_labels(snapshot.get(pvc)) or any(
         workload.kind == "StatefulSet" and get_desired_replicas(workload, snapshot.get(workload)) > 1
         for workload in workloads
     )

@@ -13,11 +13,17 @@ from itertools import pairwise
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, containers, get_creation_time, get_desired_replicas, template
-from clusterspec.health.references.index import References
+from clusterspec.health.fields import (
+    PodIndex,
+    get_containers,
+    get_creation_time,
+    get_desired_replicas,
+    get_pod_template,
+)
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import data_paths
-from clusterspec.jsonobjects import JsonObject, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
 DATA_NOT_PERSISTENT = Rule(
     "DataNotPersistent",
@@ -67,7 +73,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     for deployment in snapshot.of("Deployment"):
         yield from _check_replaced_pvcs(snapshot, deployment)
     for workload, item in {**snapshot.of("Deployment"), **snapshot.of("StatefulSet")}.items():
-        if not any(snapshot.derived(Pods).alive(workload)):
+        if not any(snapshot.derived(PodIndex).alive(workload)):
             continue
         findings: list[Finding] = []
         if all(_EPHEMERAL_VOLUMES & volume.keys() for _, volume in _list_mounts(item)):
@@ -79,48 +85,55 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _list_mounts(item: JsonObject) -> list[tuple[JsonObject, JsonObject]]:
     """Return each mount of a workload with its volume, which is empty for a volumeClaimTemplate."""
-    volumes = {volume.get("name"): volume for volume in tables(table(template(item), "spec").get("volumes"))}
+    volumes = {
+        volume.get("name"): volume
+        for volume in filter_mappings(mapping_or_empty(get_pod_template(item), "spec").get("volumes"))
+    }
     return [
         (mount, volumes.get(mount.get("name"), {}))
-        for container in containers(template(item))
-        for mount in (*tables(container.get("volumeMounts")), *tables(container.get("volumeDevices")))
+        for container in get_containers(get_pod_template(item))
+        for mount in (
+            *filter_mappings(container.get("volumeMounts")),
+            *filter_mappings(container.get("volumeDevices")),
+        )
     ]
 
 
-def keeps_a_database(item: JsonObject) -> bool:
+def mounts_database_volume(item: JsonObject) -> bool:
     """Whether a workload mounts a volume at the data directory of a common database image."""
     return any(_DATABASE_FOLDER.fullmatch(mount.get("mountPath", "")) for mount, _ in _list_mounts(item))
 
 
 def _list_pvc_template_names(item: JsonObject) -> list[str]:
-    pvc_templates = tables(table(item, "spec").get("volumeClaimTemplates"))
-    return [table(pvc, "metadata").get("name", "") for pvc in pvc_templates]
+    pvc_templates = filter_mappings(mapping_or_empty(item, "spec").get("volumeClaimTemplates"))
+    return [mapping_or_empty(pvc, "metadata").get("name", "") for pvc in pvc_templates]
 
 
 def _map_volumes_to_pvcs(item: JsonObject) -> dict[str, str]:
     return {
         volume["name"]: pvc
-        for volume in tables(table(template(item), "spec").get("volumes"))
-        if (pvc := table(volume, "persistentVolumeClaim").get("claimName"))
+        for volume in filter_mappings(mapping_or_empty(get_pod_template(item), "spec").get("volumes"))
+        if (pvc := mapping_or_empty(volume, "persistentVolumeClaim").get("claimName"))
     }
 
 
 def _is_used(snapshot: Snapshot, pvc: Ref) -> bool:
-    return bool(snapshot.derived(References).to.get(pvc))
+    return bool(snapshot.derived(ReferenceIndex).to.get(pvc))
 
 
 def _check_data_paths(workload: Ref, item: JsonObject) -> Iterator[Finding]:
     """Report data in a container's own file system. Without a PVC, only single-replica databases count."""
     pvc_volume_names = {*_map_volumes_to_pvcs(item), *_list_pvc_template_names(item)}
-    for container in tables(table(template(item), "spec").get("containers")):
+    for container in filter_mappings(mapping_or_empty(get_pod_template(item), "spec").get("containers")):
         persistent_mounts = [
             mount["mountPath"]
-            for mount in tables(container.get("volumeMounts"))
+            for mount in filter_mappings(container.get("volumeMounts"))
             if mount.get("name") in pvc_volume_names and not mount.get("readOnly")
         ]
-        for setting in container.get(data_paths.FIELD, ()):
+        for setting in container.get(data_paths.UNMOUNTED_DATA_FIELD, ()):
             if persistent_mounts or (
-                data_paths.DATABASE.fullmatch(setting) and get_desired_replicas(workload, item) == 1
+                data_paths.DATABASE_SETTING_PATTERN.fullmatch(setting)
+                and get_desired_replicas(workload, item) == 1
             ):
                 location = (
                     f"outside its volume at {', '.join(persistent_mounts)}"
@@ -157,7 +170,7 @@ def _check_unmounted_pvcs(snapshot: Snapshot, workload: Ref) -> Iterator[Finding
     }
     for pvc, item in snapshot.of("PersistentVolumeClaim", workload.namespace).items():
         is_named_after_workload = re.fullmatch(rf"{re.escape(workload.name)}(-data|-pvc|-storage)?", pvc.name)
-        is_pending_and_unused = table(item, "status").get("phase") == "Pending" and not _is_used(
+        is_pending_and_unused = mapping_or_empty(item, "status").get("phase") == "Pending" and not _is_used(
             snapshot, pvc
         )
         if pvc.name in from_templates or (is_named_after_workload and is_pending_and_unused):
@@ -173,7 +186,7 @@ def _check_unmounted_pvcs(snapshot: Snapshot, workload: Ref) -> Iterator[Finding
 
 def _check_replaced_pvcs(snapshot: Snapshot, deployment: Ref) -> Iterator[Finding]:
     """Report a rollout that switched to a new, empty PVC. A PVC created earlier may have been populated."""
-    owned = snapshot.derived(Pods).owned.get(deployment, ())
+    owned = snapshot.derived(PodIndex).owned.get(deployment, ())
     replica_sets = sorted(
         (snapshot.get(ref) for ref in owned if ref.kind == "ReplicaSet"), key=get_creation_time
     )
@@ -192,10 +205,12 @@ def _check_replaced_pvcs(snapshot: Snapshot, deployment: Ref) -> Iterator[Findin
                 abs(snapshot.age(get_creation_time(snapshot.get(new_pvc))) - rollout_age)
                 < _SAME_ROLLOUT_SECONDS
             )
-            is_empty = came_with_rollout and not table(snapshot.get(new_pvc), "spec", "dataSourceRef")
-            is_abandoned = table(snapshot.get(old_pvc), "status").get("phase") == "Bound" and not _is_used(
-                snapshot, old_pvc
+            is_empty = came_with_rollout and not mapping_or_empty(
+                snapshot.get(new_pvc), "spec", "dataSourceRef"
             )
+            is_abandoned = mapping_or_empty(snapshot.get(old_pvc), "status").get(
+                "phase"
+            ) == "Bound" and not _is_used(snapshot, old_pvc)
             if is_empty and is_abandoned:
                 yield Finding.of(
                     CLAIM_REPLACED,

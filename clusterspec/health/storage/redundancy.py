@@ -12,7 +12,7 @@ from pathlib import Path
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import DESCRIBE, Rule
+from clusterspec.findings.rule import KUBECTL_DESCRIBE, Rule
 from clusterspec.health.backups.tools import group_kind
 from clusterspec.health.fields import to_single_line
 from clusterspec.health.operators import descriptions
@@ -21,7 +21,7 @@ from clusterspec.health.snapshot import Snapshot
 STORAGE_DEGRADED = Rule(
     "StorageDegraded",
     summary="Replicated storage is degraded, so the next node to be drained may hold the last replica.",
-    remediation=f"Wait until the storage has recovered: {DESCRIBE}",
+    remediation=f"Wait until the storage has recovered: {KUBECTL_DESCRIBE}",
     failing="Ceph reports `PG_DEGRADED`.",
     harmless="Ceph only warns of a daemon that crashed last week.",
     check="redundancy",

@@ -12,8 +12,8 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import quote_condition
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table, tables
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
 
 AUTOSCALER_AT_MAXIMUM = Rule(
@@ -34,7 +34,7 @@ _FULL_UTILIZATION_PERCENT = 100
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report autoscalers that need more pods than maxReplicas allows."""
     for ref, autoscaler in snapshot.of("HorizontalPodAutoscaler").items():
-        spec, limited = table(autoscaler, "spec"), condition(autoscaler, "ScalingLimited")
+        spec, limited = mapping_or_empty(autoscaler, "spec"), get_condition(autoscaler, "ScalingLimited")
         # ScalingLimited is also set for minReplicas and for scaling rate limits.
         if (limited.get("status"), limited.get("reason")) != ("True", "TooManyReplicas"):
             continue
@@ -42,7 +42,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         is_pinned = spec.get("minReplicas", 1) == spec.get("maxReplicas")
         if is_pinned and max(utilization.values(), default=0) <= _FULL_UTILIZATION_PERCENT:
             continue
-        target, since = table(spec, "scaleTargetRef"), limited.get("lastTransitionTime") or ""
+        target, since = mapping_or_empty(spec, "scaleTargetRef"), limited.get("lastTransitionTime") or ""
         used = join_with_and(
             [f"{percent} % of their {resource} request" for resource, percent in utilization.items()]
         )
@@ -61,11 +61,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 def _read_utilization(autoscaler: JsonObject) -> dict[str, int]:
     """Return the pods' use of each resource, in per cent of their requests."""
     resources = (
-        table(metric, "resource") or table(metric, "containerResource")
-        for metric in tables(table(autoscaler, "status").get("currentMetrics"))
+        mapping_or_empty(metric, "resource") or mapping_or_empty(metric, "containerResource")
+        for metric in filter_mappings(mapping_or_empty(autoscaler, "status").get("currentMetrics"))
     )
     return {
         str(resource.get("name")): percent
         for resource in resources
-        if isinstance(percent := table(resource, "current").get("averageUtilization"), int)
+        if isinstance(percent := mapping_or_empty(resource, "current").get("averageUtilization"), int)
     }

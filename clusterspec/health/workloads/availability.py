@@ -15,8 +15,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.admission.refusals import check_pod_admission, find_rejecting_objects
 from clusterspec.health.fields import (
-    WORKLOADS,
-    Pods,
+    WORKLOAD_KINDS,
+    PodIndex,
     get_desired_replicas,
     is_ready,
     quote_condition,
@@ -28,7 +28,7 @@ from clusterspec.health.pods import starts
 from clusterspec.health.pods.containers import Container
 from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF
 from clusterspec.health.pods.probes import READINESS_PROBE_FAILED, count_occurrences
-from clusterspec.health.pods.restarts import statuses
+from clusterspec.health.pods.restarts import list_container_statuses
 from clusterspec.health.pods.starts import (
     EVICTED,
     FAILED_ATTACH_VOLUME,
@@ -40,8 +40,8 @@ from clusterspec.health.scheduling.pending_pods import explain_unscheduled_pod
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle, pod_revisions, rollouts, shared_servers
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.conditions import condition, conditions
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.conditions import get_condition, list_conditions
 from clusterspec.kube.rollouts import RolloutStatus
 
 UNAVAILABLE = Rule(
@@ -109,8 +109,8 @@ _RETRYABLE_START_RULES = (
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for all workloads except Jobs and CronJobs, and for objects that make their pods fail."""
-    pods = snapshot.derived(Pods)
-    declared = (ref for kind in WORKLOADS for ref in snapshot.of(kind) if pods.top(ref) == ref)
+    pods = snapshot.derived(PodIndex)
+    declared = (ref for kind in WORKLOAD_KINDS for ref in snapshot.of(kind) if pods.top(ref) == ref)
     findings = [
         finding
         for ref in dict.fromkeys((*declared, *pods.of))
@@ -126,7 +126,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _check_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     findings = [*check_workload_pods(snapshot, ref), *starts.check_evictions(snapshot, ref)]
-    if ref.kind in WORKLOADS:
+    if ref.kind in WORKLOAD_KINDS:
         findings += (*check_pod_admission(snapshot, ref), *rollouts.check_blocked_rollout(snapshot, ref))
         findings += _check_workload_status(
             snapshot, ref, [finding for finding in findings if finding.object == ref]
@@ -135,9 +135,9 @@ def _check_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     yield from findings
     for container in snapshot.derived(_index_containers_with_logs).get(ref, ()):
         yield from container.check_logged_refusals()
-    for name, pod in snapshot.derived(Pods).alive(ref):
+    for name, pod in snapshot.derived(PodIndex).alive(ref):
         if is_ready(pod) and snapshot.events(name, "Unhealthy"):
-            for status in statuses(pod):
+            for status in list_container_statuses(pod):
                 yield from Container(snapshot, ref, name, status, 0).check_flapping()
 
 
@@ -146,7 +146,7 @@ def _add_ready_counts(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding])
     item = snapshot.get(ref)
     failing_pods = {pod for finding in findings for pod in finding.related}
     serving = sum(
-        is_ready(pod) and name not in failing_pods for name, pod in snapshot.derived(Pods).alive(ref)
+        is_ready(pod) and name not in failing_pods for name, pod in snapshot.derived(PodIndex).alive(ref)
     )
     desired_count = get_desired_replicas(ref, item)
     for finding in findings:
@@ -162,7 +162,7 @@ def _note_outdated_pod(snapshot: Snapshot, finding: Finding) -> Finding:
     """Note when a StatefulSet pod is stuck on an old template: unready pods are never replaced."""
     item = snapshot.get(finding.object)
     rollout = RolloutStatus("StatefulSet", item)
-    in_order = part(item, "spec").get("podManagementPolicy") != "Parallel"
+    in_order = get_mapping(item, "spec").get("podManagementPolicy") != "Parallel"
     # Deleting the pod does not help if it is merely starting, or if its kubelet is unreachable.
     if not in_order or finding.young or finding.rule in {NODE_NOT_READY, EVICTED}:
         return finding
@@ -184,7 +184,7 @@ def _index_containers_with_logs(snapshot: Snapshot) -> dict[Ref, list[Container]
     containers_by_workload = defaultdict[Ref, list[Container]](list)
     for log in snapshot.logs:
         if not log.previous and is_ready(snapshot.get(log.pod)):
-            workload = snapshot.derived(Pods).top(log.pod)
+            workload = snapshot.derived(PodIndex).top(log.pod)
             containers_by_workload[workload].append(
                 Container(snapshot, workload, log.pod, {"name": log.container}, 0)
             )
@@ -193,17 +193,17 @@ def _index_containers_with_logs(snapshot: Snapshot) -> dict[Ref, list[Container]
 
 def _count_ready_pods(ref: Ref, item: JsonObject) -> int:
     fields = ("numberReady",) if ref.kind == "DaemonSet" else ("readyReplicas", "availableReplicas")
-    return max(part(item, "status").get(field, 0) for field in fields)
+    return max(get_mapping(item, "status").get(field, 0) for field in fields)
 
 
 def check_workload_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     """Yield findings for a workload's failing pods, starting with pods of the current template."""
-    alive = dict(snapshot.derived(Pods).alive(workload))
+    alive = dict(snapshot.derived(PodIndex).alive(workload))
     grace = _ROLLOUT_SECONDS if any(map(is_ready, alive.values())) else READINESS_PROBE_FAILED.grace
     failing_pods = [
         ref
         for ref, pod in alive.items()
-        if (not is_ready(pod) or any(status.get("restartCount") for status in statuses(pod)))
+        if (not is_ready(pod) or any(status.get("restartCount") for status in list_container_statuses(pod)))
         and not absent_pods.is_excused(snapshot, ref)
     ]
     outdated = pod_revisions.find_outdated_pods(snapshot, workload) if failing_pods else set[Ref]()
@@ -260,12 +260,12 @@ def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iter
 
 def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterator[Finding]:
     pod = snapshot.get(ref)
-    node, running = node_of(pod), part(pod, "status").get("phase") == "Running"
+    node, running = node_of(pod), get_mapping(pod, "status").get("phase") == "Running"
     node_ready, scheduled = (
-        condition(snapshot.get(node), "Ready"),
-        condition(pod, "PodScheduled").get("status"),
+        get_condition(snapshot.get(node), "Ready"),
+        get_condition(pod, "PodScheduled").get("status"),
     )
-    if scheduled == "False" or not (node.name or scheduled or statuses(pod) or running):
+    if scheduled == "False" or not (node.name or scheduled or list_container_statuses(pod) or running):
         yield from explain_unscheduled_pod(snapshot, workload, ref, pod)
     elif pod_network.is_waiting_for_cni(snapshot.get(node)) and (
         findings := _check_network_provider(snapshot, workload, ref, grace)
@@ -292,7 +292,7 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
         yield from findings
     else:
         # A run-to-completion pod never needs to be ready.
-        is_task = part(pod, "spec").get("restartPolicy", "Always") != "Always"
+        is_task = get_mapping(pod, "spec").get("restartPolicy", "Always") != "Always"
         if not is_ready(pod) and not (is_task and running):
             yield starts.explain_unready_pod(snapshot, workload, ref, grace)
 
@@ -300,7 +300,7 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
 def _check_containers(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> list[Finding]:
     return [
         finding
-        for status in statuses(snapshot.get(ref))
+        for status in list_container_statuses(snapshot.get(ref))
         for finding in Container(snapshot, workload, ref, status, grace).findings()
     ]
 
@@ -310,7 +310,11 @@ def _check_network_provider(snapshot: Snapshot, workload: Ref, ref: Ref, grace: 
     if not pod_network.may_provide_network(snapshot, ref):
         return []
     pod, findings = snapshot.get(ref), _check_containers(snapshot, workload, ref, grace)
-    if not findings and pod_network.is_cni_agent(pod) and part(pod, "status").get("phase") == "Pending":
+    if (
+        not findings
+        and pod_network.is_cni_agent(pod)
+        and get_mapping(pod, "status").get("phase") == "Pending"
+    ):
         findings = [starts.explain_unready_pod(snapshot, workload, ref, grace)]
     # The node and Services such as cluster DNS are down because of the network, not the reverse.
     return [
@@ -325,7 +329,10 @@ def _check_network_provider(snapshot: Snapshot, workload: Ref, ref: Ref, grace: 
 def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield workload-level problems that the existing findings do not explain."""
     item = snapshot.get(ref)
-    progress, allowed_missing_pods = condition(item, "Progressing"), absent_pods.excused_count(snapshot, ref)
+    progress, allowed_missing_pods = (
+        get_condition(item, "Progressing"),
+        absent_pods.count_offline_pods(snapshot, ref),
+    )
     if not get_desired_replicas(ref, item):
         if not allowed_missing_pods and not idle.is_zero_intended(snapshot, ref):
             rule = SELECTS_NO_NODE if ref.kind == "DaemonSet" else SCALED_TO_ZERO
@@ -352,7 +359,7 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
 
 
 def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
-    item, pods = snapshot.get(ref), snapshot.derived(Pods)
+    item, pods = snapshot.get(ref), snapshot.derived(PodIndex)
     workload_pods = {name: snapshot.get(name) for name in pods.of.get(ref, ())}
     deleted = {
         name: pod["metadata"]["deletionTimestamp"]
@@ -360,13 +367,13 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
         if "deletionTimestamp" in pod["metadata"]
     }
     changes = [
-        condition(item, "Progressing").get("lastUpdateTime"),
-        *(condition(pod, "Ready").get("lastTransitionTime") for pod in workload_pods.values()),
+        get_condition(item, "Progressing").get("lastUpdateTime"),
+        *(get_condition(pod, "Ready").get("lastTransitionTime") for pod in workload_pods.values()),
         *deleted.values(),
     ]
     failing = [
         quote_condition(ref, workload_condition)
-        for workload_condition in conditions(item)
+        for workload_condition in list_conditions(item)
         if workload_condition.get("status") == "False"
     ]
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
@@ -378,7 +385,7 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
             "which is offline"
         )
         remediation = "Use node affinity or taints to keep its pods off optional nodes."
-    elif part(item, "spec").get("paused"):
+    elif get_mapping(item, "spec").get("paused"):
         message = "it is paused"
     else:
         message = failing[0].text if failing else "Kubernetes gives no reason"

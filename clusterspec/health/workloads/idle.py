@@ -7,12 +7,12 @@ from collections import defaultdict
 from fnmatch import fnmatchcase
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import WORKLOADS, owner
+from clusterspec.health.fields import WORKLOAD_KINDS, get_owner
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, table
-from clusterspec.kube.conditions import condition, conditions
-from clusterspec.kube.objects import kind_of
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.conditions import get_condition, list_conditions
+from clusterspec.kube.objects import qualify_kind
 
 # The phase Stopped, the types Paused and cnpg.io/hibernation, and nmstate's Ignored for a policy that matches no node
 _IDLE_STATE = re.compile(r"(?i)(?:.*/)?(?:paused|suspended|hibernat(?:ed|ion)|stopped|ignored)")
@@ -33,9 +33,9 @@ def is_zero_intended(snapshot: Snapshot, workload: Ref) -> bool:
         return True
     if autoscalers := autoscalers_of(snapshot, workload):
         return any(_can_scale_to_zero(snapshot, autoscaler) for autoscaler in autoscalers)
-    item, owner_ref = snapshot.get(workload), owner(snapshot, workload)
+    item, owner_ref = snapshot.get(workload), get_owner(snapshot, workload)
     return (
-        (workload.kind not in WORKLOADS and _has_zero_replicas(item))
+        (workload.kind not in WORKLOAD_KINDS and _has_zero_replicas(item))
         or _is_declared_idle(snapshot, item)
         or (
             owner_ref is not None
@@ -53,10 +53,12 @@ def _index_autoscalers(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
     autoscalers_by_target = defaultdict[Ref, list[Ref]](list)
     for ref, item in snapshot.objects.items():
         # An Argo Rollout takes over the template of the Deployment in its workloadRef and scales it down.
-        target = table(item, "spec", "scaleTargetRef") or table(item, "spec", "workloadRef")
+        target = mapping_or_empty(item, "spec", "scaleTargetRef") or mapping_or_empty(
+            item, "spec", "workloadRef"
+        )
         if target.get("name"):
             version = str(target.get("apiVersion") or "")
-            kind = kind_of(str(target.get("kind") or "Deployment"), version)
+            kind = qualify_kind(str(target.get("kind") or "Deployment"), version)
             autoscalers_by_target[Ref(kind, ref.namespace, str(target["name"]))].append(ref)
     return autoscalers_by_target
 
@@ -65,11 +67,11 @@ def _can_scale_to_zero(snapshot: Snapshot, autoscaler: Ref) -> bool:
     item = snapshot.get(autoscaler)
     if _is_idle(snapshot, autoscaler):
         return True
-    if any(condition(item, name).get("status") == "False" for name in ("Ready", "AbleToScale")):
+    if any(get_condition(item, name).get("status") == "False" for name in ("Ready", "AbleToScale")):
         return False
     minimums = [value for path in _MINIMUM_PATHS for value in descriptions.values_at(item, path)]
     default = 1 if autoscaler.kind == "HorizontalPodAutoscaler" else 0
-    return next(iter(minimums), default) == 0 or table(item, "spec").get("idleReplicaCount") == 0
+    return next(iter(minimums), default) == 0 or mapping_or_empty(item, "spec").get("idleReplicaCount") == 0
 
 
 def is_intentionally_idle(snapshot: Snapshot, ref: Ref) -> bool:
@@ -83,19 +85,19 @@ def is_intentionally_idle(snapshot: Snapshot, ref: Ref) -> bool:
             break
         if _is_idle(snapshot, current):
             return True
-        current = owner(snapshot, current)
+        current = get_owner(snapshot, current)
     return False
 
 
 def _is_idle(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
-    if ref.kind in WORKLOADS or ref.kind == "Node":
+    if ref.kind in WORKLOAD_KINDS or ref.kind == "Node":
         return False
     return _has_zero_replicas(item) or _is_declared_idle(snapshot, item) or _has_idle_status(item)
 
 
 def _has_zero_replicas(item: JsonObject) -> bool:
-    return table(item, "spec").get("replicas") == 0
+    return mapping_or_empty(item, "spec").get("replicas") == 0
 
 
 def _is_declared_idle(snapshot: Snapshot, item: JsonObject) -> bool:
@@ -104,11 +106,11 @@ def _is_declared_idle(snapshot: Snapshot, item: JsonObject) -> bool:
 
 
 def _is_ready(item: JsonObject) -> bool:
-    return condition(item, "Ready").get("status") == "True"
+    return get_condition(item, "Ready").get("status") == "True"
 
 
 def _has_idle_status(item: JsonObject) -> bool:
-    phases = (str(table(item, "status").get(key)) for key in ("phase", "state"))
+    phases = (str(mapping_or_empty(item, "status").get(key)) for key in ("phase", "state"))
     return any(map(_IDLE_STATE.fullmatch, phases)) or any(
         (
             status_condition.get("status") == "True"
@@ -118,5 +120,5 @@ def _has_idle_status(item: JsonObject) -> bool:
             status_condition.get("type") == "Synced"
             and _IDLE_REASON.search(str(status_condition.get("reason")))
         )
-        for status_condition in conditions(item)
+        for status_condition in list_conditions(item)
     )

@@ -13,19 +13,19 @@ from typing import Any
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Rule
+from clusterspec.findings.rule import CONTAINER_LOGS, Rule
 from clusterspec.health.admission.refusals import check_pod_admission
 from clusterspec.health.fields import (
-    Pods,
-    containers,
+    PodIndex,
+    get_containers,
     get_creation_time,
-    labels,
+    get_labels,
     quote_condition,
     quote_event,
     to_single_line,
 )
-from clusterspec.health.logs.lines import OMITTED
-from clusterspec.health.logs.quotes import of_log
+from clusterspec.health.logs.lines import OMITTED_DATA_PATTERN
+from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.operators.rules import SUSPENDED
 from clusterspec.health.pods.containers import Container
@@ -33,9 +33,9 @@ from clusterspec.health.pods.memory_kills import OOM_KILLED
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.workloads import schedules
 from clusterspec.health.workloads.availability import check_workload_pods
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import argocd, flux
-from clusterspec.kube.conditions import condition
+from clusterspec.kube.conditions import get_condition
 
 JOB_FAILED = Rule(
     "JobFailed",
@@ -75,7 +75,7 @@ BACKUP_INCOMPLETE = Rule(
     harmless="A cleanup Job, not a backup, logs that it skipped a missing path.",
     check="jobs",
     level="warning",
-    needs=("CronJob", "Pod", LOGS),
+    needs=("CronJob", "Pod", CONTAINER_LOGS),
 )
 
 _HISTORY_SECONDS = 86400
@@ -92,19 +92,21 @@ _PREVENTED_STARTS = 5
 _BACKUP = re.compile(r"back[- ]?up|dump|snapshot|restic|borg|kopia")
 # migrate-x7k2p, migrate-20260301, migrate-v1.4
 _GENERATED_SUFFIX = re.compile(r"-(?:[b-df-hj-np-tv-xz]{5}|[a-z]*\d[\w.]*)$")
-_GITOPS_METADATA_KEYS = frozenset({flux.OWNER, flux.RELEASE, *argocd.MARKS})
+_GITOPS_METADATA_KEYS = frozenset({flux.OWNER_NAME_LABEL, flux.RELEASE_NAME_LABEL, *argocd.TRACKING_KEYS})
 _HOOK_METADATA_KEYS = frozenset({"helm.sh/hook", "argocd.argoproj.io/hook"})
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the findings of CronJobs and standalone Jobs."""
     for ref, cron_job in snapshot.of("CronJob").items():
-        if part(cron_job, "spec").get("suspend"):
+        if get_mapping(cron_job, "spec").get("suspend"):
             yield Finding.of(SUSPENDED, ref, "it starts no Jobs", check="other", latent=True)
         elif not absent_pods.is_offline_with_nodes(snapshot, ref):
             yield from _check_cron_job(snapshot, ref, cron_job)
     for ref, job in snapshot.of("Job").items():
-        if snapshot.derived(Pods).top(ref).kind != "CronJob" and not part(job, "spec").get("suspend"):
+        if snapshot.derived(PodIndex).top(ref).kind != "CronJob" and not get_mapping(job, "spec").get(
+            "suspend"
+        ):
             yield from _check_unfinished_jobs(snapshot, ref, [ref])
             if _get_final_condition(job).get("type") == "Failed" and _is_failure_current(snapshot, ref, job):
                 yield from _report_failed_job(snapshot, ref, ref)
@@ -120,20 +122,25 @@ def _check_cron_job(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> Itera
 
 
 def _list_owned_by_age(snapshot: Snapshot, owner: Ref, kind: str) -> list[Ref]:
-    owned = (ref for ref in snapshot.derived(Pods).owned.get(owner, ()) if ref.kind == kind)
+    owned = (ref for ref in snapshot.derived(PodIndex).owned.get(owner, ()) if ref.kind == kind)
     return sorted(owned, key=lambda ref: (get_creation_time(snapshot.get(ref)), ref))
 
 
 def _check_backup_logs(snapshot: Snapshot) -> Iterator[Finding]:
     for log in snapshot.logs:
-        ref = snapshot.derived(Pods).top(log.pod)
-        done = part(snapshot.get(log.pod), "status").get("phase") == "Succeeded"
-        if done and ref.kind == "CronJob" and OMITTED.search(log.text) and _is_backup(snapshot, ref, log):
+        ref = snapshot.derived(PodIndex).top(log.pod)
+        done = get_mapping(snapshot.get(log.pod), "status").get("phase") == "Succeeded"
+        if (
+            done
+            and ref.kind == "CronJob"
+            and OMITTED_DATA_PATTERN.search(log.text)
+            and _is_backup(snapshot, ref, log)
+        ):
             yield Finding.of(
                 BACKUP_INCOMPLETE,
                 ref,
                 f"its last Job succeeded, but left out data: {to_single_line(log.text)}",
-                of_log(log.pod, log.container, to_single_line(log.text)),
+                quote_log(log.pod, log.container, to_single_line(log.text)),
                 latent=True,
             )
 
@@ -142,7 +149,7 @@ def _is_backup(snapshot: Snapshot, ref: Ref, log: Log) -> bool:
     """Whether a Job is a backup. For other Jobs it is normal to have nothing to do."""
     programs = (
         f"{container.get('image')} {container.get('command')}"
-        for container in containers(snapshot.get(log.pod))
+        for container in get_containers(snapshot.get(log.pod))
         if container["name"] == log.container
     )
     return has_backup_name(ref.name, log.container, log.text.lower(), *programs)
@@ -155,7 +162,7 @@ def has_backup_name(*names: str) -> bool:
 
 def _get_final_condition(job: JsonObject) -> JsonObject:
     """Return a finished Job's Failed or Complete condition; empty if it has not finished."""
-    final_conditions = (condition(job, name) for name in ("Failed", "Complete"))
+    final_conditions = (get_condition(job, name) for name in ("Failed", "Complete"))
     return next(
         (job_condition for job_condition in final_conditions if job_condition.get("status") == "True"),
         dict[str, Any](),
@@ -176,12 +183,12 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
         for other, later in snapshot.of("Job", ref.namespace).items()
     ):
         return False
-    metadata_keys = {*labels(job), *part(job, "metadata", "annotations")}
+    metadata_keys = {*get_labels(job), *get_mapping(job, "metadata", "annotations")}
     # An operator may copy the labels of its own resource to the Jobs that it makes.
     from_git = (
         metadata_keys & _GITOPS_METADATA_KEYS
         and not metadata_keys & _HOOK_METADATA_KEYS
-        and not parts(job, "metadata", "ownerReferences")
+        and not get_list(job, "metadata", "ownerReferences")
     )
     return (
         bool(from_git)
@@ -205,7 +212,7 @@ def _check_last_run(
     snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
 ) -> Iterator[Finding]:
     status, finished_jobs = (
-        part(cron_job, "status"),
+        get_mapping(cron_job, "status"),
         [job for job in jobs if _get_final_condition(snapshot.get(job))],
     )
     success, start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
@@ -239,7 +246,7 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
         container
         for pod in _list_owned_by_age(snapshot, job, "Pod")[-1:]
         for field in ("initContainerStatuses", "containerStatuses")
-        for status in parts(snapshot.get(pod), "status", field)
+        for status in get_list(snapshot.get(pod), "status", field)
         if (container := Container(snapshot, ref, pod, status, 0)).ended.get("exitCode")
     ]
     if not failed:
@@ -265,7 +272,7 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
 
 def _check_hung_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
     """Report several Jobs that run far longer than earlier ones. A single long Job is not suspicious."""
-    statuses = {job: part(snapshot.get(job), "status") for job in jobs}
+    statuses = {job: get_mapping(snapshot.get(job), "status") for job in jobs}
     started = {job: status["startTime"] for job, status in statuses.items() if status.get("startTime")}
     completed = [job for job in started if statuses[job].get("completionTime")]
     active = [
@@ -296,7 +303,7 @@ def _advise_reading_log(job: Ref) -> str:
 
 def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
     """Return the run time in seconds of the longest completed Job; 0 if none has completed."""
-    statuses = (part(snapshot.get(job), "status") for job in jobs)
+    statuses = (get_mapping(snapshot.get(job), "status") for job in jobs)
     return max(
         (
             snapshot.age(status["startTime"]) - snapshot.age(status["completionTime"])
@@ -310,7 +317,7 @@ def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
 def _find_first_missed_start(
     snapshot: Snapshot, cron_job: JsonObject, starts: int, late_seconds: float = 0
 ) -> datetime | None:
-    spec, last = part(cron_job, "spec"), part(cron_job, "status").get("lastScheduleTime")
+    spec, last = get_mapping(cron_job, "spec"), get_mapping(cron_job, "status").get("lastScheduleTime")
     return schedules.find_missed_start(
         snapshot,
         spec.get("schedule"),
@@ -330,8 +337,8 @@ def is_overrun(snapshot: Snapshot, ref: Ref) -> bool:
 def _check_schedule(
     snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
 ) -> Iterator[Finding]:
-    status, usual_seconds = part(cron_job, "status"), _longest_seconds(snapshot, jobs)
-    active = [Ref("Job", ref.namespace, job.get("name", "")) for job in parts(status, "active")]
+    status, usual_seconds = get_mapping(cron_job, "status"), _longest_seconds(snapshot, jobs)
+    active = [Ref("Job", ref.namespace, job.get("name", "")) for job in get_list(status, "active")]
     running_seconds = snapshot.age(status.get("lastScheduleTime"))
     if active and running_seconds < _USUAL_FACTOR * usual_seconds:
         return

@@ -12,12 +12,12 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.health.fields import containers
+from clusterspec.health.fields import get_containers
 from clusterspec.health.operators.descriptions import is_transient
 from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import part, parts
-from clusterspec.kube.objects import ref_of, running_pods, without_ours
+from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.kube.objects import ref_of, running_pods, without_test_objects
 
 NO_CONTROLLER = Rule(
     "NoController",
@@ -41,13 +41,13 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
         return
     # Statically provisioned volumes need no StorageClass object.
     static_classes = {
-        part(volume, "spec").get("storageClassName")
+        get_mapping(volume, "spec").get("storageClassName")
         for volume in snapshot.of("PersistentVolume").values()
-        if _PROVISIONED_BY not in part(volume, "metadata", "annotations")
+        if _PROVISIONED_BY not in get_mapping(volume, "metadata", "annotations")
     }
     for workload, template in snapshot.derived(pod_templates).items():
-        for pvc_template in parts(template.item, "spec", "volumeClaimTemplates"):
-            name = part(pvc_template, "spec").get("storageClassName")
+        for pvc_template in get_list(template.item, "spec", "volumeClaimTemplates"):
+            name = get_mapping(pvc_template, "spec").get("storageClassName")
             if (
                 name
                 and name not in static_classes
@@ -68,8 +68,8 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
 def find_missing_services(snapshot: Snapshot) -> Iterator[Finding]:
     """Warn about missing same-namespace Services in a pod template. The address may be unused."""
     for workload, template in snapshot.derived(pod_templates).items():
-        for container in containers(template.pod):
-            values = (variable.get("value") or "" for variable in parts(container, "env"))
+        for container in get_containers(template.pod):
+            values = (variable.get("value") or "" for variable in get_list(container, "env"))
             for name, namespace in _SERVICE.findall(" ".join((*(container.get("args") or ()), *values))):
                 # Ignore other namespaces: the Service may belong to an optional component.
                 if namespace == workload.namespace and snapshot.lacks(
@@ -91,11 +91,11 @@ def find_missing_services(snapshot: Snapshot) -> Iterator[Finding]:
 
 def find_unmanaged_pods(snapshot: Snapshot) -> Iterator[Finding]:
     """Report long-running pods that no controller would recreate."""
-    for pod in running_pods(snapshot.derived(without_ours)):
+    for pod in running_pods(snapshot.derived(without_test_objects)):
         is_long_running = pod["spec"].get("restartPolicy", "Always") == "Always"
         if (
             is_long_running
-            and not parts(pod, "metadata", "ownerReferences")
+            and not get_list(pod, "metadata", "ownerReferences")
             and not is_transient(snapshot, pod)
         ):
             message = (

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import Pods, containers, get_creation_time, owner, template
+from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_owner, get_pod_template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.rollouts import RolloutStatus
@@ -11,11 +11,11 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 def find_outdated_pods(snapshot: Snapshot, workload: Ref) -> set[Ref]:
     """Return the active pods with an older template, compared by revision or else by images."""
-    pods = dict(snapshot.derived(Pods).alive(workload))
+    pods = dict(snapshot.derived(PodIndex).alive(workload))
     revisions = {ref: _get_revisions(snapshot, workload, ref) for ref in pods}
     if all(actual and expected for actual, expected in revisions.values()):
         return {ref for ref, (actual, expected) in revisions.items() if actual != expected}
-    expected = _get_images(template(snapshot.get(workload)))
+    expected = _get_images(get_pod_template(snapshot.get(workload)))
     current_pods = {ref for ref, pod in pods.items() if expected <= _get_images(pod)}
     # If no pod matches the template, a webhook may have rewritten all images, so report none.
     return set(pods) - current_pods if current_pods else set()
@@ -29,8 +29,10 @@ def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
 def _get_revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[str, str]:
     """Return the pod's revision and the workload's desired revision; "" where unknown."""
     rollout = RolloutStatus(workload.kind, snapshot.get(workload))
-    return rollout.revision_of(snapshot.get(pod), snapshot.get(owner(snapshot, pod) or pod)), rollout.revision
+    return rollout.revision_of(
+        snapshot.get(pod), snapshot.get(get_owner(snapshot, pod) or pod)
+    ), rollout.revision
 
 
 def _get_images(pod: JsonObject) -> set[tuple[object, object]]:
-    return {(spec.get("name"), spec.get("image")) for spec in containers(pod)}
+    return {(spec.get("name"), spec.get("image")) for spec in get_containers(pod)}

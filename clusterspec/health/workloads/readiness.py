@@ -11,14 +11,14 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.analysis import collect_findings
-from clusterspec.health.fields import Pods, is_alive, is_ready
+from clusterspec.health.fields import PodIndex, is_alive, is_ready
 from clusterspec.health.scenarios import facts
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.snapshots.files import of_objects
+from clusterspec.health.snapshots.files import snapshot_from_objects
 from clusterspec.health.snapshots.live import drop_termination_messages
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import rollouts
-from clusterspec.kube.conditions import condition
+from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -28,7 +28,7 @@ _CRASH_LOOP_RESTARTS, _RECENT_RESTART_SECONDS = 3, 30
 """A container with this many restarts, the last one this recent, is crash-looping even if it is Ready."""
 
 
-def availability(api: Api) -> Availability:
+def check_availability(api: Api) -> Availability:
     """Check all Deployments, StatefulSets, DaemonSets and pods, except those that test scenarios created.
 
     Sends four list requests, plus one for Events if a pod is missing or not ready. Without permission to list
@@ -38,13 +38,13 @@ def availability(api: Api) -> Availability:
         CannotObserve: a list of workloads or pods failed.
 
     """
-    raw_snapshot = snapshots.take(api, *rollouts.KINDS, "Pod")
+    raw_snapshot = snapshots.take_snapshot(api, *rollouts.ROLLOUT_KINDS, "Pod")
     items = [item for ref, item in raw_snapshot.objects.items() if ref.kind != "Pod" or is_alive(item)]
     waiting = set(_find_unready_workloads(Snapshot(items, raw_snapshot.taken, raw_snapshot.complete)))
     if not waiting:
         return Availability(len(items))
     drop_termination_messages(items)
-    snapshot = of_objects(
+    snapshot = snapshot_from_objects(
         [*items, *_list_warning_events(api)], taken=raw_snapshot.taken, complete=raw_snapshot.complete
     )
     findings_by_object = snapshot.derived(collect_findings)
@@ -57,25 +57,29 @@ def availability(api: Api) -> Availability:
         for ref, workload_findings in reasons.items()
         if _lacks_ready_pods(snapshot, ref) or any(map(_is_persistent, workload_findings))
     }
-    return Availability(len(items), facts.unhealthy(snapshot, unavailable))
+    return Availability(len(items), facts.list_unhealthy_workloads(snapshot, unavailable))
 
 
 def _find_unready_workloads(snapshot: Snapshot) -> Iterator[Ref]:
     """Yield the workloads with a missing or unready pod. A standalone pod counts as a workload."""
-    for ref, workload in snapshot.derived(Pods).workload.items():
+    for ref, workload in snapshot.derived(PodIndex).workload.items():
         pod = snapshot.get(ref)
         if not is_ready(pod) or _has_just_crashed(snapshot, pod):
             yield workload
     yield from (
-        ref for kind in rollouts.KINDS for ref in snapshot.of(kind) if _lacks_ready_pods(snapshot, ref)
+        ref
+        for kind in rollouts.ROLLOUT_KINDS
+        for ref in snapshot.of(kind)
+        if _lacks_ready_pods(snapshot, ref)
     )
 
 
 def _has_just_crashed(snapshot: Snapshot, pod: JsonObject) -> bool:
     return any(
         status.get("restartCount", 0) >= _CRASH_LOOP_RESTARTS
-        and snapshot.age(part(status, "lastState", "terminated").get("finishedAt")) < _RECENT_RESTART_SECONDS
-        for status in parts(pod, "status", "containerStatuses")
+        and snapshot.age(get_mapping(status, "lastState", "terminated").get("finishedAt"))
+        < _RECENT_RESTART_SECONDS
+        for status in get_list(pod, "status", "containerStatuses")
     )
 
 
@@ -88,9 +92,9 @@ def _lacks_ready_pods(snapshot: Snapshot, ref: Ref) -> bool:
     if ref.kind != "Pod":
         counted = count_pods((ref.kind, ref.namespace, ref.name), item)
         return counted.ready < counted.desired
-    is_long_running = part(item, "spec").get("restartPolicy", "Always") == "Always"
-    is_running = part(item, "status").get("phase") == "Running"
-    return is_long_running and is_running and condition(item, "Ready").get("status") == "False"
+    is_long_running = get_mapping(item, "spec").get("restartPolicy", "Always") == "Always"
+    is_running = get_mapping(item, "status").get("phase") == "Running"
+    return is_long_running and is_running and get_condition(item, "Ready").get("status") == "False"
 
 
 def _is_persistent(finding: Finding) -> bool:

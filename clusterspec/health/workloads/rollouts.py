@@ -11,12 +11,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_alive, is_ready, template
+from clusterspec.health.fields import PodIndex, get_pod_template, is_alive, is_ready
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, part
-from clusterspec.kube.conditions import condition
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.text import join_with_and, pluralize
 
@@ -41,7 +41,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     rollout = RolloutStatus(ref.kind, item)
     if not unready_nodes or rollout.waits_for_deletion or item["metadata"].get("generation") == 1:
         return
-    pods = {pod: snapshot.get(pod) for pod in snapshot.derived(Pods).of.get(ref, ())}
+    pods = {pod: snapshot.get(pod) for pod in snapshot.derived(PodIndex).of.get(ref, ())}
     serving = [pod for pod in pods.values() if is_ready(pod) and node_fit.node_of(pod) not in unready_nodes]
     remediation = "Bring the node back online, or allow the pods to run on another node."
     if ref.kind == "DaemonSet":
@@ -83,7 +83,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 def _find_unready_nodes(snapshot: Snapshot) -> dict[Ref, str]:
     """Return since when each node has not been Ready."""
-    states = {ref: condition(node, "Ready") for ref, node in snapshot.of("Node").items()}
+    states = {ref: get_condition(node, "Ready") for ref, node in snapshot.of("Node").items()}
     return {
         ref: ready.get("lastTransitionTime") or ""
         for ref, ready in states.items()
@@ -94,7 +94,7 @@ def _find_unready_nodes(snapshot: Snapshot) -> dict[Ref, str]:
 def _daemon_set_limit(snapshot: Snapshot, ref: Ref, pods: Sequence[JsonObject]) -> tuple[str, int, list[Ref]]:
     """Return the limiting strategy field, its value as a node count, and the unready nodes that use it up."""
     item, unready_nodes = snapshot.get(ref), snapshot.derived(_find_unready_nodes)
-    rollout, spec = RolloutStatus(ref.kind, item), part(template(item), "spec")
+    rollout, spec = RolloutStatus(ref.kind, item), get_mapping(get_pod_template(item), "spec")
     if surge := rollout.max_surge:
         # A node is surging while it has an old and a new pod.
         alive = Counter(node_fit.node_of(pod) for pod in pods if is_alive(pod))
@@ -123,7 +123,9 @@ def _awaited_nodes(snapshot: Snapshot, pods: Mapping[Ref, JsonObject]) -> list[R
     for ref, pod in pods.items():
         node = node_fit.node_of(pod)
         candidates = (
-            [node] if node.name else node_fit.find_eligible_nodes(snapshot, ref.namespace, part(pod, "spec"))
+            [node]
+            if node.name
+            else node_fit.find_eligible_nodes(snapshot, ref.namespace, get_mapping(pod, "spec"))
         )
         if all(candidate in unready_nodes for candidate in candidates):
             nodes.update(candidates)

@@ -172,7 +172,7 @@ def _load_dst_zones() -> list[ZoneInfo]:
 def _starts_after(expression: str, since: datetime, zone: tzinfo, count: int) -> list[datetime]:
     """Return the next `count` starts in UTC, because Python does wall-clock arithmetic on local times."""
     if interval := _INTERVAL.fullmatch(expression):
-        seconds = max(1, durations.seconds(interval[1]))
+        seconds = max(1, durations.extract_seconds(interval[1]))
         return [since.astimezone(UTC) + timedelta(seconds=seconds * (number + 1)) for number in range(count)]
     cron = _replace_hash_fields(_MACROS.get(expression.removesuffix("-random"), expression).replace("?", "*"))
     # Without a seconds field, CronSim catches up on a start skipped by DST. Debian's cron does so; Go's does not.

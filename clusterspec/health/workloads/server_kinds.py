@@ -6,10 +6,10 @@ import re
 from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import containers
+from clusterspec.health.fields import get_containers
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import parts
+from clusterspec.jsonobjects import get_list
 
 _MAX_STACK_FRAMES = 8
 
@@ -34,8 +34,10 @@ class ServerKind:
     def is_behind(self, snapshot: Snapshot, ref: Ref) -> bool:
         """Whether the Service `ref` exposes this type of server, judging by its port, name or pod images."""
         service = Service(snapshot, ref)
-        ports = parts(service.spec, "ports")
-        images = (spec.get("image", "") for pod in service.pods().values() for spec in containers(pod)[:1])
+        ports = get_list(service.spec, "ports")
+        images = (
+            spec.get("image", "") for pod in service.pods().values() for spec in get_containers(pod)[:1]
+        )
         names = (ref.name, *(image.rpartition("/")[2].partition(":")[0] for image in images))
         # The pattern must not match companion tools such as `mysql-exporter` or `redis-commander`.
         program = re.compile(rf"(?:[\w-]+-)?(?:{self.programs})(?:-server|-cluster)?")

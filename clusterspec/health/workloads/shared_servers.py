@@ -12,20 +12,20 @@ from dataclasses import dataclass, replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import LOGS, Rule
-from clusterspec.health.fields import Pods, is_ready
+from clusterspec.findings.rule import CONTAINER_LOGS, Rule
+from clusterspec.health.fields import PodIndex, is_ready
 from clusterspec.health.logs import crashes
 from clusterspec.health.logs.causes import ContainerLog, read_final_log
-from clusterspec.health.logs.quotes import log_quotes
+from clusterspec.health.logs.quotes import list_log_evidence
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, RESOURCE_EXHAUSTED
-from clusterspec.health.network.addresses import addresses
+from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
-from clusterspec.health.pods.restarts import statuses
+from clusterspec.health.pods.restarts import list_container_statuses
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import server_kinds
 from clusterspec.health.workloads.server_kinds import ServerKind
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 
 CLIENTS_REFUSED = Rule(
     "ClientsRefused",
@@ -35,7 +35,7 @@ CLIENTS_REFUSED = Rule(
     failing="Three Deployments crash with `Too many connections` from their configured database.",
     harmless="Three healthy Deployments are configured to use the same Service.",
     check="workloads",
-    needs=("Pod", "Service", LOGS),
+    needs=("Pod", "Service", CONTAINER_LOGS),
 )
 
 _MIN_CLIENTS = 3
@@ -76,12 +76,12 @@ class _Client:
         """The hosts named in the rejection. Other errors in the log may concern other servers."""
         # Access denied for user 'shop'@'10.42.0.7'
         named_hosts = (*self._hosts_in(self.error), *_ADDRESS.findall(self.error.partition("'@'")[0]))
-        pod_ip = part(self.log.snapshot.get(self.log.pod), "status").get("podIP")
+        pod_ip = get_mapping(self.log.snapshot.get(self.log.pod), "status").get("podIP")
         return [host for host in named_hosts if host != pod_ip]
 
     def _hosts_in(self, text: str) -> list[str]:
         local = {service.name for service in self.log.snapshot.of("Service", self.log.pod.namespace)}
-        return [host for host, _ in addresses(text, local)]
+        return [host for host, _ in extract_addresses(text, local)]
 
     def _services(self, hosts: Iterable[str]) -> list[Ref]:
         services = (resolve_service(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
@@ -90,7 +90,7 @@ class _Client:
     def _servers(self, services: Iterable[Ref], kind: ServerKind | None) -> set[Ref]:
         snapshot = self.log.snapshot
         return {
-            snapshot.derived(Pods).top(ref)
+            snapshot.derived(PodIndex).top(ref)
             for service in services
             if service in snapshot.objects and (not kind or kind.is_behind(snapshot, service))
             for ref, pod in Service(snapshot, service).pods().items()
@@ -119,7 +119,7 @@ class _Client:
         return any(
             _classify_rejection(text) is self.refusal
             for log in snapshot.logs
-            if not log.previous and snapshot.derived(Pods).top(log.pod) == server
+            if not log.previous and snapshot.derived(PodIndex).top(log.pod) == server
             for text in f"{log.text}\n{log.errors}".splitlines()
         )
 
@@ -144,7 +144,7 @@ def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> I
     failing = {
         pod: finding.object
         for finding in findings
-        if not finding.young and log_quotes(finding)
+        if not finding.young and list_log_evidence(finding)
         for pod in finding.related
         if pod.kind == "Pod"
     }
@@ -171,7 +171,7 @@ def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> I
 
 def _find_rejected_clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Iterator[_Client]:
     for pod, workload in failing.items():
-        for status in statuses(snapshot.get(pod)):
+        for status in list_container_statuses(snapshot.get(pod)):
             current_log = ContainerLog(
                 snapshot, workload, pod, status["name"], snapshot.log(pod, status["name"])
             )

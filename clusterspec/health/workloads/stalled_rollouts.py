@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import Pods, is_scratch
+from clusterspec.health.fields import PodIndex, is_scratch
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION, is_lifted_for_a_drain
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.idle import is_zero_intended
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.workloads.rollouts import Rollout, parse_budget, parse_rollout
 from clusterspec.text import pluralize
 
@@ -59,7 +59,7 @@ def rollouts_of(snapshot: Snapshot) -> dict[Ref, Rollout]:
 def find_unfinished_rollouts(snapshot: Snapshot) -> Iterator[Finding]:
     """Report workloads that still have outdated pods, except DaemonSet pods on offline optional nodes."""
     for ref, rollout in rollouts_of(snapshot).items():
-        pods = snapshot.derived(Pods).of.get(ref, ()) if rollout.old and ref.kind == "DaemonSet" else ()
+        pods = snapshot.derived(PodIndex).of.get(ref, ()) if rollout.old and ref.kind == "DaemonSet" else ()
         node_names = {_get_target_node(snapshot, pod) for pod in pods}
         if rollout.old > sum(is_offline_optional_node(snapshot, node) for node in node_names):
             yield Finding.of(
@@ -73,9 +73,11 @@ def find_unfinished_rollouts(snapshot: Snapshot) -> Iterator[Finding]:
 
 def _get_target_node(snapshot: Snapshot, ref: Ref) -> str:
     """Return a DaemonSet pod's node, which appears only in its node affinity until it is scheduled."""
-    spec = part(snapshot.get(ref), "spec")
-    required = part(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
-    fields = (field for term in parts(required, "nodeSelectorTerms") for field in parts(term, "matchFields"))
+    spec = get_mapping(snapshot.get(ref), "spec")
+    required = get_mapping(spec, "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
+    fields = (
+        field for term in get_list(required, "nodeSelectorTerms") for field in get_list(term, "matchFields")
+    )
     return spec.get("nodeName") or next((name for field in fields for name in field.get("values") or ()), "")
 
 
@@ -97,7 +99,7 @@ def find_scaled_to_zero(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(SCALED_TO_ZERO, ref, "it is scaled to 0", remediation=remediation)
 
 
-def strict_budgets(snapshot: Snapshot) -> Iterator[Finding]:
+def find_strict_pdbs(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the PodDisruptionBudgets that allow no eviction even while all their pods are healthy."""
     for ref, item in snapshot.of("PodDisruptionBudget").items():
         if (pdb := parse_budget(item)).blocks and not is_lifted_for_a_drain(snapshot, ref):

@@ -16,12 +16,12 @@ from clusterspec import paths, rbac
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.nightly.install import intervals, pod
-from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, Plan
+from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, InstallPlan
 
 NAMESPACE = "clusterspec"
-SECRET = "clusterspec-credentials"  # noqa: S105 - the name of the Secret, not a password
+CREDENTIALS_SECRET = "clusterspec-credentials"  # noqa: S105 - the name of the Secret, not a password
 MAX_SHARDS = 20
-Object = dict[str, Any]
+Manifest = dict[str, Any]
 
 
 @dataclass(frozen=True)
@@ -36,7 +36,7 @@ class CronJob:
 
     """
 
-    plan: Plan
+    plan: InstallPlan
     image: str
     shards: int = 0
     wide: bool = False
@@ -65,11 +65,11 @@ class CronJob:
             )
 
     @cached_property
-    def contents(self) -> pod.Contents:
+    def contents(self) -> pod.MountedFiles:
         """The files and credentials that the pods mount."""
         return pod.build_contents(self.plan)
 
-    def build_prerequisites(self) -> list[Object]:
+    def build_prerequisites(self) -> list[Manifest]:
         """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
         (volume,) = _load_template("base/volume.yaml")
         volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
@@ -84,7 +84,7 @@ class CronJob:
             _build_config_map("clusterspec-inventory", files),
         ]
 
-    def list_obsolete_bindings(self) -> list[Object]:
+    def list_obsolete_bindings(self) -> list[Manifest]:
         """Return the unneeded role bindings that an installation with other options may have left behind."""
         required = self.build_prerequisites()
         candidates = (*self._build_roles("conformance"), *load_privileged_rbac())
@@ -94,22 +94,24 @@ class CronJob:
             if manifest["kind"].endswith("RoleBinding") and manifest not in required
         ]
 
-    def _build_roles(self, profile: str) -> list[Object]:
+    def _build_roles(self, profile: str) -> list[Manifest]:
         permissions = rbac.get_profile_permissions(rbac.load_recorded_permissions(), profile)
         return list(
             yaml.safe_load_all(
-                rbac.manifest(permissions, rbac.secrets(flatten_inventory(self.plan.inventory)))
+                rbac.render_manifest(
+                    permissions, rbac.locate_credential_secrets(flatten_inventory(self.plan.inventory))
+                )
             )
         )
 
-    def schedule(self) -> Object:
+    def schedule(self) -> Manifest:
         """Build the CronJob manifest."""
         plan = self.plan
         (manifest,) = _load_template("base/cronjob.yaml")
         manifest["spec"] |= {"schedule": f"{plan.at.minute} {plan.at.hour} * * *", "suspend": False}
         if plan.every:
             manifest["spec"] |= {
-                "schedule": intervals.cron(plan.every),
+                "schedule": intervals.format_cron(plan.every),
                 "startingDeadlineSeconds": plan.every * 60,
             }
         manifest["spec"] |= {"timeZone": plan.zone} if plan.zone else {}
@@ -125,14 +127,14 @@ class CronJob:
                 ]
         return _set_namespace(manifest)
 
-    def trial(self) -> Object:
+    def trial(self) -> Manifest:
         """Build a one-off Job that tests the installation.
 
         The Job uses the CronJob's pod template, but only sends the first heartbeat to the monitoring service.
         """
         template = copy.deepcopy(self.schedule()["spec"]["jobTemplate"]["spec"]["template"])
         (container,) = template["spec"]["containers"]
-        container["args"] = [*_strip_shard_argument(container), FIRST_HEARTBEAT]
+        container["args"] = [*_strip_shard_argument(container), FIRST_HEARTBEAT_FLAG]
         container["terminationMessagePolicy"] = "FallbackToLogsOnError"
         template["spec"]["terminationGracePeriodSeconds"] = 10
         # These limits make the cluster remove the Job if the installer is killed.
@@ -159,7 +161,10 @@ class CronJob:
             **self.contents.named,
         }
         return [
-            f"Nothing is applied, and no heartbeat was sent. The pods need the Secret {NAMESPACE}/{SECRET} with:",
+            (
+                "Nothing is applied, and no heartbeat was sent. The pods need the Secret "
+                f"{NAMESPACE}/{CREDENTIALS_SECRET} with:"
+            ),
             *(f"  {key}: {source}" for key, source in sources.items()),
         ]
 
@@ -172,24 +177,24 @@ class CronJob:
         }
 
 
-def load_privileged_rbac() -> list[Object]:
+def load_privileged_rbac() -> list[Manifest]:
     """Return the root-equivalent RBAC manifests that the scenarios of the "conformance" profile need."""
     return _load_template("example/wide-rights.yaml")
 
 
-def _load_template(name: str) -> list[Object]:
+def _load_template(name: str) -> list[Manifest]:
     return list(yaml.safe_load_all((paths.DEPLOY / "kubernetes" / name).read_text(encoding="utf-8")))
 
 
-def _set_namespace(manifest: Object) -> Object:
+def _set_namespace(manifest: Manifest) -> Manifest:
     return {**manifest, "metadata": {**manifest["metadata"], "namespace": NAMESPACE}}
 
 
-def _strip_shard_argument(container: Object) -> list[str]:
+def _strip_shard_argument(container: Manifest) -> list[str]:
     return [argument for argument in container["args"] if not argument.startswith("--shard=")]
 
 
-def _build_config_map(name: str, files: Mapping[str, bytes]) -> Object:
+def _build_config_map(name: str, files: Mapping[str, bytes]) -> Manifest:
     manifest = _set_namespace({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}})
     for key, content in files.items():
         try:

@@ -15,10 +15,10 @@ from typing import Any
 
 from clusterspec import text
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import part, parts
-from clusterspec.nightly.install.cronjob import NAMESPACE, SECRET, CronJob, Object
+from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.nightly.install.cronjob import CREDENTIALS_SECRET, NAMESPACE, CronJob, Manifest
 from clusterspec.nightly.install.plan import NoHeartbeat
-from clusterspec.probes.cluster.kubeapi import Api, parse_json_object, refusal
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
@@ -26,10 +26,10 @@ _SERVER_SIDE_APPLY_QUERY = "?fieldManager=clusterspec&force=true"
 _FATAL_WAITING_REASONS = frozenset(
     {"CreateContainerConfigError", "ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName"}
 )
-_SECRET_MANIFEST: Object = {
+_SECRET_MANIFEST: Manifest = {
     "apiVersion": "v1",
     "kind": "Secret",
-    "metadata": {"name": SECRET, "namespace": NAMESPACE},
+    "metadata": {"name": CREDENTIALS_SECRET, "namespace": NAMESPACE},
 }
 
 
@@ -55,8 +55,10 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
 
     """
     objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()
-    existing_secret = api.get(f"the Secret {SECRET}", _get_object_path(_SECRET_MANIFEST), optional=True)
-    available_keys = {*values, *part(existing_secret or {}, "data")}
+    existing_secret = api.get(
+        f"the Secret {CREDENTIALS_SECRET}", _get_object_path(_SECRET_MANIFEST), optional=True
+    )
+    available_keys = {*values, *get_mapping(existing_secret or {}, "data")}
     unset_variables = [name for key, name in cronjob.contents.variables.items() if key not in available_keys]
     if required_variables := [
         f"${variable}" for variable in unset_variables if variable in cronjob.plan.variables(needed=True)
@@ -109,8 +111,8 @@ def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
         with suppress(CannotObserve, NoHeartbeat):
             _remove(api, job)
     if not (last := states[-1]).succeeded:
-        timeout_note = "" if last.ended else f" within {text.duration(timeouts.within)}"
-        error_lines = text.clean(last.reason).strip().splitlines()[-20:]
+        timeout_note = "" if last.ended else f" within {text.format_duration(timeouts.within)}"
+        error_lines = text.sanitize_text(last.reason).strip().splitlines()[-20:]
         raise NoHeartbeat(
             "\n  ".join([f"no heartbeat has arrived{timeout_note}:", *error_lines]),
             "fix this error, and run `clusterspec nightly install` again",
@@ -126,14 +128,14 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
             "the Job's events", f"/api/v1/namespaces/{NAMESPACE}/events", fieldSelector=field_selector
         )
         return _HeartbeatPodState(reason=str(events[-1].get("message")) if events else "the Job has no pod")
-    status = part(pods[0], "status")
-    state = part(next(iter(parts(status, "containerStatuses")), Object()), "state")
-    if terminated := part(state, "terminated"):
+    status = get_mapping(pods[0], "status")
+    state = get_mapping(next(iter(get_list(status, "containerStatuses")), Manifest()), "state")
+    if terminated := get_mapping(state, "terminated"):
         code = terminated.get("exitCode")
         return _HeartbeatPodState(
             succeeded=code == 0, ended=True, reason=str(terminated.get("message") or f"exit status {code}")
         )
-    if waiting := part(state, "waiting"):
+    if waiting := get_mapping(state, "waiting"):
         reason = waiting.get("reason")
         return _HeartbeatPodState(
             ended=reason in _FATAL_WAITING_REASONS,
@@ -141,7 +143,7 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
         )
     messages = [
         str(condition["message"])
-        for condition in (status, *parts(status, "conditions"))
+        for condition in (status, *get_list(status, "conditions"))
         if condition.get("message")
     ]
     return _HeartbeatPodState(
@@ -150,7 +152,7 @@ def _read_pod_state(api: Api, job: str) -> _HeartbeatPodState:
     )
 
 
-def _apply(api: Api, manifest: Object) -> None:
+def _apply(api: Api, manifest: Manifest) -> None:
     _send(
         api,
         "PATCH",
@@ -160,35 +162,35 @@ def _apply(api: Api, manifest: Object) -> None:
     )
 
 
-def _create(api: Api, manifest: Object) -> Object:
+def _create(api: Api, manifest: Manifest) -> Manifest:
     return _send(api, "POST", _get_collection_path(manifest), manifest, "application/json")
 
 
-def _remove(api: Api, manifest: Object) -> None:
+def _remove(api: Api, manifest: Manifest) -> None:
     if api.get(f"the {manifest['kind']}", _get_object_path(manifest), optional=True):
         _send(
             api, "DELETE", _get_object_path(manifest), {"propagationPolicy": "Background"}, "application/json"
         )
 
 
-def _send(api: Api, method: str, path: str, body: Mapping[str, Any], content_type: str) -> Object:
+def _send(api: Api, method: str, path: str, body: Mapping[str, Any], content_type: str) -> Manifest:
     resource_path = path.partition("?")[0]
     reply = api.request(method, path, what=resource_path, body=body, kind=content_type)
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(resource_path, api.vantage.name, str(reply))
     if reply.status >= HTTPStatus.MULTIPLE_CHOICES:
         raise NoHeartbeat(
-            f"{method} {resource_path}: {refusal(reply)}",
+            f"{method} {resource_path}: {format_api_error(reply)}",
             "fix this error, and run `clusterspec nightly install` again as an administrator",
         )
     return parse_json_object(reply.data) or {}
 
 
-def _get_collection_path(manifest: Object) -> str:
+def _get_collection_path(manifest: Manifest) -> str:
     version, namespace = manifest["apiVersion"], manifest["metadata"].get("namespace")
     namespace_path = f"/namespaces/{namespace}" if namespace else ""
     return f"/{'apis' if '/' in version else 'api'}/{version}{namespace_path}/{manifest['kind'].lower()}s"
 
 
-def _get_object_path(manifest: Object) -> str:
+def _get_object_path(manifest: Manifest) -> str:
     return f"{_get_collection_path(manifest)}/{manifest['metadata']['name']}"

@@ -15,11 +15,11 @@ from pathlib import Path
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import heartbeat
-from clusterspec.nightly.profiles import FREQUENT, PROFILES
+from clusterspec.nightly.profiles import FREQUENT_PROFILES, PROFILES
 
-FIRST_HEARTBEAT = "--first-heartbeat"
+FIRST_HEARTBEAT_FLAG = "--first-heartbeat"
 """The option that makes the installed command test the cluster and channels without running scenarios."""
-STATE = Path("/var/lib/clusterspec-nightly")
+STATE_DIR = Path("/var/lib/clusterspec-nightly")
 _KILL_DELAY_SECONDS = 2 * 3600
 
 
@@ -28,7 +28,7 @@ class NoHeartbeat(UserError):
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
+class InstallPlan:
     """The schedule and options of an inventory's nightly runs.
 
     Attributes:
@@ -122,7 +122,7 @@ class Plan:
             raise UserError(
                 f"there is no time zone {self.zone!r}", "use an IANA time zone such as Europe/Berlin"
             )
-        if self.every and self.profile not in FREQUENT:
+        if self.every and self.profile not in FREQUENT_PROFILES:
             raise UserError(
                 f"the profile {self.profile} makes too many changes to the cluster to run several times a day",
                 "add --profile=readonly, or leave out --every",

@@ -22,11 +22,11 @@ import tomli_w
 from clusterspec import paths, userfiles
 from clusterspec.inventory import Credential, VantageSpec, write
 from clusterspec.inventory.problem import UserError
-from clusterspec.nightly.install.plan import STATE, Plan
+from clusterspec.nightly.install.plan import STATE_DIR, InstallPlan
 from clusterspec.probes.secret_stores import printed
 from clusterspec.resources import baseline
 
-CREDENTIALS = "/run/secrets/credentials"
+CREDENTIALS_DIR = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
 _MAX_BYTES = 1_000_000
 """The size limit of a ConfigMap or Secret in bytes, leaving room for the keys."""
@@ -34,7 +34,7 @@ _SUITE_FILE_PATTERNS = ("*.py", "features/**/*", "steps/**/*")
 
 
 @dataclass(frozen=True, slots=True)
-class Contents:
+class MountedFiles:
     """The files and credentials that a pod mounts.
 
     Attributes:
@@ -61,10 +61,14 @@ class Contents:
 
 def _resolve_command(name: str, credential: Credential) -> Credential:
     """Replace a credential command with its output, because a pod has neither the program nor its keyring."""
-    return Credential(file=printed.file(name, credential.command)) if credential.command else credential
+    return (
+        Credential(file=printed.capture_to_file(name, credential.command))
+        if credential.command
+        else credential
+    )
 
 
-def build_contents(plan: Plan) -> Contents:
+def build_contents(plan: InstallPlan) -> MountedFiles:
     """Build the pod's contents. Raises ``UserError`` if the inventory needs something unavailable in a pod."""
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
@@ -95,13 +99,13 @@ def build_contents(plan: Plan) -> Contents:
     document["cluster"] = {key: value for key, value in document["cluster"].items() if key != "context"}
     document["cluster"]["kubeconfig"] = kubeconfig_name or _KUBECONFIG
     document.setdefault("vantages", {})["workstation"] = {"kind": "local"}
-    document["nightly"] |= {"metrics": str(STATE)} if settings.metrics else {}
-    settings_file = baseline.file_of(plan.file)
+    document["nightly"] |= {"metrics": str(STATE_DIR)} if settings.metrics else {}
+    settings_file = baseline.locate_baseline(plan.file)
     files = {
         "cluster.toml": tomli_w.dumps(document).encode(),
         **({"cluster.pins": _adapt_pins(plan.pins).encode()} if plan.pins.exists() else {}),
         **(
-            {baseline.file_of(Path("cluster.toml")).name: settings_file.read_bytes()}
+            {baseline.locate_baseline(Path("cluster.toml")).name: settings_file.read_bytes()}
             if settings_file.is_file()
             else {}
         ),
@@ -110,7 +114,7 @@ def build_contents(plan: Plan) -> Contents:
         ).encode(),
         **(_read_suite(plan.suite) if plan.suite else {}),
     }
-    return Contents(
+    return MountedFiles(
         _check_size(files, "the inventory, its pins file and your own scenarios"), secret_files, variables
     )
 
@@ -118,7 +122,7 @@ def build_contents(plan: Plan) -> Contents:
 def _adapt_pins(file: Path) -> str:
     """Read the pins file, and override the expected results that differ in a pod."""
     try:
-        text = userfiles.text(file)
+        text = userfiles.read_text(file)
     except (OSError, userfiles.Unreadable) as error:
         raise UserError(
             f"{file} cannot be read: {error}", "regenerate it with `clusterspec report pin`"
@@ -161,7 +165,7 @@ def _rewrite_paths(value: Any, secret_key_by_path: Mapping[str, str]) -> Any:
         }
     if isinstance(value, list):
         return [_rewrite_paths(child, secret_key_by_path) for child in cast("list[Any]", value)]
-    return f"{CREDENTIALS}/{secret_key_by_path[value]}" if value in secret_key_by_path else value
+    return f"{CREDENTIALS_DIR}/{secret_key_by_path[value]}" if value in secret_key_by_path else value
 
 
 def _read_known_host(name: str, vantage: VantageSpec) -> str:

@@ -20,9 +20,9 @@ from pathlib import Path
 from clusterspec import paths
 from clusterspec.inventory.problem import UserError
 from clusterspec.nightly.install import intervals
-from clusterspec.nightly.install.plan import FIRST_HEARTBEAT, STATE, NoHeartbeat, Plan
+from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, STATE_DIR, InstallPlan, NoHeartbeat
 
-CONFIGURATION = Path("/etc/clusterspec")
+CONFIG_DIR = Path("/etc/clusterspec")
 USER = "clusterspec"
 _UNIT_DIR = Path("/etc/systemd/system")
 _RUNTIME_UNIT_DIR = Path("/run/systemd/system")
@@ -31,7 +31,7 @@ _HOME_DIRS = ("/home", "/root")
 _TEMP_DIRS = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
 _INHERITED_VARIABLES = ("KUBECONFIG", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE")
 """Path variables that the service inherits from the installer's environment."""
-_SYSUSERS_ENTRY = f'u {USER} - "Nightly runs of the cluster specification" {STATE}\n'
+_SYSUSERS_ENTRY = f'u {USER} - "Nightly runs of the cluster specification" {STATE_DIR}\n'
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +45,7 @@ class Service:
 
     """
 
-    plan: Plan
+    plan: InstallPlan
     python: Path = Path(sys.executable)
     folder: Path = paths.PACKAGE.parent
 
@@ -57,7 +57,7 @@ class Service:
     @property
     def credentials(self) -> Path:
         """The credentials folder. Each file in it provides the environment variable of the same name."""
-        return CONFIGURATION / f"{self.plan.name}.credentials"
+        return CONFIG_DIR / f"{self.plan.name}.credentials"
 
     @property
     def needs_root(self) -> bool:
@@ -96,7 +96,7 @@ class Service:
         )
         if self.needs_root:
             service += (templates / "lab.conf").read_text(encoding="utf-8")
-        when = intervals.calendar(plan.every) if plan.every else f"{plan.at:%H:%M}:00"
+        when = intervals.format_on_calendar(plan.every) if plan.every else f"{plan.at:%H:%M}:00"
         timer = _override_settings(
             (templates / "clusterspec-nightly@.timer").read_text(encoding="utf-8"),
             OnCalendar=f"*-*-* {when} {plan.zone or ''}".strip(),
@@ -117,7 +117,7 @@ class Service:
     def trial(self, service: str, output: Path) -> str:
         """Derive a unit that keeps all settings of ``service`` but only sends the first heartbeat."""
         return (
-            f"{service}\n[Service]\nExecStart=\nExecStart={self._build_command()} $OPTIONS {FIRST_HEARTBEAT}\n"
+            f"{service}\n[Service]\nExecStart=\nExecStart={self._build_command()} $OPTIONS {FIRST_HEARTBEAT_FLAG}\n"
             f"TimeoutStartSec={self.plan.within:.0f}s\nTimeoutStopSec=10s\n"
             f"StandardOutput=truncate:{output}\nStandardError=inherit\n"
         )
@@ -227,9 +227,9 @@ def install(service: Service) -> Iterator[str]:
     _check_prerequisites(service)
     if service.user == USER:
         _run_command("systemd-sysusers", "-", stdin=_SYSUSERS_ENTRY)
-    if (metrics_dir := service.plan.inventory.nightly.metrics) and metrics_dir.is_relative_to(STATE):
+    if (metrics_dir := service.plan.inventory.nightly.metrics) and metrics_dir.is_relative_to(STATE_DIR):
         shutil.chown(metrics_dir, service.user)
-    CONFIGURATION.mkdir(exist_ok=True)
+    CONFIG_DIR.mkdir(exist_ok=True)
     service.credentials.mkdir(mode=0o700, exist_ok=True)
     for name, text in files.items():
         (_UNIT_DIR / name).write_text(text, encoding="utf-8")

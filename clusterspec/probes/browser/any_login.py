@@ -19,7 +19,7 @@ from clusterspec.probes.browser import debounce, forms
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
 from clusterspec.probes.browser.screens import Control, Screen, Window
-from clusterspec.probes.browser.session import SECONDS, host_of, strip_query
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, host_of, strip_query
 from clusterspec.probes.oidc.entrances import is_authorization_request
 from clusterspec.probes.oidc.relying_party import parse_authorization_request
 from clusterspec.probes.outcomes import NetworkFailure
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.session import Visitor
 
 Outcome = Arrived | NeedsPerson | Refused | Stuck | NetworkFailure
-THE_PROVIDER = "the identity provider"
+IDENTITY_PROVIDER_LABEL = "the identity provider"
 PATIENCE_SECONDS = 5.0
 """Seconds to wait for an idle page with no pending requests to change."""
 _LANDING_WAIT_FRACTION = 0.2
@@ -62,7 +62,7 @@ def sign_in(
     is_public: Callable[[str], bool],
     patience: float = PATIENCE_SECONDS,
 ) -> Outcome:
-    """Sign in at a website, waiting at most about `SECONDS` for each page.
+    """Sign in at a website, waiting at most about `PAGE_TIMEOUT_SECONDS` for each page.
 
     Args:
         visitor: The isolated browser session to use.
@@ -77,9 +77,9 @@ def sign_in(
 
     """
     credential = refusals.Credential(account.provider, account.password, account.username)
-    with refusals.attempt(credential) as attempt:
+    with refusals.track_attempt(credential) as attempt:
         if attempt.earlier or account.in_doubt:
-            return Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)
+            return Refused(IDENTITY_PROVIDER_LABEL, refusals.NOT_SENT_AGAIN)
         login = Login(Window(visitor), url, account, is_public, patience)
         try:
             outcome = login.run()
@@ -137,7 +137,7 @@ class Login:
         """Poll the page until the login has an outcome, or return None after performing an action."""
         window, previous_screen = self._window, None
         started_at = changed_at = idle_since = time.monotonic()
-        deadline = deadlines.Deadline(SECONDS)
+        deadline = deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
         while (now := time.monotonic()) < started_at + deadline.limit:
             screen = window.read_screen()
             # Reading a busy page blocks, and that delay must not count as idle time.
@@ -339,11 +339,11 @@ class Login:
         if not self._may_enter_password(screen.url):
             return Stuck(url, screen.title, "the page has no TLS, so no password is typed")
         if fields.password and self.sent_password and not fields.new_password:
-            return Refused(THE_PROVIDER, new_text or "the login page asks for the password again")
+            return Refused(IDENTITY_PROVIDER_LABEL, new_text or "the login page asks for the password again")
         if extra_input := forms.describe_extra_input(screen, after_password=self.sent_password):
             return NeedsPerson(url, extra_input, self.sent_password)
         if self._sent_username:
-            return Refused(THE_PROVIDER, new_text or "the login page asks for the username again")
+            return Refused(IDENTITY_PROVIDER_LABEL, new_text or "the login page asks for the username again")
         return Stuck(
             url,
             screen.title,

@@ -104,7 +104,7 @@ def find_login_button(screen: Screen, pressed: Collection[str]) -> Control | Non
     has_password = classify_fields(screen).password is not None
     min_rank = offers.SINGLE_SIGN_ON if has_password else offers.ANY_LOGIN
     ranked = [
-        (offers.rank(button.label, button.url), button)
+        (offers.rank_login_control(button.label, button.url), button)
         for button in screen.buttons
         if get_button_key(button) not in pressed
     ]
@@ -175,7 +175,7 @@ def find_totp_fields(screen: Screen) -> list[Control]:
     return candidates if _SECOND_FACTOR.search(context) or _CODE_PROMPT.search(context) else []
 
 
-def states_denial(screen: Screen) -> bool:
+def shows_access_denied(screen: Screen) -> bool:
     """Return whether a page says that the user lacks access, as opposed to rejecting a password."""
     text = " ".join(screen.lines)
     return bool(_DENIAL.search(text)) and not (

@@ -13,7 +13,13 @@ from typing import TYPE_CHECKING, cast
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Landed, Refused, SignedIn, Stuck
-from clusterspec.probes.browser.session import SECONDS, BrowserError, BrowserTimedOut, Visitor, strip_query
+from clusterspec.probes.browser.session import (
+    PAGE_TIMEOUT_SECONDS,
+    BrowserError,
+    BrowserTimedOut,
+    Visitor,
+    strip_query,
+)
 from clusterspec.probes.browser.site import report_stuck
 from clusterspec.probes.outcomes import NetworkFailure
 
@@ -49,7 +55,7 @@ class SignedOut:
 def sign_in(
     visitor: Visitor, application: Pages, provider: Provider, site: Site, username: str, password: str
 ) -> Outcome:
-    """Sign in to an application, waiting at most about `SECONDS` for each page.
+    """Sign in to an application, waiting at most about `PAGE_TIMEOUT_SECONDS` for each page.
 
     Raises CannotObserve if the machine through which the browser connects is unavailable.
     """
@@ -134,7 +140,7 @@ def _is_password_requested(
 
 def _classify_browser_error(visitor: Visitor, error: BrowserError) -> Stuck | NetworkFailure:
     if isinstance(error, BrowserTimedOut):
-        deadlines.record_expiry(SECONDS)
+        deadlines.record_expiry(PAGE_TIMEOUT_SECONDS)
         reason = error.message.splitlines()[0]
         open_pages = [page for page in visitor.context.pages if not page.is_closed()]
         last_page = open_pages[-1] if open_pages else visitor.page

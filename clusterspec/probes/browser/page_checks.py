@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser import forms
 from clusterspec.probes.browser.any_login import format_excerpt
-from clusterspec.probes.browser.session import authority_of
+from clusterspec.probes.browser.session import host_and_port_of
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.entrances import is_authorization_request
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen, Window
 
-LOADING = "the page is still loading"
+STILL_LOADING = "the page is still loading"
 _MAX_DENIAL_LENGTH = 400
 """A longer page with the status 200 is content that merely mentions a denial."""
 _MAX_LISTED_CONTROLS = 25
@@ -51,7 +51,7 @@ def describe_controls(screen: Screen, *, buttons: bool) -> str:
 def is_login_page(screen: Screen) -> bool:
     """Return whether a page asks for credentials instead of showing content."""
     fields = forms.classify_fields(screen)
-    if is_authorization_request(screen.url) or offers.rank(screen.title, screen.url):
+    if is_authorization_request(screen.url) or offers.rank_login_control(screen.title, screen.url):
         return bool(fields.name) or forms.asks_for_login(screen, ())
     return bool(fields.name and fields.password) and not (fields.new_password or screen.has_sign_out)
 
@@ -64,11 +64,11 @@ def explain_no_content(window: Window, screen: Screen, url: str, *, signed_in: b
             or f"the server returned an error page, so the content cannot be checked; {describe_text(screen)}"
         )
     if window.is_awaiting_content or not screen.lines:
-        return LOADING if screen.lines else "the page is empty"
+        return STILL_LOADING if screen.lines else "the page is empty"
     if window.failed_script_request:
         return f"the page is incomplete, because {window.failed_script_request} failed"
-    if signed_in and (authority_of(screen.url) != authority_of(url) or is_login_page(screen)):
-        return f"this is not a signed-in page of {authority_of(url)}; {describe_text(screen)}"
+    if signed_in and (host_and_port_of(screen.url) != host_and_port_of(url) or is_login_page(screen)):
+        return f"this is not a signed-in page of {host_and_port_of(url)}; {describe_text(screen)}"
     return ""
 
 
@@ -89,13 +89,13 @@ def explain_no_denial(window: Window, screen: Screen, *, signed_in: bool, page_e
     is_short = sum(map(len, screen.lines)) <= _MAX_DENIAL_LENGTH
     # Public content can have a login box too.
     requires_login = is_login_page(screen) and (window.was_redirected or is_short)
-    return "" if requires_login or (is_short and forms.states_denial(screen)) else describe_text(screen)
+    return "" if requires_login or (is_short and forms.shows_access_denied(screen)) else describe_text(screen)
 
 
 def explain_not_signed_out(window: Window, screen: Screen) -> str:
     """Require a page that asks for a login or offers one."""
     if window.is_awaiting_content:
-        return LOADING
+        return STILL_LOADING
     wants_login = (
         window.status == HTTPStatus.UNAUTHORIZED or is_login_page(screen) or forms.asks_for_login(screen, ())
     )

@@ -37,7 +37,7 @@ def raise_priority() -> Generator[None]:
         os.setpriority(os.PRIO_PROCESS, 0, previous_priority)
 
 
-def raise_session(chromium: Browser) -> None:
+def raise_autogroup_priority(chromium: Browser) -> None:
     """Apply `NICE` to Chromium's autogroup. A process's nice value only counts within its group (sched(7))."""
     with suppress(OSError, BrowserError):
         protocol: Any = chromium.new_browser_cdp_session()

@@ -1,8 +1,8 @@
 """Manage a Chromium process and the isolated browser sessions (visitors) in it.
 
-Each visitor has its own cookies and storage. Its traffic goes through a local SOCKS proxy (a `Relay`) and leaves from
-a vantage point: the machine or network namespace from which the website is tested. The browser keeps all its files in
-one directory.
+Each visitor has its own cookies and storage. Its traffic goes through a local SOCKS proxy (a `SocksRelay`) and leaves
+from a vantage point: the machine or network namespace from which the website is tested. The browser keeps all its
+files in one directory.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from clusterspec import extras
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser import priority, stored_secrets, trust
 from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
-from clusterspec.probes.browser.socks import LOOPBACK, Relay
+from clusterspec.probes.browser.socks import LOOPBACK, SocksRelay
 from clusterspec.probes.outcomes import (
     CannotObserve,
     Malformed,
@@ -39,11 +39,11 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-SECONDS = 60.0
+PAGE_TIMEOUT_SECONDS = 60.0
 """The timeout for a page to load or an element to appear. The Vault UI took over 20 s on a busy machine."""
 _LAUNCH_SECONDS = 90.0
 """The timeout for starting Chromium. It allows for several cold starts at the same time."""
-FLAGS = (
+CHROMIUM_FLAGS = (
     "--no-sandbox",  # required when running as root
     "--disable-gpu",
     "--disable-background-networking",
@@ -90,7 +90,9 @@ class Visit:
 class Visitor:
     """An isolated browser session with its own cookies. `page` is its current Playwright page."""
 
-    def __init__(self, context: BrowserContext, relay: Relay, vantage: Vantage, roots: Path | None) -> None:
+    def __init__(
+        self, context: BrowserContext, relay: SocksRelay, vantage: Vantage, roots: Path | None
+    ) -> None:
         self.context, self.vantage = context, vantage
         self._relay, self._roots = relay, roots
         self._console: list[str] = []
@@ -139,7 +141,7 @@ class Visitor:
     def failure(self, error: BrowserError) -> NetworkFailure:
         """Return the network failure behind a browser's error."""
         if isinstance(error, BrowserTimedOut):
-            return record_timeout(SECONDS)
+            return record_timeout(PAGE_TIMEOUT_SECONDS)
         match = _NET_ERROR.search(error.message)
         code = match[1] if match else ""
         if code == "ERR_CERT_AUTHORITY_INVALID":
@@ -176,7 +178,7 @@ class Visitor:
                         yield f"the token {name}", token
 
     def _scale_timeout(self) -> None:
-        self.context.set_default_timeout(deadlines.scale_timeout(SECONDS) * 1000)
+        self.context.set_default_timeout(deadlines.scale_timeout(PAGE_TIMEOUT_SECONDS) * 1000)
 
     def _verify_certificate(self, host: str) -> NetworkFailure | None:
         if self._roots is None or host in self._verified_hosts or host == LOOPBACK:
@@ -202,7 +204,7 @@ class Browser:
         self.folder, self.roots = folder, roots
         self._playwright: Playwright | None = None
         self._chromium: Chromium | None = None
-        self._relays: list[tuple[Vantage, Relay]] = []
+        self._relays: list[tuple[Vantage, SocksRelay]] = []
 
     def __enter__(self) -> Self:
         return self
@@ -247,12 +249,12 @@ class Browser:
         self._chromium = self._playwright = None
         self._relays.clear()
 
-    def _get_relay(self, vantage: Vantage) -> Relay:
+    def _get_relay(self, vantage: Vantage) -> SocksRelay:
         # Compare objects, because a rebuilt target has new vantage points with the same names.
         for relay_vantage, relay in self._relays:
             if relay_vantage == vantage:
                 return relay
-        self._relays.append((vantage, Relay(vantage)))
+        self._relays.append((vantage, SocksRelay(vantage)))
         return self._relays[-1][1]
 
     def _ensure_started(self) -> Chromium:
@@ -274,7 +276,7 @@ class Browser:
             self._chromium = self._playwright.chromium.launch(
                 executable_path=program,
                 chromium_sandbox=False,
-                args=list(FLAGS),
+                args=list(CHROMIUM_FLAGS),
                 proxy={"server": _DISCARD_PROXY},
                 timeout=deadlines.scale_timeout(_LAUNCH_SECONDS) * 1000,
                 env={**os.environ, "HOME": str(self.folder), "TMPDIR": str(self.folder)},
@@ -285,7 +287,7 @@ class Browser:
                 deadlines.record_expiry(_LAUNCH_SECONDS)
             reason = error.message.splitlines()[0]
             raise CannotObserve("anything in a browser", "this machine", f"Chromium: {reason}") from error
-        priority.raise_session(self._chromium)
+        priority.raise_autogroup_priority(self._chromium)
         return self._chromium
 
 
@@ -299,7 +301,7 @@ def host_of(url: str) -> str:
     return urlsplit(url).hostname or ""
 
 
-def authority_of(url: str) -> str:
+def host_and_port_of(url: str) -> str:
     """Return the host of a URL, followed by its port unless that is a default port."""
     port = urlsplit(url).port
     return host_of(url) if port in {None, 80, 443} else f"{host_of(url)}:{port}"

@@ -152,7 +152,7 @@ def report_stuck(page: Page, because: str) -> Stuck:
     return Stuck(strip_query(page.url), page.title(), because)
 
 
-def follow(page: Page, selector: str, called: str) -> Stuck | None:
+def follow_link(page: Page, selector: str, called: str) -> Stuck | None:
     """Click a link and wait for the next page. If it is missing, return `Stuck` with the link name `called`."""
     link = page.locator(selector).filter(visible=True)
     if not link.count():

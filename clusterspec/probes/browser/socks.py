@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 LOOPBACK = "127.0.0.1"
-CONNECTIONS = 64
+MAX_CONNECTIONS = 64
 """The maximum number of concurrent connections. Further clients wait in the listen queue."""
 _CHUNK_BYTES = 64 * 1024
 _IDLE_SECONDS = 60.0
@@ -56,17 +56,17 @@ class _NotSocks(Exception):
     """The client does not follow RFC 1928."""
 
 
-class Relay:
+class SocksRelay:
     """The SOCKS5 proxy server. It runs until `close` is called."""
 
     def __init__(self, vantage: Vantage, *, timeout: float = 5.0) -> None:
         """Start listening on a free port. `timeout` is the time to open each outgoing connection, in seconds."""
         self._vantage, self._timeout = vantage, timeout
-        self._listener = socket.create_server((LOOPBACK, 0), backlog=CONNECTIONS)
+        self._listener = socket.create_server((LOOPBACK, 0), backlog=MAX_CONNECTIONS)
         self._open: set[socket.socket] = set()
         self._threads: set[threading.Thread] = set()
         self._lock = threading.Lock()
-        self._slots = threading.BoundedSemaphore(CONNECTIONS)
+        self._slots = threading.BoundedSemaphore(MAX_CONNECTIONS)
         self._closed = False
         self._failures: dict[tuple[str, int], NetworkFailure | CannotObserve] = {}
         self._acceptor = threading.Thread(target=self._accept, daemon=True, name=f"socks {vantage.name}")

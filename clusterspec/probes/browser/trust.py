@@ -19,7 +19,7 @@ from clusterspec.probes.pki import authorities, tls
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-STORES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
+NSS_DATABASES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
 """The NSS database paths relative to Chromium's HOME. The first is the legacy path and takes precedence."""
 _CERTUTIL_TIMEOUT_SECONDS = 20.0
 _HTTPS_PORT = 443
@@ -36,12 +36,12 @@ def create_trust_store(home: Path, roots: Path | None) -> None:
     """
     if roots is None:
         return
-    store = home / STORES[0]
+    store = home / NSS_DATABASES[0]
     store.mkdir(parents=True)
     _run_certutil(store, "-N", "--empty-password")
     # A system bundle can add dozens of CAs, so one process imports them all.
     commands: list[str] = []
-    for number, root in enumerate(authorities.certificates(roots).values()):
+    for number, root in enumerate(authorities.read_certificates(roots).values()):
         file = store / f"root-{number}.pem"
         file.write_bytes(root)
         commands.append(f'-A -n "root {number}" -t C,, -a -i "{file}"\n')

@@ -16,8 +16,8 @@ from urllib.parse import parse_qs, urlsplit
 from clusterspec.probes import refusals
 from clusterspec.probes.browser import forms, totp
 from clusterspec.probes.browser.any_login import (
+    IDENTITY_PROVIDER_LABEL,
     PATIENCE_SECONDS,
-    THE_PROVIDER,
     Account,
     Login,
     Outcome,
@@ -27,7 +27,7 @@ from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
 from clusterspec.probes.browser.request_guard import RequestGuard
 from clusterspec.probes.browser.screens import Control, Screen, Window
-from clusterspec.probes.browser.session import authority_of, strip_query
+from clusterspec.probes.browser.session import host_and_port_of, strip_query
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.entrances import is_authorization_request
 
@@ -94,7 +94,8 @@ class _UserLogin(Login):
             outcome = self._window.visitor.failure(error)
         except _AlreadyRefused:
             return Refused(
-                authority_of(self._url) if self._uses_form else THE_PROVIDER, refusals.NOT_SENT_AGAIN
+                host_and_port_of(self._url) if self._uses_form else IDENTITY_PROVIDER_LABEL,
+                refusals.NOT_SENT_AGAIN,
             )
         is_denied = isinstance(outcome, Refused) and outcome.access_denied
         if self._attempts and self.sent_password:
@@ -110,7 +111,7 @@ class _UserLogin(Login):
     @property
     def _credential(self) -> refusals.Credential:
         return refusals.Credential(
-            authority_of(self._password_url), self._request.password, self._request.username
+            host_and_port_of(self._password_url), self._request.password, self._request.username
         )
 
     @property
@@ -118,7 +119,10 @@ class _UserLogin(Login):
         if self._uses_form or not self.sent_password:
             return False
         for url in self._window.visited[self._visits_before_password :]:
-            if authority_of(url) != authority_of(self._password_url) or strip_query(url) == self._callback:
+            if (
+                host_and_port_of(url) != host_and_port_of(self._password_url)
+                or strip_query(url) == self._callback
+            ):
                 return "error" not in parse_qs(urlsplit(url).query)
         return False
 
@@ -129,7 +133,7 @@ class _UserLogin(Login):
         return self._callback in map(strip_query, later_urls)
 
     def _is_on_application(self, screen: Screen) -> bool:
-        return authority_of(screen.url) == authority_of(self._url)
+        return host_and_port_of(screen.url) == host_and_port_of(self._url)
 
     def _may_enter_password(self, url: str) -> bool:
         return self._request.is_allowed(url)
@@ -166,7 +170,7 @@ class _UserLogin(Login):
                 self._window.page.goto(self._url, wait_until="domcontentloaded")
                 return True
         if self.sent_password and self._is_at_provider(screen):
-            if forms.states_denial(screen):
+            if forms.shows_access_denied(screen):
                 return False
             if not forms.classify_fields(screen).password and (last_field := self._enter_code(screen)):
                 # Many pages submit the code as soon as it is complete, and a second submission would be rejected.
@@ -186,12 +190,15 @@ class _UserLogin(Login):
 
     def _should_use_form(self, screen: Screen) -> bool:
         fields, login_button = forms.classify_fields(screen), self._find_login_button(screen)
-        has_sso = login_button and offers.rank(login_button.label, login_button.url) == offers.SINGLE_SIGN_ON
+        has_sso = (
+            login_button
+            and offers.rank_login_control(login_button.label, login_button.url) == offers.SINGLE_SIGN_ON
+        )
         # A script may still add the SSO button.
         if not self._prefers_form and (has_sso or self._window.is_loading):
             return False
         # A field without a password could also be a search box or a newsletter form.
-        is_login_page = offers.rank(screen.title, screen.url) > 0
+        is_login_page = offers.rank_login_control(screen.title, screen.url) > 0
         return bool(fields.password or (fields.name and is_login_page))
 
     def _find_login_button(self, screen: Screen) -> Control | None:
@@ -202,7 +209,9 @@ class _UserLogin(Login):
             return min(named_buttons, key=lambda button: len(button.label))
         if label or self._prefers_form:
             plain = [
-                button for button in buttons if offers.rank(button.label, button.url) == offers.ANY_LOGIN
+                button
+                for button in buttons
+                if offers.rank_login_control(button.label, button.url) == offers.ANY_LOGIN
             ]
             buttons = plain if label else plain or buttons
         buttons = [button for button in buttons if not forms.is_other_login_method(button)]
@@ -218,7 +227,7 @@ class _UserLogin(Login):
             self._password_url, self._sent_code = screen.url, False
             if self._credential not in self._attempts:
                 self._attempts[self._credential] = self._cleanup.enter_context(
-                    refusals.attempt(self._credential)
+                    refusals.track_attempt(self._credential)
                 )
             if self._attempts[self._credential].earlier:
                 raise _AlreadyRefused
@@ -258,7 +267,7 @@ class _UserLogin(Login):
             self._window.page.goto(self._url, wait_until="domcontentloaded")
             return None
         # The start URL may be the login page itself, which some applications also show to signed-in users.
-        self._reopened |= screen.has_sign_out and offers.rank("", self._url) > 0
+        self._reopened |= screen.has_sign_out and offers.rank_login_control("", self._url) > 0
         return super()._check_landing_page(screen)
 
     def _detect_denial(self, screen: Screen) -> Refused | None:
@@ -267,7 +276,7 @@ class _UserLogin(Login):
             return None
         later_urls = self._window.visited[self._visits_before_password :]
         if any(parse_qs(urlsplit(url).query).get("error") == ["access_denied"] for url in later_urls):
-            return Refused(THE_PROVIDER, "access_denied", access_denied=True)
+            return Refused(IDENTITY_PROVIDER_LABEL, "access_denied", access_denied=True)
         is_forbidden = self.is_accepted and self._window.status == HTTPStatus.FORBIDDEN
         is_error_page = (
             self._is_at_provider(screen)
@@ -275,9 +284,11 @@ class _UserLogin(Login):
             or self._window.status >= HTTPStatus.BAD_REQUEST
         )
         if self._window.status < HTTPStatus.INTERNAL_SERVER_ERROR and (
-            is_forbidden or (is_error_page and forms.states_denial(screen))
+            is_forbidden or (is_error_page and forms.shows_access_denied(screen))
         ):
-            server = authority_of(screen.url) if self._is_on_application(screen) else THE_PROVIDER
+            server = (
+                host_and_port_of(screen.url) if self._is_on_application(screen) else IDENTITY_PROVIDER_LABEL
+            )
             return Refused(server, format_excerpt(screen.lines), access_denied=True)
         return None
 
@@ -295,7 +306,7 @@ class _UserLogin(Login):
         if self._request.button and not self._clicked_named_button and self._is_on_application(screen):
             reason = f"the page has no login button {self._request.button!r}"
         elif forms.classify_fields(screen).password or not self._is_on_application(screen):
-            origin = f"{urlsplit(screen.url).scheme}://{authority_of(screen.url)}"
+            origin = f"{urlsplit(screen.url).scheme}://{host_and_port_of(screen.url)}"
             reason = f"the login continues at {origin}, which is not among the user's hosts"
         else:
             reason = f"the page offers no login (HTTP {self._window.status})"
@@ -304,7 +315,9 @@ class _UserLogin(Login):
     def _explain_stop_at_provider(self, screen: Screen) -> Outcome:
         outcome = super()._explain_stop_at_provider(screen)
         if isinstance(outcome, NeedsPerson) and self._sent_code and forms.find_totp_fields(screen):
-            outcome = Refused(THE_PROVIDER, f"the one-time code was rejected: {format_excerpt(screen.lines)}")
+            outcome = Refused(
+                IDENTITY_PROVIDER_LABEL, f"the one-time code was rejected: {format_excerpt(screen.lines)}"
+            )
         if isinstance(outcome, Refused) and self._uses_form:
-            return replace(outcome, by=authority_of(self._url))
+            return replace(outcome, by=host_and_port_of(self._url))
         return outcome

@@ -19,11 +19,11 @@ from clusterspec.findings.rules import (
     QUOTA_NEARLY_FULL,
     TOO_MANY_PODS,
 )
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.fields import name_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
-from clusterspec.kube.quantities import quantity
-from clusterspec.probes.capacity.levels import BYTES, Level
+from clusterspec.kube.quantities import parse_quantity
+from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.cluster.etcd import Status
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -42,35 +42,39 @@ _RESERVED_ADDRESS_COUNT = 3
 _NODE_PORT_COUNT = 32767 - 30000 + 1
 _MAX_CONFIG_MAP_BYTES = 2**20
 SIZE_FIELD = "bytesInData"
-"""The snapshot key that stores a ConfigMap's `notable_size`, since snapshots omit its values."""
+"""The snapshot key that stores a ConfigMap's `data_size_if_large`, since snapshots omit its values."""
 _ETCD_QUOTA = 2 * 2**30
 """The default etcd quota. etcd reports its actual quota since version 3.6."""
 
 
-def quotas(objects: Objects) -> Iterator[Level]:
+def measure_quotas(objects: Objects) -> Iterator[Level]:
     """Yield the usage of each resource of each ResourceQuota."""
     for item in objects.all("ResourceQuota"):
-        for key, hard in part(item, "status", "hard").items():
+        for key, hard in get_mapping(item, "status", "hard").items():
             used, unit = (
-                quantity(part(item, "status", "used").get(key)),
-                BYTES * key.endswith(("memory", "storage")),
+                parse_quantity(get_mapping(item, "status", "used").get(key)),
+                BYTES_UNIT * key.endswith(("memory", "storage")),
             )
-            yield Level(ref_of(item), key, used, quantity(hard), QUOTA_NEARLY_FULL, "Raise the quota.", unit)
+            yield Level(
+                ref_of(item), key, used, parse_quantity(hard), QUOTA_NEARLY_FULL, "Raise the quota.", unit
+            )
 
 
-Ranges = Mapping[str, Sequence[str]]
+PodCidrsByNode = Mapping[str, Sequence[str]]
 """Pod CIDRs by node, from `probes.network.pod_ranges`. If omitted, each Node's podCIDR is used."""
 
 
-def _resolve_pod_cidrs(objects: Objects, ranges: Ranges | None) -> Ranges:
+def _resolve_pod_cidrs(objects: Objects, ranges: PodCidrsByNode | None) -> PodCidrsByNode:
     if ranges is not None:
         return ranges
     return {
-        name_of(node): [cidr] for node in objects.all("Node") if (cidr := part(node, "spec").get("podCIDR"))
+        name_of(node): [cidr]
+        for node in objects.all("Node")
+        if (cidr := get_mapping(node, "spec").get("podCIDR"))
     }
 
 
-def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Level]:
+def measure_nodes(objects: Objects, ranges: PodCidrsByNode | None = None) -> Iterator[Level]:
     """Yield each node's pod count and pod CIDR usage."""
     ranges = _resolve_pod_cidrs(objects, ranges)
     pods = Counter(pod["spec"]["nodeName"] for pod in running_pods(objects))
@@ -78,7 +82,7 @@ def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Le
         pod["spec"]["nodeName"] for pod in running_pods(objects) if not pod["spec"].get("hostNetwork")
     )
     for node in objects.all("Node"):
-        max_pods, name = quantity(part(node, "status", "allocatable").get("pods")), name_of(node)
+        max_pods, name = parse_quantity(get_mapping(node, "status", "allocatable").get("pods")), name_of(node)
         yield Level(
             ref_of(node), "pods", pods[name], max_pods, TOO_MANY_PODS, "Raise maxPods, or add a node."
         )
@@ -98,7 +102,10 @@ def measure_nodes(objects: Objects, ranges: Ranges | None = None) -> Iterator[Le
 
 
 def measure_networks(
-    objects: Objects, pods: IPv4Network | None, services: IPv4Network | None, ranges: Ranges | None = None
+    objects: Objects,
+    pods: IPv4Network | None,
+    services: IPv4Network | None,
+    ranges: PodCidrsByNode | None = None,
 ) -> Iterator[Level]:
     """Yield the usage of node CIDRs in the pod network, of Service IPs, and of node ports."""
     node_cidrs = [
@@ -114,7 +121,7 @@ def measure_networks(
             POD_RANGE_NEARLY_FULL,
             "Widen the network.",
         )
-    specs = [part(service, "spec") for service in objects.all("Service")]
+    specs = [get_mapping(service, "spec") for service in objects.all("Service")]
     if services is not None:
         used, advice = sum(spec.get("clusterIP", "None") != "None" for spec in specs), "Add a ServiceCIDR."
         yield Level(
@@ -125,7 +132,7 @@ def measure_networks(
             POOL_NEARLY_FULL,
             advice,
         )
-    ports = {port.get("nodePort") for spec in specs for port in parts(spec, "ports")} - {None}
+    ports = {port.get("nodePort") for spec in specs for port in get_list(spec, "ports")} - {None}
     advice = "Widen --service-node-port-range."
     yield Level(
         Ref("Network", "", "nodes"), "node ports", len(ports), _NODE_PORT_COUNT, POOL_NEARLY_FULL, advice
@@ -137,11 +144,11 @@ def measure_pools(objects: Objects) -> Iterator[Level]:
     ingresses = (
         ingress
         for service in objects.all("Service")
-        for ingress in parts(service, "status", "loadBalancer", "ingress")
+        for ingress in get_list(service, "status", "loadBalancer", "ingress")
     )
     assigned_addresses = {ip_address(ingress["ip"]) for ingress in ingresses if ingress.get("ip")}
     for pool in objects.all("IPAddressPool"):
-        spec = part(pool, "spec")
+        spec = get_mapping(pool, "spec")
         try:
             address_ranges = AddressPool(name_of(pool), tuple(spec.get("addresses") or ())).ranges
         except ValueError:
@@ -157,17 +164,19 @@ def measure_pools(objects: Objects) -> Iterator[Level]:
             yield Level(ref_of(pool), "addresses", used, size, POOL_NEARLY_FULL, "Add addresses to the pool.")
 
 
-def notable_size(config_map: JsonObject) -> int:
+def data_size_if_large(config_map: JsonObject) -> int:
     """Return a ConfigMap's data size in bytes, or 0 if that is at most a quarter of the API limit."""
-    size = sum(len(str(value).encode(errors="replace")) for value in part(config_map, "data").values())
-    size += sum(len(str(encoded).rstrip("=")) * 3 // 4 for encoded in part(config_map, "binaryData").values())
+    size = sum(len(str(value).encode(errors="replace")) for value in get_mapping(config_map, "data").values())
+    size += sum(
+        len(str(encoded).rstrip("=")) * 3 // 4 for encoded in get_mapping(config_map, "binaryData").values()
+    )
     return size if size > _MAX_CONFIG_MAP_BYTES // 4 else 0
 
 
 def measure_config_maps(objects: Objects) -> Iterator[Level]:
     """Yield the size of each ConfigMap that exceeds a quarter of the API's size limit."""
     for item in objects.all("ConfigMap"):
-        if size := item.get(SIZE_FIELD) or notable_size(item):
+        if size := item.get(SIZE_FIELD) or data_size_if_large(item):
             yield Level(
                 ref_of(item),
                 "size",
@@ -175,7 +184,7 @@ def measure_config_maps(objects: Objects) -> Iterator[Level]:
                 _MAX_CONFIG_MAP_BYTES,
                 OBJECT_NEARLY_TOO_LARGE,
                 "Split the ConfigMap.",
-                BYTES,
+                BYTES_UNIT,
             )
 
 
@@ -195,6 +204,6 @@ def measure_etcd(states: Mapping[str, Status | NetworkFailure], vantage: str) ->
             quota,
             ETCD_NEARLY_FULL,
             ETCD_NEARLY_FULL.remediation,
-            BYTES,
+            BYTES_UNIT,
             0.8,
         )

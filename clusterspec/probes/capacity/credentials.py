@@ -14,13 +14,13 @@ from cryptography import x509
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
-from clusterspec.kube.fields import name_of, namespace_of, values_of
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.kube.fields import decode_data, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.secret_stores.vault_reader import Reader
+from clusterspec.probes.secret_stores.vault_reader import VaultReader
 
 TOKEN_INVALID = Rule(
     "TokenInvalid",
@@ -57,8 +57,8 @@ def list_object_expiries(
     for item in (*objects.all("Secret"), *objects.all("ConfigMap")):
         if item["kind"] == "Secret" and (namespace_of(item), name_of(item)) in cert_manager_secrets:
             continue
-        is_rotated = bool(parts(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
-        for key, value in values_of(item).items():
+        is_rotated = bool(get_list(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
+        for key, value in decode_data(item).items():
             for description, valid_from, expires_at in _parse_lifetimes(value):
                 if not (is_rotated and expires_at - valid_from < window and expires_at > now):
                     yield Expiry(ref_of(item), f"{description} in its key {key}", expires_at)
@@ -99,20 +99,20 @@ def _is_ca(certificate: x509.Certificate) -> bool:
         return certificate.issuer == certificate.subject
 
 
-def vault_tokens(api: Api, vault: Reader) -> tuple[list[Expiry], list[Finding]]:
+def look_up_vault_tokens(api: Api, vault: VaultReader) -> tuple[list[Expiry], list[Finding]]:
     """Look up the Vault tokens in Secrets. Return their expiry dates and findings for unknown tokens.
 
     The lookup uses the administrator's token, so it consumes none of a token's uses. Raises CannotObserve.
     """
-    objects = snapshots.take(api, "Secret")
+    objects = snapshots.take_snapshot(api, "Secret")
     expiries, invalid = list[Expiry](), list[Finding]()
     for item in objects.all("Secret"):
-        for key, value in values_of(item).items():
+        for key, value in decode_data(item).items():
             for token in set(_VAULT_TOKEN_PATTERN.findall(value)):
                 reply = vault.send("POST", "auth/token/lookup", {"token": token.decode()})
                 body = parse_json_object(reply.content) or {}
                 if reply.status_code == HTTPStatus.OK:
-                    expiries += _get_token_expiry(ref_of(item), key, part(body, "data"))
+                    expiries += _get_token_expiry(ref_of(item), key, get_mapping(body, "data"))
                 elif re.search(r"(bad|invalid) token", str(body.get("errors"))) and vault.get(
                     "auth/token/lookup-self"
                 ):
@@ -137,7 +137,7 @@ def _get_token_expiry(secret: Ref, key: str, details: JsonObject) -> Iterator[Ex
             yield Expiry(secret, f"the Vault token in its key {key}", expires_at)
 
 
-def list_vault_expiries(vault: Reader) -> Iterator[Expiry]:
+def list_vault_expiries(vault: VaultReader) -> Iterator[Expiry]:
     """Yield the expiry dates of default PKI issuers and of values subject to `delete_version_after`."""
     for mount, details in vault.mounts("sys/mounts").items():
         if details["type"] == "pki" and vault.names(f"{mount}/issuers"):
@@ -145,11 +145,11 @@ def list_vault_expiries(vault: Reader) -> Iterator[Expiry]:
                 str(vault.get(f"{mount}/cert/ca").get("certificate")).encode()
             ):
                 yield Expiry(Ref("Vault", "", f"engine {mount}"), description, expires_at)
-        elif details["type"] == "kv" and part(details, "options").get("version") == "2":
+        elif details["type"] == "kv" and get_mapping(details, "options").get("version") == "2":
             yield from _list_scheduled_deletions(vault, mount, "")
 
 
-def _list_scheduled_deletions(vault: Reader, mount: str, folder: str) -> Iterator[Expiry]:
+def _list_scheduled_deletions(vault: VaultReader, mount: str, folder: str) -> Iterator[Expiry]:
     for name in vault.names(f"{mount}/metadata/{folder}"):
         path = folder + name
         if name.endswith("/"):
@@ -157,7 +157,9 @@ def _list_scheduled_deletions(vault: Reader, mount: str, folder: str) -> Iterato
                 yield from _list_scheduled_deletions(vault, mount, path)
             continue
         details = vault.get(f"{mount}/metadata/{path}")
-        deletion_time = part(details, "versions", str(details.get("current_version"))).get("deletion_time")
+        deletion_time = get_mapping(details, "versions", str(details.get("current_version"))).get(
+            "deletion_time"
+        )
         # Ignore past deletion times: the value may have been deleted on purpose.
         if deletion_time and (
             expires_at := datetime.fromisoformat(deletion_time).astimezone(UTC)

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from itertools import combinations, pairwise
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import in_order
+from clusterspec.findings.order import sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 
@@ -38,7 +38,7 @@ _MIN_TREND_SAMPLES, _MIN_TREND_SECONDS = 3, 1.5 * DAY
 """The minimum sample count and time span for a trend: three nightly runs."""
 _CLEANUP_RATIO = 0.9
 """A sample below this fraction of the previous one indicates a cleanup and starts a new trend."""
-BYTES = "bytes"
+BYTES_UNIT = "bytes"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +50,7 @@ class Level:
         what: The name of the resource, such as "space" or "inodes".
         rule: The rule under which a nearly exhausted resource is reported.
         remediation: The advice to include in that report.
-        unit: The unit of `used` and `limit`: `BYTES`, or "" for a plain number.
+        unit: The unit of `used` and `limit`: `BYTES_UNIT`, or "" for a plain number.
         full: The fraction of the limit from which the resource counts as nearly full.
 
     """
@@ -82,7 +82,7 @@ class Level:
 
     def amount(self, number: float) -> str:
         """Format a number in this resource's unit."""
-        if self.unit != BYTES:
+        if self.unit != BYTES_UNIT:
             return f"{number:.10g}" if number == round(number) else f"{number:.2f}"
         power = min(max(int(abs(number)).bit_length() - 1, 0) // 10, 4)
         return f"{number / 1024**power:.1f} {('B', 'KiB', 'MiB', 'GiB', 'TiB')[power]}"
@@ -105,7 +105,7 @@ def extend_history(history: Mapping[str, Series], levels: Iterable[Level], now: 
     return {name: series for name, series in updated.items() if series}
 
 
-def growth(series: Series) -> float:
+def estimate_growth_rate(series: Series) -> float:
     """Return the growth per second since the last cleanup, or 0 if there is no trend.
 
     Uses the Theil-Sen estimator, the median slope between all samples. A single jump, or growth that has stopped, is
@@ -134,7 +134,7 @@ def forecast_exhaustion(
         if level.limit <= 0:
             continue
         series = history.get(level.name, [])
-        rate = growth(series)
+        rate = estimate_growth_rate(series)
         days_left = max(level.limit - level.used, 0) / rate / DAY if rate else float("inf")
         if not level.is_nearly_full and days_left > days:
             continue
@@ -149,7 +149,7 @@ def forecast_exhaustion(
         findings.append(
             Finding.of(level.rule, level.object, message, *recent_samples, remediation=level.remediation)
         )
-    return in_order(findings)
+    return sort_findings(findings)
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,7 +173,7 @@ class Expiry:
 
 def find_expiring(expiries: Iterable[Expiry], now: datetime, days: int) -> list[Finding]:
     """Return findings for credentials that have expired or expire within `days`."""
-    return in_order(
+    return sort_findings(
         Finding.of(
             EXPIRED if expiry.ends <= now else EXPIRES_SOON,
             expiry.object,

@@ -12,14 +12,14 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import Objects, ref_of
-from clusterspec.kube.quantities import quantity
-from clusterspec.probes.capacity.levels import BYTES, Level
+from clusterspec.kube.quantities import parse_quantity
+from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import WORKLOADS, claims_of, templates
+from clusterspec.probes.recovery.templates import WORKLOAD_KINDS, list_pod_templates, list_pvc_names
 from clusterspec.probes.vantage import Vantage
 
 DISK_NEARLY_FULL = Rule(
@@ -71,20 +71,24 @@ for folder; do
   echo "$@"
 done
 """
-KINDS = ("Node", "Pod", "PersistentVolumeClaim", "PersistentVolume", *WORKLOADS)
-"""The kinds that `read_kubelet_levels` and `folders` read."""
+KINDS = ("Node", "Pod", "PersistentVolumeClaim", "PersistentVolume", *WORKLOAD_KINDS)
+"""The kinds that `read_kubelet_levels` and `find_host_path_volumes` read."""
 
 
 def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
     """Return the usage figures from the stats summary of a node's kubelet. Raises CannotObserve."""
     proxy = f"/api/v1/nodes/{node}/proxy"
     summary = api.get(f"the summary of {node}", f"{proxy}/stats/summary") or {}
-    settings = part(
+    settings = get_mapping(
         api.get(f"the kubelet configuration of {node}", f"{proxy}/configz") or {}, "kubeletconfig"
     )
-    levels = list(_measure_node(Ref("Node", "", node), part(summary, "node"), part(settings, "evictionHard")))
-    workloads = templates(objects)
-    for stats in parts(summary, "pods"):
+    levels = list(
+        _measure_node(
+            Ref("Node", "", node), get_mapping(summary, "node"), get_mapping(settings, "evictionHard")
+        )
+    )
+    workloads = list_pod_templates(objects)
+    for stats in get_list(summary, "pods"):
         if pod := objects.get(Ref("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"])):
             owner = next((template.workload for template in workloads if template.owns(pod)), ref_of(pod))
             levels += _measure_pod(owner, pod, stats)
@@ -92,13 +96,15 @@ def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
 
 
 def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> Iterator[Level]:
-    disks = {"nodefs": part(stats, "fs"), "imagefs": part(stats, "runtime", "imageFs")}
+    disks = {"nodefs": get_mapping(stats, "fs"), "imagefs": get_mapping(stats, "runtime", "imageFs")}
     if disks["imagefs"].get("capacityBytes") == disks["nodefs"].get("capacityBytes"):
         del disks["imagefs"]
     for name, disk in disks.items():
         if size := disk.get("capacityBytes"):
             threshold = eviction.get(f"{name}.available", _DEFAULT_EVICTION_THRESHOLDS[name])
-            reserve = size * float(threshold[:-1]) / 100 if threshold.endswith("%") else quantity(threshold)
+            reserve = (
+                size * float(threshold[:-1]) / 100 if threshold.endswith("%") else parse_quantity(threshold)
+            )
             # For imagefs, `usedBytes` counts only the images, so derive the usage from the free space.
             used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
             usable, resource_name = (
@@ -112,11 +118,11 @@ def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> 
                 usable,
                 DISK_NEARLY_FULL,
                 _EXPAND_ADVICE,
-                BYTES,
+                BYTES_UNIT,
                 _NEARLY_FULL_FRACTION,
             )
             yield from _measure_inodes(node, f"inodes of {name}", disk)
-    if max_pids := part(stats, "rlimit").get("maxpid"):
+    if max_pids := get_mapping(stats, "rlimit").get("maxpid"):
         advice = TOO_MANY_PROCESSES.remediation
         yield Level(
             node, "processes", stats["rlimit"].get("curproc", 0), max_pids, TOO_MANY_PROCESSES, advice
@@ -133,32 +139,33 @@ def _measure_inodes(owner: Ref, resource_name: str, stats: JsonObject) -> Iterat
 
 def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
     size_limits = {
-        volume["name"]: part(volume, "emptyDir").get("sizeLimit") for volume in parts(pod, "spec", "volumes")
+        volume["name"]: get_mapping(volume, "emptyDir").get("sizeLimit")
+        for volume in get_list(pod, "spec", "volumes")
     }
-    for volume in parts(stats, "volume"):
+    for volume in get_list(stats, "volume"):
         used = volume.get("usedBytes", 0)
-        if pvc := part(volume, "pvcRef"):
+        if pvc := get_mapping(volume, "pvcRef"):
             name, size = (
                 Ref("PersistentVolumeClaim", pvc["namespace"], pvc["name"]),
                 used + volume.get("availableBytes", 0),
             )
-            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES)
+            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES_UNIT)
             yield from _measure_inodes(name, "inodes", volume)
         elif size_limit := size_limits.get(volume["name"]):
             yield Level(
                 owner,
                 f"emptyDir {volume['name']}",
                 used,
-                quantity(size_limit),
+                parse_quantity(size_limit),
                 VOLUME_NEARLY_FULL,
                 _EXPAND_ADVICE,
-                BYTES,
+                BYTES_UNIT,
             )
     limits = {
-        container["name"]: part(container, "resources", "limits")
-        for container in parts(pod, "spec", "containers")
+        container["name"]: get_mapping(container, "resources", "limits")
+        for container in get_list(pod, "spec", "containers")
     }
-    for container in parts(stats, "containers"):
+    for container in get_list(stats, "containers"):
         name, limit, advice = (
             container["name"],
             limits.get(container["name"], {}),
@@ -166,7 +173,10 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
         )
         if "memory" in limit:
             # Use RSS, which excludes the page cache, because the kernel can reclaim that cache.
-            used, limit_bytes = part(container, "memory").get("rssBytes", 0), quantity(limit["memory"])
+            used, limit_bytes = (
+                get_mapping(container, "memory").get("rssBytes", 0),
+                parse_quantity(limit["memory"]),
+            )
             yield Level(
                 owner,
                 f"memory of {name}",
@@ -174,31 +184,33 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
                 limit_bytes,
                 MEMORY_NEAR_LIMIT,
                 advice,
-                BYTES,
+                BYTES_UNIT,
                 _NEARLY_FULL_FRACTION,
             )
         if "ephemeral-storage" in limit:
-            used = part(container, "rootfs").get("usedBytes", 0) + part(container, "logs").get("usedBytes", 0)
-            limit_bytes = quantity(limit["ephemeral-storage"])
+            used = get_mapping(container, "rootfs").get("usedBytes", 0) + get_mapping(container, "logs").get(
+                "usedBytes", 0
+            )
+            limit_bytes = parse_quantity(limit["ephemeral-storage"])
             yield Level(
-                owner, f"files and logs of {name}", used, limit_bytes, VOLUME_NEARLY_FULL, advice, BYTES
+                owner, f"files and logs of {name}", used, limit_bytes, VOLUME_NEARLY_FULL, advice, BYTES_UNIT
             )
 
 
-def folders(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
+def find_host_path_volumes(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
     """Return the specs of the hostPath volumes in use, by node and PVC."""
     volumes_by_node: dict[str, dict[Ref, JsonObject]] = {}
     for pod in objects.all("Pod"):
-        for name in claims_of(pod["spec"]):
+        for name in list_pvc_names(pod["spec"]):
             pvc = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), name))
-            volume = objects.get(Ref("PersistentVolume", "", part(pvc, "spec").get("volumeName", "")))
-            if part(volume, "spec", "hostPath") and (node := pod["spec"].get("nodeName")):
+            volume = objects.get(Ref("PersistentVolume", "", get_mapping(pvc, "spec").get("volumeName", "")))
+            if get_mapping(volume, "spec", "hostPath") and (node := pod["spec"].get("nodeName")):
                 volumes_by_node.setdefault(node, {})[ref_of(pvc)] = volume["spec"]
     return volumes_by_node
 
 
 def measure_host_paths(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list[Level]:
-    """Measure one node's hostPath volumes, as returned by `folders`, by running a script on the node.
+    """Measure one node's hostPath volumes, as returned by `find_host_path_volumes`, by running a script on the node.
 
     Each directory scan is limited to 20 seconds. Raises CannotObserve.
     """
@@ -217,13 +229,27 @@ def measure_host_paths(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list
         used = (blocks - free) * block_size
         levels.append(
             Level(
-                pvc, "space", used, used + available * block_size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES
+                pvc,
+                "space",
+                used,
+                used + available * block_size,
+                VOLUME_NEARLY_FULL,
+                _EXPAND_ADVICE,
+                BYTES_UNIT,
             )
         )
         levels += _measure_inodes(pvc, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
-        capacity_bytes = quantity(part(volume, "capacity").get("storage"))
+        capacity_bytes = parse_quantity(get_mapping(volume, "capacity").get("storage"))
         levels += (
-            Level(pvc, "content", size_kib * 1024, capacity_bytes, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES)
+            Level(
+                pvc,
+                "content",
+                size_kib * 1024,
+                capacity_bytes,
+                VOLUME_NEARLY_FULL,
+                _EXPAND_ADVICE,
+                BYTES_UNIT,
+            )
             for size_kib in kibibytes
         )
     return levels

@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import parse_json_object, part
-from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.jsonobjects import get_mapping, parse_json_object
+from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -135,8 +135,8 @@ def can_perform(api: Api, verb: str, resource: str, group: str = "", namespace: 
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(description, api.vantage.name, str(reply))
     if reply.status not in _OK:
-        raise CannotObserve(description, api.vantage.name, refusal(reply))
-    allowed = part(parse_json_object(reply.data) or {}, "status").get("allowed")
+        raise CannotObserve(description, api.vantage.name, format_api_error(reply))
+    allowed = get_mapping(parse_json_object(reply.data) or {}, "status").get("allowed")
     if not isinstance(allowed, bool):
         raise CannotObserve(description, api.vantage.name, "the response is not a SelfSubjectAccessReview")
     return allowed
@@ -160,7 +160,7 @@ def find_permanent_tokens(tokens: tuple[BootstrapToken, ...]) -> list[BootstrapT
 
 
 def _parse_token(item: dict[str, Any]) -> BootstrapToken:
-    data = part(item, "data")
+    data = get_mapping(item, "data")
     expiration, groups = (
         b64decode(data.get(key) or "").decode() for key in ("expiration", "auth-extra-groups")
     )
@@ -193,6 +193,6 @@ def _request_as(
         raise CannotObserve(description, api.vantage.name, str(reply))
     if reply.status in _OK and b'"kind"' in reply.data:  # a proxy's page has no kind
         return Allowed(identity, path.partition("?")[0])
-    if reply.status in _DENIALS and "impersonate" not in refusal(reply):
-        return Denied(reply.status, refusal(reply))
-    raise CannotObserve(description, api.vantage.name, refusal(reply))
+    if reply.status in _DENIALS and "impersonate" not in format_api_error(reply):
+        return Denied(reply.status, format_api_error(reply))
+    raise CannotObserve(description, api.vantage.name, format_api_error(reply))

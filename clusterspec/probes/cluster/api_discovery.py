@@ -8,9 +8,9 @@ from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
@@ -29,7 +29,7 @@ def get_with_media_type(api: Api, what: str, path: str, accept: str) -> tuple[by
     if isinstance(reply, NetworkFailure):
         raise CannotObserve(what, api.vantage.name, f"{reply} ({api.server})")
     if reply.status != HTTPStatus.OK:
-        raise CannotObserve(what, api.vantage.name, refusal(reply))
+        raise CannotObserve(what, api.vantage.name, format_api_error(reply))
     return reply.data, reply.headers
 
 
@@ -44,12 +44,12 @@ def discover_listable_kinds(api: Api) -> tuple[list[Served], datetime]:
         document = parse_json_object(data) or {}
         if document.get("kind") != "APIGroupDiscoveryList":
             return _discover_by_group(api), now
-        for group in parts(document, "items"):
-            name = part(group, "metadata").get("name", "")
-            for version in parts(group, "versions"):
+        for group in get_list(document, "items"):
+            name = get_mapping(group, "metadata").get("name", "")
+            for version in get_list(group, "versions"):
                 path = "/".join(filter(None, (root, name, version["version"])))
-                for resource in parts(version, "resources") if version.get("freshness") != "Stale" else ():
-                    kind, scope = part(resource, "responseKind").get("kind", ""), resource.get("scope")
+                for resource in get_list(version, "resources") if version.get("freshness") != "Stale" else ():
+                    kind, scope = get_mapping(resource, "responseKind").get("kind", ""), resource.get("scope")
                     if "list" in (resource.get("verbs") or ()):
                         served = Served(kind, name, path, resource["resource"], scope == "Namespaced")
                         served_kinds.setdefault((name, kind), served)
@@ -61,11 +61,13 @@ def _discover_by_group(api: Api) -> list[Served]:
 
     def fetch_resources(path: str) -> list[JsonObject]:
         try:
-            return parts(api.get(f"the kinds of {path}", path) or {}, "resources")
+            return get_list(api.get(f"the kinds of {path}", path) or {}, "resources")
         except CannotObserve:
             return []
 
-    group_by_path = {path: group for group, paths in objects.versions(api).items() for path in paths}
+    group_by_path = {
+        path: group for group, paths in objects.discover_group_versions(api).items() for path in paths
+    }
     served_kinds: dict[tuple[str, str], Served] = {}
     for path, resources in map_concurrently(
         fetch_resources, group_by_path, most=objects.MAX_CONCURRENT_REQUESTS

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.cluster.kubeapi import Api, refusal
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated
 
 if TYPE_CHECKING:
@@ -109,7 +109,9 @@ def api_health(
     if isinstance(reply, NetworkFailure):
         return ApiHealth(answering=False, outcome=reply, seconds=seconds)
     text = (
-        refusal(reply) if reply.status in _DENIED else " ".join(reply.data.decode(errors="replace").split())
+        format_api_error(reply)
+        if reply.status in _DENIED
+        else " ".join(reply.data.decode(errors="replace").split())
     )
     if reply.status == _OK and text != _READY_BODY:
         return ApiHealth(
@@ -163,9 +165,9 @@ def can_write(
     if isinstance(reply, NetworkFailure):
         return reply
     if reply.status in (*_DENIED, 404):
-        raise CannotObserve(description, vantage.name, refusal(reply))
+        raise CannotObserve(description, vantage.name, format_api_error(reply))
     if reply.status != _OK:
-        return WriteRefused(reply.status, refusal(reply))
+        return WriteRefused(reply.status, format_api_error(reply))
     try:
         echoed = json.loads(reply.data)["metadata"]["annotations"][_ANNOTATION]
     except (ValueError, KeyError, TypeError):

@@ -13,14 +13,14 @@ from typing import TYPE_CHECKING
 
 from cronsim import CronSim, CronSimError
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
 
-FOLDER = "/snapshots"
+SNAPSHOT_DIR = "/snapshots"
 """The folder of the snapshots in the pods of the CronJobs. File names sort by time."""
 _HOSTNAME_LABEL = "kubernetes.io/hostname"
 _CRON_MACROS = {
@@ -32,7 +32,7 @@ _CRON_MACROS = {
     "@yearly": "0 0 1 1 *",
     "@annually": "0 0 1 1 *",
 }
-ENDPOINT = "http://127.0.0.1:12379"
+RESTORED_ETCD_URL = "http://127.0.0.1:12379"
 """The client URL of a restored etcd, in its pod."""
 
 
@@ -126,13 +126,16 @@ class Job:
         return f"{self.name}: {self.succeeded} succeeded, {self.failed} failed{over}"
 
 
-def cron_job(api: Api, namespace: str, name: str) -> CronJob | None:
+def get_cron_job(api: Api, namespace: str, name: str) -> CronJob | None:
     """Return a CronJob; None if it does not exist."""
     path = f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
     manifest = api.get(f"CronJob {namespace}/{name}", path, optional=True)
     if manifest is None:
         return None
-    last_success, spec = part(manifest, "status").get("lastSuccessfulTime"), part(manifest, "spec")
+    last_success, spec = (
+        get_mapping(manifest, "status").get("lastSuccessfulTime"),
+        get_mapping(manifest, "spec"),
+    )
     return CronJob(
         str(spec.get("schedule", "")),
         bool(spec.get("suspend")),
@@ -140,8 +143,8 @@ def cron_job(api: Api, namespace: str, name: str) -> CronJob | None:
     )
 
 
-def folder(api: Api, namespace: str, name: str) -> Folder | None:
-    """Return the node directory of the volume that a CronJob mounts at `FOLDER`; None if it is not node-local.
+def find_snapshot_dir(api: Api, namespace: str, name: str) -> Folder | None:
+    """Return the node directory of the volume that a CronJob mounts at `SNAPSHOT_DIR`; None if it is not node-local.
 
     Raises:
         CannotObserve: The API request failed, or the CronJob or its volume does not exist.
@@ -152,25 +155,30 @@ def folder(api: Api, namespace: str, name: str) -> Folder | None:
         f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}",
     )
     manifest = api.get(description, path) or {}
-    pod = part(manifest, "spec", "jobTemplate", "spec", "template", "spec")
-    mounts = (mount for container in parts(pod, "containers") for mount in parts(container, "volumeMounts"))
-    names = {mount["name"] for mount in mounts if mount["mountPath"] == FOLDER}
-    volumes = (volume for volume in parts(pod, "volumes") if volume["name"] in names)
-    pvc_names = {part(volume, "persistentVolumeClaim").get("claimName") for volume in volumes}
+    pod = get_mapping(manifest, "spec", "jobTemplate", "spec", "template", "spec")
+    mounts = (
+        mount for container in get_list(pod, "containers") for mount in get_list(container, "volumeMounts")
+    )
+    names = {mount["name"] for mount in mounts if mount["mountPath"] == SNAPSHOT_DIR}
+    volumes = (volume for volume in get_list(pod, "volumes") if volume["name"] in names)
+    pvc_names = {get_mapping(volume, "persistentVolumeClaim").get("claimName") for volume in volumes}
     if pvc_names == {None}:  # a volume without a PVC, such as NFS
         return None
-    for spec in (part(item, "spec") for item in api.list("the volumes", "/api/v1/persistentvolumes")):
-        owner, source = part(spec, "claimRef"), part(spec, "hostPath") or part(spec, "local")
+    for spec in (get_mapping(item, "spec") for item in api.list("the volumes", "/api/v1/persistentvolumes")):
+        owner, source = (
+            get_mapping(spec, "claimRef"),
+            get_mapping(spec, "hostPath") or get_mapping(spec, "local"),
+        )
         if owner.get("namespace") == namespace and owner.get("name") in pvc_names:
             nodes = _get_affinity_nodes(spec)
             return Folder(nodes[0], source["path"]) if source and nodes else None
-    raise CannotObserve(description, api.vantage.name, f"the CronJob has no bound volume at {FOLDER}")
+    raise CannotObserve(description, api.vantage.name, f"the CronJob has no bound volume at {SNAPSHOT_DIR}")
 
 
 def _get_affinity_nodes(volume: JsonObject) -> list[str]:
     """Return the nodes of a volume's affinity."""
-    terms = parts(volume, "nodeAffinity", "required", "nodeSelectorTerms")
-    expressions = (expression for term in terms for expression in parts(term, "matchExpressions"))
+    terms = get_list(volume, "nodeAffinity", "required", "nodeSelectorTerms")
+    expressions = (expression for term in terms for expression in get_list(term, "matchExpressions"))
     return [
         name
         for expression in expressions
@@ -179,13 +187,13 @@ def _get_affinity_nodes(volume: JsonObject) -> list[str]:
     ]
 
 
-def job(api: Api, namespace: str, name: str) -> Job:
+def get_job(api: Api, namespace: str, name: str) -> Job:
     """Return the state of a Job. Raises CannotObserve if it cannot be read or does not exist."""
     manifest = api.get(f"Job {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/jobs/{name}") or {}
-    status = part(manifest, "status")
+    status = get_mapping(manifest, "status")
     failed = (
         condition
-        for condition in parts(status, "conditions")
+        for condition in get_list(status, "conditions")
         if (condition.get("type"), condition.get("status")) == ("Failed", "True")
     )
     failure_reason = next(
@@ -194,7 +202,7 @@ def job(api: Api, namespace: str, name: str) -> Job:
     return Job(name, status.get("succeeded", 0), status.get("failed", 0), failure_reason)
 
 
-def snapshots(pod: Vantage, where: str = FOLDER) -> tuple[Snapshot, ...]:
+def list_snapshots_in_pod(pod: Vantage, where: str = SNAPSHOT_DIR) -> tuple[Snapshot, ...]:
     """Return the finished snapshots in a folder of a pod, the newest last."""
     script = f'cd {where} && for file in *; do case "$file" in *.db|*.snap) stat -c "%n %s %Y" "$file";; esac; done'
     text = _run_command(pod, "the snapshots", "/bin/sh", "-c", script)
@@ -207,10 +215,10 @@ def snapshots(pod: Vantage, where: str = FOLDER) -> tuple[Snapshot, ...]:
         raise CannotObserve("the snapshots", pod.name, str(error)) from error
 
 
-def snapshots_on(node: Vantage, path: str) -> tuple[Snapshot, ...]:
+def list_snapshots_on_node(node: Vantage, path: str) -> tuple[Snapshot, ...]:
     """Return the finished snapshots in a directory of a node. `node` must run in the host's PID namespace."""
     # The root of PID 1 is the node's file system.
-    return snapshots(node, f"/proc/1/root{path}")
+    return list_snapshots_in_pod(node, f"/proc/1/root{path}")
 
 
 def etcd_snapshot_revision(pod: Vantage, snapshot: Snapshot) -> Revision:
@@ -221,20 +229,20 @@ def etcd_snapshot_revision(pod: Vantage, snapshot: Snapshot) -> Revision:
 
 def etcd_revision(pod: Vantage) -> Revision:
     """Return the revision of the etcd in a pod. Raises CannotObserve until it answers."""
-    argv = ("etcdctl", f"--endpoints={ENDPOINT}", "get", "/", "--limit=1", "--write-out=json")
+    argv = ("etcdctl", f"--endpoints={RESTORED_ETCD_URL}", "get", "/", "--limit=1", "--write-out=json")
     return _read_revision(pod, "etcd's revision", argv, "header")
 
 
 def etcd_value(pod: Vantage, key: str) -> str:
     """Return a key's value from the restored etcd in a pod, as raw protobuf text; "" if the key is missing."""
-    argv = ("etcdctl", f"--endpoints={ENDPOINT}", "get", key, "--print-value-only")
+    argv = ("etcdctl", f"--endpoints={RESTORED_ETCD_URL}", "get", key, "--print-value-only")
     return _run_command(pod, f"etcd's {key}", *argv).strip()
 
 
 def _read_revision(pod: Vantage, description: str, argv: tuple[str, ...], *key_path: str) -> Revision:
     """Run a command and return the `revision` field that its JSON output has under `key_path`."""
     text = _run_command(pod, description, *argv)
-    revision = part(parse_json_object(text.encode()) or {}, *key_path).get("revision")
+    revision = get_mapping(parse_json_object(text.encode()) or {}, *key_path).get("revision")
     if not revision:
         raise CannotObserve(description, pod.name, f"there is no revision in the output {text[:100]!r}")
     return Revision(int(revision))

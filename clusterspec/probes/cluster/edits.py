@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.kubeapi import PAGE
+from clusterspec.probes.cluster.kubeapi import PAGE_SIZE
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
@@ -29,7 +29,7 @@ _SECRET = "Secret"  # noqa: S105 - the name of the kind
 _IGNORED_FIELDS = frozenset({"f:metadata", "f:status"})
 
 
-def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
+def read_last_edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
     """Return a mapping from "KIND NAMESPACE/NAME" to the object's last change, as "CLIENT, TIME".
 
     Objects that controllers create are omitted: those with a generated name, and those with an owner (except
@@ -39,7 +39,7 @@ def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
     """
     excluded_kinds = _CONTROLLER_CREATED_KINDS if secrets else _CONTROLLER_CREATED_KINDS | {_SECRET}
     with api.burst:
-        kinds = [kind for kind in objects.kinds(api) if kind.name not in excluded_kinds]
+        kinds = [kind for kind in objects.list_stored_kinds(api) if kind.name not in excluded_kinds]
         edits_by_kind = map_concurrently(
             lambda kind: _list_edits(api, kind), kinds, most=objects.MAX_CONCURRENT_REQUESTS
         )
@@ -48,16 +48,19 @@ def edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
 
 def _list_edits(api: Api, kind: Kind) -> dict[str, str]:
     try:
-        page = api.get(f"the {kind.plural}", f"{kind.group}/{kind.plural}?limit={PAGE}", metadata=True) or {}
+        page = (
+            api.get(f"the {kind.plural}", f"{kind.group}/{kind.plural}?limit={PAGE_SIZE}", metadata=True)
+            or {}
+        )
     except CannotObserve:
         return {}
-    if part(page, "metadata").get("continue"):
+    if get_mapping(page, "metadata").get("continue"):
         return {}
     return {
         f"{kind.name} {'/'.join(filter(None, (metadata.get('namespace'), metadata['name'])))}": _describe_last_edit(
             metadata
         )
-        for metadata in (part(item, "metadata") for item in parts(page, "items"))
+        for metadata in (get_mapping(item, "metadata") for item in get_list(page, "items"))
         if not metadata.get("generateName") and (kind.name == _SECRET or not metadata.get("ownerReferences"))
     }
 
@@ -66,8 +69,8 @@ def _describe_last_edit(metadata: JsonObject) -> str:
     """Return the client and time of the last change outside metadata and status, or else the creation time."""
     changes = [
         (str(entry.get("time", "")), str(entry.get("manager", "")))
-        for entry in parts(metadata, "managedFields")
-        if not entry.get("subresource") and part(entry, "fieldsV1").keys() - _IGNORED_FIELDS
+        for entry in get_list(metadata, "managedFields")
+        if not entry.get("subresource") and get_mapping(entry, "fieldsV1").keys() - _IGNORED_FIELDS
     ]
     time, client = max(changes, default=(str(metadata.get("creationTimestamp", "")), ""))
     return ", ".join(filter(None, (client, time)))

@@ -10,7 +10,7 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 
@@ -91,18 +91,20 @@ class Member:
         return f"{self.name or 'a member that never started'} at {', '.join(self.peer_urls)}"
 
 
-def endpoint(address: object) -> str:
+def etcd_client_url(address: object) -> str:
     """Return the URL at which the member with this address serves clients."""
     return f"https://{address}:{ETCD_PORT}"
 
 
-def status(vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0) -> Status | NetworkFailure:
+def get_member_status(
+    vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
+) -> Status | NetworkFailure:
     """Return the status of the member at an endpoint, in `timeout` seconds at most. It needs no quorum."""
     reply = _post_json(vantage, url, certs, "/v3/maintenance/status", {}, timeout=timeout)
     if isinstance(reply, NetworkFailure):
         return reply
     return Status(
-        member=_format_id(part(reply, "header").get("member_id")),
+        member=_format_id(get_mapping(reply, "header").get("member_id")),
         leader=_format_id(reply.get("leader")),
         version=reply.get("version", ""),
         learner=bool(reply.get("isLearner")),
@@ -113,7 +115,7 @@ def status(vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
     )
 
 
-def members(
+def list_members(
     vantage: Vantage, url: str, certs: Certificates, timeout: float = 5.0
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return the member list from the endpoint `url`, sorted by name. The request fails without a leader."""
@@ -128,7 +130,7 @@ def members(
             tuple(entry.get("clientURLs", ())),
             bool(entry.get("isLearner")),
         )
-        for entry in parts(reply, "members")
+        for entry in get_list(reply, "members")
     )
     return tuple(sorted(cluster_members, key=lambda member: (member.name, member.id)))
 

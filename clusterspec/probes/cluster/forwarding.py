@@ -70,7 +70,7 @@ class Forwarded:
         contacts.record_object(Ref("Pod", self.namespace, self.pod))
         description = f"port {port} of the pod {self.namespace}/{self.pod}"
         if self.recorded:
-            rights.need(*list_required_permissions(self.namespace))
+            rights.record_permissions(*list_required_permissions(self.namespace))
         path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
         try:
             tunnel = self._open_websocket(description, path, timeout)

@@ -20,13 +20,13 @@ from urllib.parse import urlencode
 
 import urllib3
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes import deadlines, sent
 from clusterspec.probes.cluster import kubeauth, kubeclient, labs, request_timeout, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network import pools
-from clusterspec.probes.network.pools import Bounded, Burst
+from clusterspec.probes.network.pools import ConnectionReuse, TimeLimitedVantage
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, TimedOut, Truncated, classify
 from clusterspec.probes.waiting import pause
 
@@ -37,11 +37,14 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.list_cache import ListCache
     from clusterspec.probes.vantage import Vantage
 
-PAGE = 500
+PAGE_SIZE = 500
 """Objects per page of a list."""
-OURS, NOT_OURS = "app.kubernetes.io/managed-by=clusterspec", "app.kubernetes.io/managed-by!=clusterspec"
+TEST_OBJECTS_SELECTOR, NON_TEST_SELECTOR = (
+    "app.kubernetes.io/managed-by=clusterspec",
+    "app.kubernetes.io/managed-by!=clusterspec",
+)
 """Label selectors for the temporary objects that scenarios create, and for all other objects."""
-RUN = "clusterspec/run"
+RUN_ID_LABEL = "clusterspec/run"
 """The label with the ID of the run whose scenario has created an object."""
 _MAX_PAGES = 200
 _MAX_LIST_RESTARTS = 2
@@ -67,7 +70,7 @@ class Api:
 
     """
 
-    burst = Burst()  # the default for subclasses that open no connections
+    burst = ConnectionReuse()  # the default for subclasses that open no connections
     _cache: ListCache | None = None
     _limits: request_timeout.Limits | None = None
 
@@ -98,10 +101,10 @@ class Api:
         try:
             self._limits = request_timeout.resolve_limits(timeout)
         except ValueError as error:
-            raise CannotObserve(_API, vantage.name, f"{request_timeout.VARIABLE}: {error}") from None
+            raise CannotObserve(_API, vantage.name, f"{request_timeout.ENV_VARIABLE}: {error}") from None
         self._plugin_wait_seconds = self._limits.total if timeout and self._limits else _PLUGIN_WAIT_SECONDS
         self._recorded = recorded
-        self.burst = Burst()
+        self.burst = ConnectionReuse()
         try:
             self._access = kubeconfigs.load_context(kubeconfig)
             labs.Guard(self._access).admit(vantage)
@@ -113,7 +116,8 @@ class Api:
         except (AttributeError, OSError, TypeError, ValueError) as error:
             # These may quote the file, which contains credentials.
             reason = (
-                f"kubeconfig {kubeconfigs.name_of(kubeconfig)} has a malformed value ({type(error).__name__})"
+                f"kubeconfig {kubeconfigs.describe_kubeconfig_path(kubeconfig)} has a malformed value "
+                f"({type(error).__name__})"
             )
             raise CannotObserve(_API, vantage.name, reason) from None
         self._pools: urllib3.PoolManager = self.client.rest_client.pool_manager
@@ -125,7 +129,7 @@ class Api:
     def _sign_in(self, *_: object) -> str:
         """Pass the user's current credential to the client. Return the Authorization header, or ""."""
         try:
-            credential = kubeauth.credential(self._access, self._plugin_wait_seconds)
+            credential = kubeauth.get_credential(self._access, self._plugin_wait_seconds)
         except kubeauth.NoCredential as error:
             raise CannotObserve(_API, self.vantage.name, f"kubeconfig {self._access}: {error}") from None
         if credential.authorization:
@@ -199,7 +203,7 @@ class Api:
         if optional and reply.status == 404 and _parse_status(reply.data).get("reason") == "NotFound":  # noqa: PLR2004
             return None
         if reply.status not in _OK:
-            raise CannotObserve(what, self.vantage.name, refusal(reply))
+            raise CannotObserve(what, self.vantage.name, format_api_error(reply))
         document = parse_json_object(reply.data)
         if not document:
             reason = f"the response is not a JSON object: {reply.data[:100]!r}"
@@ -210,7 +214,7 @@ class Api:
         items: list[JsonObject] = []
         continue_token, restarts = "", _MAX_LIST_RESTARTS
         for _page in range(_MAX_PAGES):
-            parameters = {"limit": str(PAGE), "continue": continue_token, **selectors}
+            parameters = {"limit": str(PAGE_SIZE), "continue": continue_token, **selectors}
             query = urlencode({key: value for key, value in parameters.items() if value})
             reply = self._get_response(what, f"{path}?{query}", metadata=metadata)
             if continue_token and restarts and reply.status == HTTPStatus.GONE:
@@ -220,8 +224,8 @@ class Api:
             page = self._parse_object(what, reply) or {}
             if "items" not in page:
                 raise CannotObserve(what, self.vantage.name, f"the response has no items: {str(page)[:200]}")
-            items += parts(page, "items")
-            continue_token = str(part(page, "metadata").get("continue") or "")
+            items += get_list(page, "items")
+            continue_token = str(get_mapping(page, "metadata").get("continue") or "")
             if not continue_token:
                 return items
         raise CannotObserve(what, self.vantage.name, f"the list did not end within {_MAX_PAGES} pages")
@@ -233,7 +237,7 @@ class Api:
         """
         if self._cache is not None:
             if self._recorded:
-                rights.need(*rights.list_request_permissions("GET", path, {}))
+                rights.record_permissions(*rights.list_request_permissions("GET", path, {}))
             list_all = partial(self.unrecorded()._pages, what)  # noqa: SLF001 - same class
             if (cached_items := self._cache.answer(path, selectors, list_all, metadata=metadata)) is not None:
                 return cached_items
@@ -258,7 +262,7 @@ class Api:
         if kind:
             headers["Content-Type"] = kind
         if self._recorded:
-            rights.need(*rights.list_request_permissions(method, path, headers))
+            rights.record_permissions(*rights.list_request_permissions(method, path, headers))
         retry_deadline = time.monotonic() + self._get_limits(method, path).read
         reply = self._send(method, path, what, body, headers)
         for _ in range(_RETRIES):
@@ -288,7 +292,7 @@ class Api:
         return sock, [
             ("User-Agent", kubeclient.build_user_agent()),
             *auth_headers,
-            *kubeauth.impersonation(self._access),
+            *kubeauth.impersonation_headers(self._access),
         ]
 
     def _send(
@@ -310,7 +314,7 @@ class Api:
             headers = {**headers, "authorization": authorization}
         limits = self._get_limits(method, path)
         started_at = time.monotonic()
-        with Bounded(self.vantage, limits.total) as bounded:
+        with TimeLimitedVantage(self.vantage, limits.total) as bounded:
             try:
                 reply = self._pools.request(
                     method,
@@ -349,7 +353,7 @@ def _parse_retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int 
     return int(seconds) if seconds.isdecimal() else None
 
 
-def refusal(reply: urllib3.BaseHTTPResponse) -> str:
+def format_api_error(reply: urllib3.BaseHTTPResponse) -> str:
     """Return the API's error message: "forbidden (403): nodes is forbidden: ..."."""
     message = _parse_status(reply.data).get("message") or " ".join(
         reply.data.decode(errors="replace")[:300].split()

@@ -27,13 +27,13 @@ import kubernetes.client
 import kubernetes.config
 
 from clusterspec import userfiles
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes import memory, sent
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 
-PLUGIN_SECONDS = 120.0
+PLUGIN_TIMEOUT_SECONDS = 120.0
 """The timeout for a credential plugin, long enough to sign in with a browser."""
 _RENEWAL_MARGIN_SECONDS = 10.0
 """A credential is renewed this many seconds before it expires."""
@@ -63,7 +63,7 @@ class Credential:
     key: str = ""
 
 
-def credential(config: Kubeconfig, seconds: float) -> Credential:
+def get_credential(config: Kubeconfig, seconds: float) -> Credential:
     """Return the user's current credential, waiting up to `seconds` for a plugin. Raises NoCredential."""
     user = config.user
     static = Credential(
@@ -82,10 +82,10 @@ def invalidate_credential(config: Kubeconfig) -> None:
         _get_plugin(config).invalidate()
 
 
-def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
+def impersonation_headers(config: Kubeconfig) -> list[tuple[str, str]]:
     """Return the Impersonate-* headers for the user's `as` and `as-*` settings. Header names may repeat."""
     user = config.user
-    extra = part(user, "as-user-extra")
+    extra = get_mapping(user, "as-user-extra")
     headers = [
         ("Impersonate-User", user.get("as")),
         ("Impersonate-Uid", user.get("as-uid")),
@@ -96,30 +96,30 @@ def impersonation(config: Kubeconfig) -> list[tuple[str, str]]:
     return [(name, str(value).encode().decode("latin-1")) for name, value in headers if value]
 
 
-def in_memory(content: str | bytes, *_: object, **__: object) -> str:
+def write_memory_file(content: str | bytes, *_: object, **__: object) -> str:
     """Store content in an in-memory file and return its path.
 
     A temporary file on disk would leave private keys behind if the process were killed.
     """
     data = content.encode() if isinstance(content, str) else content
     if b"PRIVATE KEY" in data:
-        sent.announce("the client's private key", data.decode(errors="replace"))
+        sent.announce_secret("the client's private key", data.decode(errors="replace"))
     return str(memory.get_cached_file("kubeconfig", data))
 
 
-_config.kube_config._create_temp_file_with_content = in_memory  # noqa: SLF001 - it has no option for this
+_config.kube_config._create_temp_file_with_content = write_memory_file  # noqa: SLF001 - it has no option for this
 
 
-def data_file(entry: JsonObject, name: str) -> str:
+def inline_data_path(entry: JsonObject, name: str) -> str:
     """Return the path of an in-memory file with an entry's `NAME-data`, or "". Raises NoCredential."""
     try:
-        return in_memory(b64decode(data)) if (data := entry.get(f"{name}-data")) else ""
+        return write_memory_file(b64decode(data)) if (data := entry.get(f"{name}-data")) else ""
     except (TypeError, ValueError):
         raise NoCredential(f"{name}-data is not base64") from None
 
 
 def _resolve_file(user: JsonObject, name: str) -> str:
-    path = data_file(user, name) or str(user.get(name) or "")
+    path = inline_data_path(user, name) or str(user.get(name) or "")
     if path and not os.access(path, os.R_OK):
         raise NoCredential(f"{name} {path} cannot be read")
     return path
@@ -132,7 +132,7 @@ def _build_authorization(config: Kubeconfig) -> str:
     if file := user.get("tokenFile"):
         # Read for each request: the kubelet replaces the token of a pod long before the pod ends.
         try:
-            return _format_bearer(userfiles.text(Path(file)), f"tokenFile {file}")
+            return _format_bearer(userfiles.read_text(Path(file)), f"tokenFile {file}")
         except (OSError, userfiles.Unreadable) as error:
             if not user.get("token"):
                 reason = getattr(error, "strerror", error)
@@ -159,7 +159,7 @@ _lock = threading.Lock()
 def _get_provider_token(config: Kubeconfig) -> str:
     """Return the token of an `auth-provider`. The loader is cached, since a refresh token may be single-use."""
     provider = json.dumps(config.user["auth-provider"], default=str)
-    name = part(config.user, "auth-provider").get("name")
+    name = get_mapping(config.user, "auth-provider").get("name")
     with _lock:
         try:
             if provider not in _providers:
@@ -190,7 +190,7 @@ class _Plugin:
     """
 
     def __init__(self, config: Kubeconfig) -> None:
-        self._spec, self._cluster = part(config.user, "exec"), config.cluster
+        self._spec, self._cluster = get_mapping(config.user, "exec"), config.cluster
         self._name = f"the credential plugin `{self._spec.get('command')}`"
         self._lock = threading.Lock()
         self._running: threading.Thread | None = None
@@ -238,11 +238,11 @@ class _Plugin:
 
     def _parse_credential(self, output: bytes) -> tuple[Credential, float]:
         """Return the credential of an ExecCredential, and the Unix time at which to renew it."""
-        status = part(parse_json_object(output) or {}, "status")
+        status = get_mapping(parse_json_object(output) or {}, "status")
         token, certificate, key = map(status.get, ("token", "clientCertificateData", "clientKeyData"))
         if not (token or (certificate and key)):
             raise NoCredential("printed no ExecCredential with a token or a certificate")
-        files = (in_memory(certificate), in_memory(key)) if certificate and key else ()
+        files = (write_memory_file(certificate), write_memory_file(key)) if certificate and key else ()
         expiration = status.get("expirationTimestamp")
         remaining_seconds = (
             datetime.fromisoformat(expiration).timestamp() - time.time() if expiration else float("inf")
@@ -273,11 +273,11 @@ class _Plugin:
         atexit.register(kill_plugin)
         with process:
             try:
-                output, stderr = process.communicate(timeout=PLUGIN_SECONDS)
+                output, stderr = process.communicate(timeout=PLUGIN_TIMEOUT_SECONDS)
             except subprocess.TimeoutExpired as expired:
                 kill_plugin()
                 raise NoCredential(
-                    f"timed out after {PLUGIN_SECONDS:g} s{_format_stderr(expired.stderr)}"
+                    f"timed out after {PLUGIN_TIMEOUT_SECONDS:g} s{_format_stderr(expired.stderr)}"
                 ) from None
             finally:
                 atexit.unregister(kill_plugin)
@@ -289,11 +289,13 @@ class _Plugin:
         spec: dict[str, Any] = {"interactive": terminal}
         if self._spec.get("provideClusterInfo"):
             spec["cluster"] = {key: self._cluster[key] for key in _CLUSTER_KEYS if key in self._cluster}
-            for extension in parts(self._cluster, "extensions"):
+            for extension in get_list(self._cluster, "extensions"):
                 if extension.get("name") == "client.authentication.k8s.io/exec":
                     spec["cluster"]["config"] = extension.get("extension")
         request = {"apiVersion": self._spec.get("apiVersion"), "kind": "ExecCredential", "spec": spec}
-        plugin_env = {str(variable["name"]): str(variable["value"]) for variable in parts(self._spec, "env")}
+        plugin_env = {
+            str(variable["name"]): str(variable["value"]) for variable in get_list(self._spec, "env")
+        }
         return {**os.environ, **plugin_env, "KUBERNETES_EXEC_INFO": json.dumps(request, default=str)}
 
 

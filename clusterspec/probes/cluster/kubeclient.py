@@ -19,7 +19,7 @@ from clusterspec.probes import contacts, memory, sent
 from clusterspec.probes.cluster import kubeauth, labs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network import proxy_variables
-from clusterspec.probes.network.pools import Burst, dial_from
+from clusterspec.probes.network.pools import ConnectionReuse, dial_from
 from clusterspec.probes.network.socks import Proxied
 from clusterspec.probes.network.verification import disable_strict_x509
 from clusterspec.probes.vantage import Limited, LocalVantage
@@ -48,7 +48,7 @@ class _Proxy(NamedTuple):
 
 
 def create_client(
-    access: Kubeconfig, vantage: Vantage, address: str | None, *, reuse: bool | Burst = False
+    access: Kubeconfig, vantage: Vantage, address: str | None, *, reuse: bool | ConnectionReuse = False
 ) -> Any:
     """Return an `ApiClient` that has no credentials yet. Raises Unusable or NoCredential for a bad kubeconfig.
 
@@ -86,7 +86,7 @@ def _configure(configuration: Any, kubeconfig: Kubeconfig, address: str | None) 
     configuration.connection_pool_maxsize = _POOL_SIZE
     configuration.verify_ssl = cluster.get("insecure-skip-tls-verify") is not True
     configuration.tls_server_name = cluster.get("tls-server-name")
-    configuration.ssl_ca_cert = kubeauth.data_file(cluster, "certificate-authority") or None
+    configuration.ssl_ca_cert = kubeauth.inline_data_path(cluster, "certificate-authority") or None
     # The official client has read the proxy variables, by rules that differ from kubectl's.
     configuration.proxy, configuration.no_proxy = None, ""
 
@@ -146,7 +146,7 @@ def _add_request_headers(pools: Any, access: Kubeconfig) -> None:
 
     The official client cannot send a header twice, which Impersonate-Group requires.
     """
-    urlopen, impersonation = pools.urlopen, kubeauth.impersonation(access)
+    urlopen, impersonation = pools.urlopen, kubeauth.impersonation_headers(access)
 
     def urlopen_with_headers(*request: Any, **kwargs: Any) -> Any:
         headers = urllib3.HTTPHeaderDict(kwargs.get("headers"))

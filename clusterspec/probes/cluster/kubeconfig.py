@@ -18,7 +18,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, cast
 
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import kubefiles
 from clusterspec.probes.cluster.kubefiles import Unusable
@@ -144,7 +144,7 @@ def is_copy(path: Path) -> bool:
     return _find_copy(path) is not None
 
 
-def name_of(path: Path) -> str:
+def describe_kubeconfig_path(path: Path) -> str:
     """Return a kubeconfig's path for messages. For an in-memory copy, return the paths of the original files."""
     copy = _find_copy(path)
     return str(copy.config if copy else path)
@@ -155,11 +155,13 @@ def load_from_process(path: Path) -> Kubeconfig:
     try:
         document = cast("JsonObject", json.loads(memory.read(path)))
         origin = next(
-            extension for extension in parts(document, "extensions") if extension["name"] == _ORIGIN_EXTENSION
+            extension
+            for extension in get_list(document, "extensions")
+            if extension["name"] == _ORIGIN_EXTENSION
         )
     except (OSError, ValueError, StopIteration):
         raise Unusable(f"{path} is not a copy of a kubeconfig", "start the run again") from None
-    config = Contexts((path,), [document]).select_context(None)
+    config = MergedKubeconfigs((path,), [document]).select_context(None)
     return replace(config, files=tuple(map(Path, origin["extension"]["files"])))
 
 
@@ -169,10 +171,10 @@ def _find_copy(path: Path) -> _Copy | None:
 
 def read(files: Sequence[Path], context: str | None = None) -> Kubeconfig:
     """Merge the files and return the named context, by default the current one. Raises Unusable."""
-    return Contexts(files).select_context(context)
+    return MergedKubeconfigs(files).select_context(context)
 
 
-class Contexts:
+class MergedKubeconfigs:
     """The merged contents of several kubeconfig files. Raises Unusable.
 
     Attributes:
@@ -191,7 +193,7 @@ class Contexts:
         ):
             self.current = self.current or str(document.get("current-context") or "")
             for section, section_entries in merged.items():
-                for name, entry in kubefiles.entries(file, document, section).items():
+                for name, entry in kubefiles.parse_section(file, document, section).items():
                     section_entries.setdefault(name, entry)
         self.clusters, self.contexts, self.users = merged.values()
         if not (self.contexts or self.current):

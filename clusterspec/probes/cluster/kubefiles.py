@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 import yaml
 
 from clusterspec import userfiles
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -36,7 +36,7 @@ class Unusable(Exception):
         self.says, self.change = says, change
 
 
-def entries(file: Path, document: JsonObject, section: str) -> dict[str, JsonObject]:
+def parse_section(file: Path, document: JsonObject, section: str) -> dict[str, JsonObject]:
     """Return the entries of a section by their names, with absolute paths. Raises Unusable."""
     key = SECTIONS[section]
     format_error = build_invalid_file_error(
@@ -57,7 +57,7 @@ def entries(file: Path, document: JsonObject, section: str) -> dict[str, JsonObj
 
 def _resolve_paths(entry: dict[str, Any], folder: Path) -> JsonObject:
     paths = {key: str(folder / entry[key]) for key in _FILE_PATH_KEYS if entry.get(key)}
-    plugin = part(entry, "exec")
+    plugin = get_mapping(entry, "exec")
     # A command without a slash is searched in PATH.
     if os.sep in str(plugin.get("command")):
         return {**entry, **paths, "exec": {**plugin, "command": str(folder / plugin["command"])}}
@@ -68,7 +68,7 @@ def parse_file(file: Path) -> JsonObject:
     """Parse a kubeconfig file as YAML; an empty file gives {}. Raises Unusable."""
     text = ""
     try:
-        text = userfiles.text(file, limit=MAX_FILE_BYTES)
+        text = userfiles.read_text(file, limit=MAX_FILE_BYTES)
         _check_yaml_limits(text)
         # Use the C parser: the Kubernetes client's pure-Python parser takes longer than an API request.
         document: object = yaml.load(text, Loader=yaml.CSafeLoader)

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import place
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.kube.rollouts import RolloutStatus
 
 if TYPE_CHECKING:
@@ -243,13 +243,13 @@ def _parse_conditions(item: JsonObject) -> tuple[Condition, ...]:
             condition.get("message") or "",
         )
         for condition in sorted(
-            parts(item, "status", "conditions"), key=lambda condition: str(condition["type"])
+            get_list(item, "status", "conditions"), key=lambda condition: str(condition["type"])
         )
     )
 
 
 def _parse_node(item: JsonObject) -> Node:
-    spec, conditions = part(item, "spec"), _parse_conditions(item)
+    spec, conditions = get_mapping(item, "spec"), _parse_conditions(item)
     ready = next((condition for condition in conditions if condition.type == "Ready"), None)
     return Node(
         name=item["metadata"]["name"],
@@ -257,38 +257,38 @@ def _parse_node(item: JsonObject) -> Node:
         reason="no condition Ready" if ready is None else str(ready),
         internal_addresses=tuple(
             address["address"]
-            for address in parts(item, "status", "addresses")
+            for address in get_list(item, "status", "addresses")
             if address["type"] == "InternalIP"
         ),
-        roles=_parse_roles(part(item, "metadata", "labels")),
-        kubelet_version=part(item, "status", "nodeInfo").get("kubeletVersion", ""),
+        roles=_parse_roles(get_mapping(item, "metadata", "labels")),
+        kubelet_version=get_mapping(item, "status", "nodeInfo").get("kubeletVersion", ""),
         pod_cidr=min(spec.get("podCIDRs") or [spec.get("podCIDR", "")], key=lambda cidr: ":" in cidr),
         conditions=conditions,
         taints=tuple(
             sorted(
                 f"{taint['key']}={taint.get('value', '')}:{taint['effect']}"
-                for taint in parts(spec, "taints")
+                for taint in get_list(spec, "taints")
             )
         ),
         schedulable=not spec.get("unschedulable"),
-        balanced=_EXCLUDE_FROM_LB_LABEL not in part(item, "metadata", "labels"),
+        balanced=_EXCLUDE_FROM_LB_LABEL not in get_mapping(item, "metadata", "labels"),
     )
 
 
 def _parse_pod(item: JsonObject) -> Pod:
-    metadata, status = part(item, "metadata"), part(item, "status")
-    containers = parts(status, "containerStatuses")
+    metadata, status = get_mapping(item, "metadata"), get_mapping(item, "status")
+    containers = get_list(status, "containerStatuses")
     state_reasons = {
         str(reason)
         for container in containers
-        for state in part(container, "state").values()
+        for state in get_mapping(container, "state").values()
         if (reason := state.get("reason")) and reason != "Completed"
     }
     started = status.get("startTime")
     return Pod(
         name=metadata["name"],
         namespace=metadata.get("namespace", ""),
-        node=part(item, "spec").get("nodeName", ""),
+        node=get_mapping(item, "spec").get("nodeName", ""),
         phase=status.get("phase", "Unknown"),
         ready=any(
             condition.type == "Ready" and condition.status == "True" for condition in _parse_conditions(item)
@@ -298,7 +298,9 @@ def _parse_pod(item: JsonObject) -> Pod:
         started=datetime.fromisoformat(started) if started else None,
         reason=", ".join(sorted(state_reasons)) or status.get("reason", ""),
         terminating="deletionTimestamp" in metadata,
-        sysctls=tuple(sorted(sysctl["name"] for sysctl in parts(item, "spec", "securityContext", "sysctls"))),
+        sysctls=tuple(
+            sorted(sysctl["name"] for sysctl in get_list(item, "spec", "securityContext", "sysctls"))
+        ),
     )
 
 
@@ -306,13 +308,19 @@ def _parse_workload(kind: str, item: JsonObject) -> Workload:
     status = RolloutStatus(kind, item)
     surge = max(status.existing - status.desired, 0)
     return Workload(
-        kind, *place(item), status.desired, status.ready, status.updated, status.is_observed, surge
+        kind,
+        *namespace_and_name(item),
+        status.desired,
+        status.ready,
+        status.updated,
+        status.is_observed,
+        surge,
     )
 
 
 def _parse_service(item: JsonObject) -> Service:
-    metadata, spec = part(item, "metadata"), part(item, "spec")
-    ingress = parts(item, "status", "loadBalancer", "ingress")
+    metadata, spec = get_mapping(item, "metadata"), get_mapping(item, "spec")
+    ingress = get_list(item, "status", "loadBalancer", "ingress")
     return Service(
         name=metadata["name"],
         namespace=metadata.get("namespace", ""),
@@ -320,7 +328,7 @@ def _parse_service(item: JsonObject) -> Service:
         cluster_ip=spec.get("clusterIP", ""),
         external_addresses=tuple(sorted(entry.get("ip") or entry.get("hostname", "") for entry in ingress)),
         external_traffic_policy=spec.get("externalTrafficPolicy", ""),
-        ports=tuple(map(_parse_port, parts(spec, "ports"))),
+        ports=tuple(map(_parse_port, get_list(spec, "ports"))),
     )
 
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import kubernetes.utils
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -68,7 +68,7 @@ def identity(api: Api) -> str:
     """Return the UID of the namespace kube-system, which is unique to a cluster; a rebuilt one has a new UID."""
     description = "the identity of the cluster"
     namespace = api.get(description, "/api/v1/namespaces/kube-system") or {}
-    uid = part(namespace, "metadata").get("uid")
+    uid = get_mapping(namespace, "metadata").get("uid")
     if not uid:
         reason = "the namespace kube-system has no UID in the response"
         raise CannotObserve(description, api.vantage.name, reason)
@@ -82,7 +82,7 @@ def lease_holder(api: Api, namespace: str, name: str) -> str | None:
     """
     path = f"/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases/{name}"
     lease = api.get(f"lease {namespace}/{name}", path, optional=True)
-    return None if lease is None else str(part(lease, "spec").get("holderIdentity") or "")
+    return None if lease is None else str(get_mapping(lease, "spec").get("holderIdentity") or "")
 
 
 def node_metrics(api: Api) -> tuple[NodeMetrics, ...]:
@@ -109,13 +109,13 @@ def _parse_quantity(text: str) -> Decimal:
 
 
 def _parse_event(item: JsonObject) -> Event:
-    series, involved_object = part(item, "series"), part(item, "involvedObject")
+    series, involved_object = get_mapping(item, "series"), get_mapping(item, "involvedObject")
     timestamp: str | None = (
         series.get("lastObservedTime")
         or item.get("lastTimestamp")
         or item.get("eventTime")
         or item.get("firstTimestamp")
-        or part(item, "metadata").get("creationTimestamp")
+        or get_mapping(item, "metadata").get("creationTimestamp")
     )
     return Event(
         type=item.get("type", ""),

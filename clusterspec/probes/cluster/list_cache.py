@@ -18,7 +18,7 @@ from clusterspec.kube import selectors
 from clusterspec.kube.fields import namespace_of
 from clusterspec.probes.outcomes import CannotObserve
 
-COLLECTION = re.compile(
+LIST_PATH_PATTERN = re.compile(
     r"(?P<group>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)"
 )
 
@@ -44,7 +44,7 @@ class ListCache:
         On a cache miss, `whole` is called with a collection path and must return all objects there. If it raises
         CannotObserve, the error is cached too. If `metadata` is true, only each object's metadata is returned.
         """
-        match = COLLECTION.fullmatch(path)
+        match = LIST_PATH_PATTERN.fullmatch(path)
         is_selected = selectors.compile_query(query.get("labelSelector", ""), query.get("fieldSelector", ""))
         if not match or not is_selected or query.keys() - {"labelSelector", "fieldSelector"}:
             return None

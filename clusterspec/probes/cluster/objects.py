@@ -12,7 +12,7 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.workloads import rollouts
@@ -115,8 +115,11 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
     summaries: list[Object] = []
     owners: dict[str, frozenset[str]] = {}
     cron_run_uids: set[str] = set()
-    for kind, item in items(api):
-        summary, owner_references = _summarize_object(item, kind), parts(item, "metadata", "ownerReferences")
+    for kind, item in iter_objects(api):
+        summary, owner_references = (
+            _summarize_object(item, kind),
+            get_list(item, "metadata", "ownerReferences"),
+        )
         summaries.append(summary)
         owners[summary.key] = frozenset(owner.get("uid", "") for owner in owner_references)
         if any(owner.get("kind") == "CronJob" for owner in owner_references):
@@ -132,21 +135,21 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
     return objects_by_key
 
 
-def items(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, JsonObject]]:
+def iter_objects(api: Api, only: Container[str] | None = None) -> Iterator[tuple[str, JsonObject]]:
     """Yield all objects, each with its kind as "PLURAL.GROUP". If set, `only` restricts the kinds.
 
     The objects include Secret data, which must not be logged or saved. Raises CannotObserve if any kind cannot be
     listed.
     """
     with api.burst:
-        for group, plural, _ in kinds(api):
+        for group, plural, _ in list_stored_kinds(api):
             suffix = f".{group.split('/')[2]}" if group.startswith("/apis/") else ""
             if only is None or f"{plural}{suffix}" in only:
                 for item in api.list(f"all {plural}", f"{group}/{plural}"):
                     yield f"{plural}{suffix}", item
 
 
-def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Changes:
+def diff_objects(before: Mapping[str, Object], after: Mapping[str, Object]) -> Changes:
     """Return the differences between two observations of one cluster."""
     common_keys = sorted(before.keys() & after.keys())
     return Changes(
@@ -161,21 +164,21 @@ def changes(before: Mapping[str, Object], after: Mapping[str, Object]) -> Change
     )
 
 
-def kinds(api: Api, only: str | None = None) -> list[Kind]:
+def list_stored_kinds(api: Api, only: str | None = None) -> list[Kind]:
     """Return the listable, non-volatile kinds that are stored in etcd. Raises CannotObserve.
 
     If `only` is set, return just the kinds of that API group.
     """
-    skipped_groups = {_EVENTS_GROUP, *(api_service.group for api_service in rollouts.api_services(api))}
+    skipped_groups = {_EVENTS_GROUP, *(api_service.group for api_service in rollouts.list_api_services(api))}
     paths = [
         path
-        for group, version_paths in versions(api).items()
+        for group, version_paths in discover_group_versions(api).items()
         if group not in skipped_groups and only in {None, group}
         for path in version_paths
     ]
     with api.burst:
         resources_by_path = map_concurrently(
-            lambda path: parts(api.get(f"the kinds of {path}", path) or {}, "resources"),
+            lambda path: get_list(api.get(f"the kinds of {path}", path) or {}, "resources"),
             paths,
             most=MAX_CONCURRENT_REQUESTS,
         )
@@ -187,15 +190,16 @@ def kinds(api: Api, only: str | None = None) -> list[Kind]:
     return list(kinds_by_key.values())
 
 
-def versions(api: Api) -> Mapping[str, tuple[str, ...]]:
+def discover_group_versions(api: Api) -> Mapping[str, tuple[str, ...]]:
     """Return the version paths of each API group, preferred version first. The core group is named "".
 
     All versions matter, because a version may lack some kinds: MetalLB's preferred version has no IPAddressPool.
     Raises CannotObserve.
     """
-    groups = parts(api.get("the API groups", "/apis") or {}, "groups")
+    groups = get_list(api.get("the API groups", "/apis") or {}, "groups")
     versions_by_group = {
-        group["name"]: (part(group, "preferredVersion"), *parts(group, "versions")) for group in groups
+        group["name"]: (get_mapping(group, "preferredVersion"), *get_list(group, "versions"))
+        for group in groups
     }
     return {
         "": ("/api/v1",),
@@ -231,7 +235,7 @@ def _get_gitops_annotations(metadata: JsonObject) -> dict[str, str]:
 
 def _compute_digest(item: JsonObject) -> str:
     metadata = {key: value for key, value in item["metadata"].items() if key not in _VOLATILE_METADATA}
-    annotation_values = part(metadata, "annotations")
+    annotation_values = get_mapping(metadata, "annotations")
     metadata["annotations"] = {
         key: value for key, value in annotation_values.items() if key not in _VOLATILE_ANNOTATIONS
     }

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from clusterspec import durations
 
-VARIABLE = "CLUSTERSPEC_REQUEST_TIMEOUT"
+ENV_VARIABLE = "CLUSTERSPEC_REQUEST_TIMEOUT"
 """Holds `--request-timeout`, so that pytest, its workers and other child processes inherit it."""
 SHORT_SECONDS = 10.0
 """The default for writes, for requests to nodes and pods, and for clients that poll during an outage."""
@@ -43,25 +43,25 @@ def parse_timeout(text: str) -> float:
 @contextlib.contextmanager
 def override_timeout(text: str) -> Generator[None]:
     """Set the user's timeout for this process and its children during the block."""
-    previous = os.environ.get(VARIABLE)
-    os.environ[VARIABLE] = text
+    previous = os.environ.get(ENV_VARIABLE)
+    os.environ[ENV_VARIABLE] = text
     try:
         yield
     finally:
-        os.environ.pop(VARIABLE, None)
-        os.environ.update({} if previous is None else {VARIABLE: previous})
+        os.environ.pop(ENV_VARIABLE, None)
+        os.environ.update({} if previous is None else {ENV_VARIABLE: previous})
 
 
 def unless_overridden(seconds: float) -> float | None:
     """Return a `timeout` for `Api` that yields to the user's timeout."""
-    return None if os.environ.get(VARIABLE) else seconds
+    return None if os.environ.get(ENV_VARIABLE) else seconds
 
 
 def resolve_limits(timeout: float | None) -> Limits | None:
     """Return the limits for a read timeout, or else the user's limits, or else None. Raises ValueError."""
     if timeout is not None:
         return _derive_limits(timeout)
-    if not (text := os.environ.get(VARIABLE)):
+    if not (text := os.environ.get(ENV_VARIABLE)):
         return None
     seconds = parse_timeout(text)
     return Limits(min(seconds, _MAX_CONNECT_SECONDS), seconds, seconds)

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
-from clusterspec.jsonobjects import JsonObject, part, parts, tables
-from clusterspec.kube.objects import kind_of
+from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping
+from clusterspec.kube.objects import qualify_kind
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeobjects import Condition
 from clusterspec.probes.outcomes import CannotObserve
@@ -35,7 +35,7 @@ class Served:
     @property
     def name(self) -> str:
         """The kind's name in object references. A kind that shadows a well-known one has its group appended."""
-        return kind_of(self.kind, self.version)
+        return qualify_kind(self.kind, self.version)
 
     def collection(self, namespace: str = "") -> str:
         """Return the API path that lists this kind in one namespace, or by default in all namespaces."""
@@ -84,14 +84,14 @@ def find_served_kinds(api: Api, name: str) -> tuple[Served, ...]:
     kind, _, group_filter = name.partition(".")
     groups = {
         path: group
-        for group, paths in objects.versions(api).items()
+        for group, paths in objects.discover_group_versions(api).items()
         for path in paths
         if group_filter in {"", group}
     }
 
     def fetch_resources(path: str) -> list[JsonObject] | CannotObserve:
         try:
-            return parts(api.get(f"the kinds of {path}", path) or {}, "resources")
+            return get_list(api.get(f"the kinds of {path}", path) or {}, "resources")
         except CannotObserve as error:
             return error
 
@@ -136,10 +136,10 @@ def list_resources(api: Api, name: str) -> tuple[Resource, ...]:
 
 
 def _parse_resource(kind: Served, qualified_name: str, item: JsonObject) -> Resource:
-    generation, status = part(item, "metadata").get("generation", 0), part(item, "status")
+    generation, status = get_mapping(item, "metadata").get("generation", 0), get_mapping(item, "status")
     # A route has its conditions for each Gateway, and a policy for each ancestor.
-    statuses = [status, *tables(status.get("parents")), *tables(status.get("ancestors"))]
-    raw_conditions = [condition for holder in statuses for condition in parts(holder, "conditions")]
+    statuses = [status, *filter_mappings(status.get("parents")), *filter_mappings(status.get("ancestors"))]
+    raw_conditions = [condition for holder in statuses for condition in get_list(holder, "conditions")]
     conditions = tuple(
         Condition(
             str(condition.get("type")),

@@ -13,7 +13,7 @@ from urllib.parse import parse_qs
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-APPLY = "application/apply-patch+yaml"
+APPLY_CONTENT_TYPE = "application/apply-patch+yaml"
 """The content type of a server-side apply."""
 _VERBS = {"PUT": "update", "PATCH": "patch", "POST": "create"}
 _NAMESPACE_SUBRESOURCES = frozenset({"status", "finalize"})
@@ -52,7 +52,7 @@ class Right:
 _needed: set[Right] = set()
 
 
-def need(*rights: Right) -> None:
+def record_permissions(*rights: Right) -> None:
     """Record permissions that the next request needs."""
     _needed.update(rights)
 
@@ -64,9 +64,9 @@ def take_recorded_permissions() -> frozenset[Right]:
     return permissions
 
 
-def need_exec(namespace: str) -> None:
+def record_exec_permissions(namespace: str) -> None:
     """Record the permissions for `kubectl exec`: it opens a WebSocket (get), or else uses SPDY (create)."""
-    need(
+    record_permissions(
         Right("get", "pods", namespace),
         *(Right(verb, "pods/exec", namespace) for verb in ("create", "get")),
     )
@@ -90,7 +90,7 @@ def list_request_permissions(method: str, path: str, headers: Mapping[str, str])
         return
     resource, namespace, name = target
     yield Right(_get_rbac_verb(method, query, has_name=bool(name)), resource, namespace, name)
-    if headers.get("Content-Type") == APPLY:
+    if headers.get("Content-Type") == APPLY_CONTENT_TYPE:
         yield Right("create", resource, namespace, name)  # it creates an object that does not exist
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec.jsonobjects import JsonObject
 
 
-def rule_text(rule: JsonObject) -> str:
+def format_rbac_rule(rule: JsonObject) -> str:
     """Return a rule as "get, list secrets"."""
     groups = [group for group in rule.get("apiGroups") or () if group]
     resources = ", ".join(rule.get("resources") or rule.get("nonResourceURLs") or ())

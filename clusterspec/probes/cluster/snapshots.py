@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.fields import is_ours
-from clusterspec.kube.objects import EVERYWHERE, Objects
+from clusterspec.kube.objects import ALL_NAMESPACES, Objects
 from clusterspec.probes.cluster import objects, rights
 from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
 from clusterspec.probes.cluster.resources import Served
@@ -75,13 +75,13 @@ _SELECTORS = {"Secret": {"fieldSelector": "type!=helm.sh/release.v1"}}
 """Excludes Helm's release Secrets, which are large and which no other object refers to."""
 
 
-def take(api: Api, *kinds: str) -> Objects:
+def take_snapshot(api: Api, *kinds: str) -> Objects:
     """List each kind once and return its objects, excluding objects that scenarios created.
 
     A custom kind whose CRD is not installed has no objects. Raises CannotObserve.
     """
     items = [item for kind in kinds for item in _list_kind(api, kind) if not is_ours(item)]
-    return Objects(items, datetime.now(UTC), dict.fromkeys(kinds, (EVERYWHERE,)))
+    return Objects(items, datetime.now(UTC), dict.fromkeys(kinds, (ALL_NAMESPACES,)))
 
 
 def _list_kind(api: Api, kind: str) -> list[JsonObject]:
@@ -116,7 +116,7 @@ def snapshot_served_kinds(api: Api, kinds: Mapping[str, Collection[str]]) -> Obj
         kind.name: response.because for kind, response in responses if isinstance(response, CannotObserve)
     }
     items = (item for manifests in lists.values() for item in manifests)
-    return Objects(items, now, dict.fromkeys(lists, (EVERYWHERE,)), unread=unread)
+    return Objects(items, now, dict.fromkeys(lists, (ALL_NAMESPACES,)), unread=unread)
 
 
 def get_list_permissions(*kinds: str) -> list[rights.Right]:

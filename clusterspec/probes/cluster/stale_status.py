@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import leadership
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ def _is_stale(pod: JsonObject, power_cut_at: datetime) -> bool:
 
 
 def _get_ready_conditions(pod: JsonObject) -> list[JsonObject]:
-    conditions = parts(pod, "status", "conditions")
+    conditions = get_list(pod, "status", "conditions")
     return [
         condition
         for condition in conditions
@@ -71,5 +71,8 @@ def _get_ready_conditions(pod: JsonObject) -> list[JsonObject]:
 
 
 def _get_start_times(pod: JsonObject) -> list[datetime]:
-    running = (part(container, "state", "running") for container in parts(pod, "status", "containerStatuses"))
+    running = (
+        get_mapping(container, "state", "running")
+        for container in get_list(pod, "status", "containerStatuses")
+    )
     return [datetime.fromisoformat(state["startedAt"]) for state in running if state.get("startedAt")]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -122,25 +122,25 @@ def is_rwo(pv_or_pvc: Volume | Claim) -> bool:
     return set(pv_or_pvc.access_modes) <= _SINGLE_NODE_ACCESS_MODES
 
 
-def classes(api: Api) -> tuple[StorageClass, ...]:
+def list_storage_classes(api: Api) -> tuple[StorageClass, ...]:
     """Return the StorageClasses, sorted by name."""
     manifests = api.list("the StorageClasses", _STORAGE_CLASSES_PATH)
-    return tuple(sorted(map(storage_class, manifests), key=lambda entry: entry.name))
+    return tuple(sorted(map(parse_storage_class, manifests), key=lambda entry: entry.name))
 
 
-def volumes(api: Api, selector: str = "") -> tuple[Volume, ...]:
+def list_pvs(api: Api, selector: str = "") -> tuple[Volume, ...]:
     """Return the PersistentVolumes that match a label selector, sorted by name."""
     manifests = api.list("the volumes", "/api/v1/persistentvolumes", labelSelector=selector)
     return tuple(sorted(map(_parse_volume, manifests), key=lambda pv: pv.name))
 
 
-def volume(api: Api, name: str) -> Volume | None:
+def get_pv(api: Api, name: str) -> Volume | None:
     """Return one volume; None if it does not exist."""
     manifest = api.get(f"the volume {name}", f"/api/v1/persistentvolumes/{name}", optional=True)
     return None if manifest is None else _parse_volume(manifest)
 
 
-def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ...]:
+def list_pvcs(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ...]:
     """Return the sorted PVCs that match a label selector, in one namespace or, for "", in all namespaces."""
     namespace_path = f"namespaces/{namespace}/" if namespace else ""
     manifests = api.list(
@@ -153,15 +153,15 @@ def claims(api: Api, namespace: str = "", selector: str = "") -> tuple[Claim, ..
 
 def find_unbound_pvcs(api: Api, selector: str = "") -> tuple[Claim, ...]:
     """Return the unbound PVCs that match a label selector, except those in WaitForFirstConsumer without a pod."""
-    late_binding_classes = {entry.name for entry in classes(api) if entry.waits_for_pod}
+    late_binding_classes = {entry.name for entry in list_storage_classes(api) if entry.waits_for_pod}
     mounted_pvcs = {
-        (part(item, "metadata")["namespace"], name)
+        (get_mapping(item, "metadata")["namespace"], name)
         for item in api.list("the pods", "/api/v1/pods")
-        for name in _get_pvc_names(part(item, "spec"))
+        for name in _get_pvc_names(get_mapping(item, "spec"))
     }
     return tuple(
         pvc
-        for pvc in claims(api, selector=selector)
+        for pvc in list_pvcs(api, selector=selector)
         if pvc.phase != "Bound"
         and not (
             pvc.phase == "Pending"
@@ -174,10 +174,12 @@ def find_unbound_pvcs(api: Api, selector: str = "") -> tuple[Claim, ...]:
 def list_mounted_pvcs(api: Api, namespace: str) -> Mapping[str, tuple[str, ...]]:
     """Return the names of the PVCs that each pod of a namespace mounts, by the pod's name."""
     manifests = api.list(f"the pods of {namespace}", f"/api/v1/namespaces/{namespace}/pods")
-    return {part(item, "metadata")["name"]: _get_pvc_names(part(item, "spec")) for item in manifests}
+    return {
+        get_mapping(item, "metadata")["name"]: _get_pvc_names(get_mapping(item, "spec")) for item in manifests
+    }
 
 
-def deployments(api: Api) -> tuple[Deployment, ...]:
+def list_deployments(api: Api) -> tuple[Deployment, ...]:
     """Return the Deployments of all namespaces, sorted."""
     manifests = api.list("the Deployments", "/apis/apps/v1/deployments")
     return tuple(
@@ -187,10 +189,10 @@ def deployments(api: Api) -> tuple[Deployment, ...]:
     )
 
 
-def storage_class(item: JsonObject) -> StorageClass:
+def parse_storage_class(item: JsonObject) -> StorageClass:
     """Return the StorageClass of an API object."""
-    metadata = part(item, "metadata")
-    class_annotations = part(metadata, "annotations")
+    metadata = get_mapping(item, "metadata")
+    class_annotations = get_mapping(metadata, "annotations")
     return StorageClass(
         name=metadata["name"],
         provisioner=item.get("provisioner", ""),
@@ -201,11 +203,11 @@ def storage_class(item: JsonObject) -> StorageClass:
 
 
 def _parse_volume(item: JsonObject) -> Volume:
-    spec = part(item, "spec")
-    claim = part(spec, "claimRef")
+    spec = get_mapping(item, "spec")
+    claim = get_mapping(spec, "claimRef")
     return Volume(
-        name=part(item, "metadata")["name"],
-        phase=part(item, "status").get("phase", ""),
+        name=get_mapping(item, "metadata")["name"],
+        phase=get_mapping(item, "status").get("phase", ""),
         reclaim_policy=spec.get("persistentVolumeReclaimPolicy", ""),
         access_modes=tuple(spec.get("accessModes") or ()),
         class_name=spec.get("storageClassName") or "",
@@ -215,9 +217,9 @@ def _parse_volume(item: JsonObject) -> Volume:
 
 
 def _get_pinned_node(spec: JsonObject) -> str:
-    terms = parts(spec, "nodeAffinity", "required", "nodeSelectorTerms")
+    terms = get_list(spec, "nodeAffinity", "required", "nodeSelectorTerms")
     rules = (
-        rule for term in terms for rule in parts(term, "matchExpressions") if rule.get("operator") == "In"
+        rule for term in terms for rule in get_list(term, "matchExpressions") if rule.get("operator") == "In"
     )
     # Local CSI drivers have keys of their own, such as "topology.topolvm.io/node" and "openebs.io/nodename".
     node_rules = (
@@ -229,11 +231,11 @@ def _get_pinned_node(spec: JsonObject) -> str:
 
 def parse_pvc(item: JsonObject) -> Claim:
     """Parse a PersistentVolumeClaim from the API."""
-    metadata, spec = part(item, "metadata"), part(item, "spec")
+    metadata, spec = get_mapping(item, "metadata"), get_mapping(item, "spec")
     return Claim(
         namespace=metadata["namespace"],
         name=metadata["name"],
-        phase=part(item, "status").get("phase", ""),
+        phase=get_mapping(item, "status").get("phase", ""),
         access_modes=tuple(spec.get("accessModes") or ()),
         class_name=spec.get("storageClassName") or "",
         volume=spec.get("volumeName") or "",
@@ -242,18 +244,19 @@ def parse_pvc(item: JsonObject) -> Claim:
 
 
 def _parse_deployment(item: JsonObject) -> Deployment:
-    metadata, spec = part(item, "metadata"), part(item, "spec")
+    metadata, spec = get_mapping(item, "metadata"), get_mapping(item, "spec")
     return Deployment(
         namespace=metadata["namespace"],
         name=metadata["name"],
         replicas=spec.get("replicas", 1),
-        strategy=part(spec, "strategy").get("type", "RollingUpdate"),
-        claims=_get_pvc_names(part(spec, "template", "spec")),
+        strategy=get_mapping(spec, "strategy").get("type", "RollingUpdate"),
+        claims=_get_pvc_names(get_mapping(spec, "template", "spec")),
     )
 
 
 def _get_pvc_names(pod: JsonObject) -> tuple[str, ...]:
     claims = (
-        part(pod_volume, "persistentVolumeClaim").get("claimName") for pod_volume in parts(pod, "volumes")
+        get_mapping(pod_volume, "persistentVolumeClaim").get("claimName")
+        for pod_volume in get_list(pod, "volumes")
     )
     return tuple(str(name) for name in claims if name)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 import kubernetes.utils
 
-from clusterspec.probes.cluster.rights import Right, need
+from clusterspec.probes.cluster.rights import Right, record_permissions
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -43,7 +43,7 @@ def list_pod_usage(api: Api, namespace: str) -> tuple[PodUsage, ...]:
 
 def top_nodes(workstation: Vantage, kubeconfig: Path) -> tuple[str, ...]:
     """Return the names of the nodes that `kubectl top nodes` lists, in its order; none if it fails."""
-    need(Right("list", "nodes"), Right("list", "nodes.metrics.k8s.io"))
+    record_permissions(Right("list", "nodes"), Right("list", "nodes.metrics.k8s.io"))
     process = workstation.run(("kubectl", f"--kubeconfig={kubeconfig}", "top", "nodes", "--no-headers"))
     return tuple(line.split()[0] for line in process.stdout.splitlines())
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -57,27 +57,27 @@ class Message:
     text: str = field(default="", compare=False)
 
 
-def applied(api: Api, namespace: str) -> dict[str, Applied]:
+def read_applied_objects(api: Api, namespace: str) -> dict[str, Applied]:
     """Return a namespace's ConfigMaps and pods by name, except those that Kubernetes creates."""
     path = f"/api/v1/namespaces/{namespace}"
     config_maps = [
         Applied(
             "ConfigMap",
             config_map["metadata"]["name"],
-            str(part(config_map, "data").get("text", "")),
+            str(get_mapping(config_map, "data").get("text", "")),
             _get_creation_time(config_map),
         )
         for config_map in api.list(f"the ConfigMaps of {namespace}", f"{path}/configmaps")
         if config_map["metadata"]["name"] != "kube-root-ca.crt"
     ]
     pods = [
-        Applied("Pod", pod["metadata"]["name"], since=_get_ready_time(parts(pod, "status", "conditions")))
+        Applied("Pod", pod["metadata"]["name"], since=_get_ready_time(get_list(pod, "status", "conditions")))
         for pod in api.list(f"the pods of {namespace}", f"{path}/pods")
     ]
     return {resource.name: resource for resource in (*config_maps, *pods)}
 
 
-def messages(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
+def read_notifications(api: Api, namespace: str, pod: str) -> tuple[Message, ...]:
     """Return the notifications that a pod's web server received, read through the API server proxy."""
     path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{PORT}/proxy/received"
     reply = api.request("GET", path, what="the messages of Flux")

@@ -9,13 +9,13 @@ from http import HTTPStatus
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import flux
-from clusterspec.kube.flux import GROUP
+from clusterspec.kube.flux import FLUX_GROUP
 from clusterspec.kube.gitops import Revision
 from clusterspec.probes.cluster import kubestate, objects
-from clusterspec.probes.cluster.kubeapi import NOT_OURS, refusal
-from clusterspec.probes.gitops.flux_troubles import trouble
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, format_api_error
+from clusterspec.probes.gitops.flux_troubles import classify_failure
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.cluster.kubeapi import Api
 
-SOURCES = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
+SOURCE_PLURALS = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
 _ARTIFACT_URL = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")
 _OK = range(200, 300)
 _GATEWAY_ERRORS = range(502, 505)
@@ -202,12 +202,12 @@ class Download:
     blocked: bool = False
 
 
-def sources(api: Api, selector: str = NOT_OURS) -> tuple[Source, ...]:
+def list_sources(api: Api, selector: str = NON_TEST_SELECTOR) -> tuple[Source, ...]:
     """Return all sources, sorted. Raises CannotObserve, also if the cluster does not serve GitRepositories."""
-    return tuple(sorted(map(_parse_source, _list_objects(api, "source", SOURCES, selector)), key=str))
+    return tuple(sorted(map(_parse_source, _list_objects(api, "source", SOURCE_PLURALS, selector)), key=str))
 
 
-def kustomizations(api: Api, selector: str = NOT_OURS) -> tuple[Kustomization, ...]:
+def list_kustomizations(api: Api, selector: str = NON_TEST_SELECTOR) -> tuple[Kustomization, ...]:
     """Return all Kustomizations, sorted. Raises CannotObserve, also if the cluster does not serve them."""
     return tuple(
         sorted(
@@ -216,19 +216,21 @@ def kustomizations(api: Api, selector: str = NOT_OURS) -> tuple[Kustomization, .
     )
 
 
-def helm_releases(api: Api) -> tuple[HelmRelease, ...]:
+def list_helm_releases(api: Api) -> tuple[HelmRelease, ...]:
     """Return all HelmReleases, sorted. Raises CannotObserve, also if the cluster does not serve them."""
     return tuple(sorted(map(_parse_helm_release, _list_objects(api, "helm", ("helmreleases",))), key=str))
 
 
 def serves_alerts(api: Api) -> bool:
     """Return whether the cluster has the kind Alert, which comes with the optional notification-controller."""
-    paths = objects.versions(api).get(f"notification.{GROUP}", ())
-    kinds = (kind for path in paths for kind in parts(api.get("the alerts of Flux", path) or {}, "resources"))
+    paths = objects.discover_group_versions(api).get(f"notification.{FLUX_GROUP}", ())
+    kinds = (
+        kind for path in paths for kind in get_list(api.get("the alerts of Flux", path) or {}, "resources")
+    )
     return any(kind["name"] == "alerts" for kind in kinds)
 
 
-def alerts(api: Api) -> tuple[Alert, ...]:
+def list_alerts(api: Api) -> tuple[Alert, ...]:
     """Return the sorted Alerts that are not suspended, with the delivery failures reported in their events."""
     items = [
         alert
@@ -249,7 +251,7 @@ def alerts(api: Api) -> tuple[Alert, ...]:
     )
 
 
-def download(api: Api, source: Source) -> Download:
+def try_artifact_download(api: Api, source: Source) -> Download:
     """Request the first byte of a source's artifact, through the API server's proxy. Raises CannotObserve."""
     match = _ARTIFACT_URL.fullmatch(source.artifact)
     if match is None:
@@ -260,23 +262,26 @@ def download(api: Api, source: Source) -> Download:
     if isinstance(reply, TimedOut):
         return Download(source.key, str(reply), blocked=True)
     if isinstance(reply, NetworkFailure) or reply.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
-        reason = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
+        reason = str(reply) if isinstance(reply, NetworkFailure) else format_api_error(reply)
         raise CannotObserve(f"the artifact of {source.key}", api.vantage.name, reason)
     if reply.status in _GATEWAY_ERRORS and b"no endpoints available" not in reply.data:
-        return Download(source.key, refusal(reply), blocked=True)
+        return Download(source.key, format_api_error(reply), blocked=True)
     # A body longer than the requested byte is a proxy's own page, not the artifact.
-    return Download(source.key, "" if reply.status in _OK and len(reply.data) == 1 else refusal(reply))
-
-
-def repository(api: Api, namespace: str, name: str) -> Source | None:
-    """Return a GitRepository; None if it does not exist. Raises CannotObserve."""
-    wanted = ("GitRepository", namespace, name)
-    return next(
-        (source for source in sources(api) if (source.kind, source.namespace, source.name) == wanted), None
+    return Download(
+        source.key, "" if reply.status in _OK and len(reply.data) == 1 else format_api_error(reply)
     )
 
 
-def version(api: Api, group: str, plural: str) -> str:
+def get_git_repository(api: Api, namespace: str, name: str) -> Source | None:
+    """Return a GitRepository; None if it does not exist. Raises CannotObserve."""
+    wanted = ("GitRepository", namespace, name)
+    return next(
+        (source for source in list_sources(api) if (source.kind, source.namespace, source.name) == wanted),
+        None,
+    )
+
+
+def get_api_version(api: Api, group: str, plural: str) -> str:
     """Return the preferred "GROUP/VERSION" of a Flux kind.
 
     `group` is the first label of the API group, such as "source". Raises CannotObserve if the kind is not served.
@@ -286,12 +291,12 @@ def version(api: Api, group: str, plural: str) -> str:
 
 def _discover_versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str, str]:
     """Return the preferred "GROUP/VERSION" of several kinds in a group, querying each version once."""
-    api_group, versions = f"{group}.{GROUP}", dict[str, str]()
-    for path in objects.versions(api).get(api_group, ()):
+    api_group, versions = f"{group}.{FLUX_GROUP}", dict[str, str]()
+    for path in objects.discover_group_versions(api).get(api_group, ()):
         if versions.keys() >= set(plurals):
             break
         served = {
-            kind["name"] for kind in parts(api.get(f"the {plurals[0]} of Flux", path) or {}, "resources")
+            kind["name"] for kind in get_list(api.get(f"the {plurals[0]} of Flux", path) or {}, "resources")
         }
         versions = {
             **{plural: path.removeprefix("/apis/") for plural in plurals if plural in served},
@@ -303,7 +308,9 @@ def _discover_versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str
     return versions
 
 
-def _list_objects(api: Api, group: str, plurals: Sequence[str], selector: str = NOT_OURS) -> list[JsonObject]:
+def _list_objects(
+    api: Api, group: str, plurals: Sequence[str], selector: str = NON_TEST_SELECTOR
+) -> list[JsonObject]:
     """List the objects of these kinds. By default, skip the deliberately broken objects of scenarios."""
     paths = {
         f"the {plural} of Flux": f"/apis/{group_version}/{plural}"
@@ -322,7 +329,7 @@ def _parse_common_fields(resource: flux.Resource, revision: str) -> dict[str, An
         "ready": resource.is_ready,
         "suspended": resource.is_suspended,
         "revision": revision,
-        "trouble": "" if resource.is_ready else trouble(reason, message),
+        "trouble": "" if resource.is_ready else classify_failure(reason, message),
         "interval": resource.interval,
         "reason": reason,
         "said": message,
@@ -349,7 +356,8 @@ def _parse_kustomization(item: JsonObject) -> Kustomization:
         path=kustomization.path,
         needs=tuple(f"{needed.namespace}/{needed.name}" for needed in kustomization.dependencies),
         objects=frozenset(
-            object_key(entry.kind, entry.group, entry.namespace, entry.name) for entry in flux.inventory(item)
+            object_key(entry.kind, entry.group, entry.namespace, entry.name)
+            for entry in flux.list_applied_objects(item)
         ),
     )
 
@@ -361,7 +369,9 @@ def _parse_helm_release(item: JsonObject) -> HelmRelease:
         for entry in release.history
     )
     spec_writes = [
-        entry for entry in parts(item, "metadata", "managedFields") if "f:spec" in part(entry, "fieldsV1")
+        entry
+        for entry in get_list(item, "metadata", "managedFields")
+        if "f:spec" in get_mapping(entry, "fieldsV1")
     ]
     times = [datetime.fromisoformat(entry["time"]) for entry in spec_writes if entry.get("time")]
     edited = max(times) if times and item["metadata"].get("generation", 1) > 1 else None

@@ -7,8 +7,8 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec.kube.flux import Kustomization
-from clusterspec.kube.gitops import HEADS, Revision
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.kube.gitops import BRANCH_REF_PREFIX, Revision
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.gitops import flux, git
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -31,26 +31,27 @@ class AppliedCommit:
         return f"{self.commit[:12]} is {'' if self.kept else 'no longer '}on {self.branch}"
 
 
-def revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
+def list_applied_revisions(api: Api, url: str, since: datetime) -> frozenset[str]:
     """Return the revisions that Flux applied from the tracked branches of a repository, as "BRANCH@sha1:COMMIT".
 
     The result has each Kustomization's current revision, and the revisions in its status.history (Flux 2.7) after
     `since`. That history holds the last five revisions that changed any object. Raises CannotObserve.
     """
     branches = {
-        f"{source.kind} {source.key}": source.branch for source in flux.sources(api) if source.url == url
+        f"{source.kind} {source.key}": source.branch for source in flux.list_sources(api) if source.url == url
     }
     branch_by_kustomization = {
-        kustomization.key: branches.get(kustomization.source) for kustomization in flux.kustomizations(api)
+        kustomization.key: branches.get(kustomization.source)
+        for kustomization in flux.list_kustomizations(api)
     }
-    path = f"/apis/{flux.version(api, 'kustomize', 'kustomizations')}/kustomizations"
+    path = f"/apis/{flux.get_api_version(api, 'kustomize', 'kustomizations')}/kustomizations"
     applied_revisions: set[str] = set()
-    for item in api.list("the kustomizations of Flux", path, labelSelector=NOT_OURS):
+    for item in api.list("the kustomizations of Flux", path, labelSelector=NON_TEST_SELECTOR):
         branch = branch_by_kustomization.get(f"{item['metadata']['namespace']}/{item['metadata']['name']}")
         kustomization = Kustomization(item)
         earlier = (entry.revision for entry in kustomization.history if entry.last and entry.last > since)
         # A source with spec.ref.name has the whole reference in its revisions.
-        applied = (revision.removeprefix(HEADS) for revision in (kustomization.applied, *earlier))
+        applied = (revision.removeprefix(BRANCH_REF_PREFIX) for revision in (kustomization.applied, *earlier))
         applied_revisions |= {
             revision for revision in applied if branch and revision.startswith(f"{branch}@")
         }
@@ -72,7 +73,7 @@ def look_up_commits(
     if not pairs or len(pairs) != len(applied):
         reason = f"Flux reports no applied revision, or a revision without a Git branch: {sorted(applied)}"
         raise CannotObserve("the applied commits", vantage.name, reason)
-    commits_by_branch = {branch: git.commits(vantage, remote, branch) for branch in dict(pairs)}
+    commits_by_branch = {branch: git.list_commits(vantage, remote, branch) for branch in dict(pairs)}
     return tuple(
         AppliedCommit(branch, commit, commit in commits_by_branch[branch]) for branch, commit in pairs
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.gitops import flux
 
 if TYPE_CHECKING:
@@ -14,11 +14,11 @@ _AUTHENTICATION_FIELDS = ("secretRef", "proxySecretRef", "provider", "serviceAcc
 _NO_CROSS_NAMESPACE_FLAGS = frozenset({"--no-cross-namespace-refs", "--no-cross-namespace-refs=true"})
 
 
-def access(api: Api, source: flux.Source) -> JsonObject:
+def get_auth_settings(api: Api, source: flux.Source) -> JsonObject:
     """Return a GitRepository's authentication fields, which hold no secrets. Raises CannotObserve."""
-    version = flux.version(api, "source", "gitrepositories")
+    version = flux.get_api_version(api, "source", "gitrepositories")
     path = f"/apis/{version}/namespaces/{source.namespace}/gitrepositories/{source.name}"
-    spec = part(api.get(f"GitRepository {source.key}", path) or {}, "spec")
+    spec = get_mapping(api.get(f"GitRepository {source.key}", path) or {}, "spec")
     return {name: spec[name] for name in _AUTHENTICATION_FIELDS if spec.get(name) not in (None, "generic")}
 
 
@@ -29,5 +29,5 @@ def isolates_namespaces(api: Api, namespace: str) -> bool:
         not _NO_CROSS_NAMESPACE_FLAGS.isdisjoint(container.get("args") or ())
         for deployment in deployments
         if deployment["metadata"]["name"] == "kustomize-controller"
-        for container in parts(deployment, "spec", "template", "spec", "containers")
+        for container in get_list(deployment, "spec", "template", "spec", "containers")
     )

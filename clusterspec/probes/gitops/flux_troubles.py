@@ -5,27 +5,27 @@ from __future__ import annotations
 import re
 
 UNREACHABLE = "the server does not answer"
-REFUSED = "the server refuses the login"
-HOST_KEY = "the server has another host key"
-NO_LOGIN = "the Secret with the login does not exist"
+AUTH_FAILED = "the server refuses the login"
+HOST_KEY_MISMATCH = "the server has another host key"
+NO_AUTH_SECRET = "the Secret with the login does not exist"  # noqa: S105 - not a secret
 NO_BRANCH = "the branch does not exist"
 NO_ARTIFACT = "the source has no artifact"
 NO_PATH = "the path does not exist"
 NO_DEPENDENCY = "a dependency does not exist"
-DEPENDENCY = "a dependency is not ready"
-BUILD = "the manifests cannot be built"
-APPLY = "the API server refuses an object"
-PRUNE = "an object cannot be deleted"
+DEPENDENCY_NOT_READY = "a dependency is not ready"
+BUILD_FAILED = "the manifests cannot be built"
+APPLY_FAILED = "the API server refuses an object"
+PRUNE_FAILED = "an object cannot be deleted"
 UNHEALTHY = "an object is not ready in time"
-CHART = "the chart does not exist"
-RELEASE = "Helm fails"
+NO_CHART = "the chart does not exist"
+RELEASE_FAILED = "Helm fails"
 OTHER = "another reason"
 
 _BY_MESSAGE = (
-    (NO_LOGIN, r"secrets? \S+ not found"),
-    (HOST_KEY, r"knownhosts: key (is unknown|mismatch)|host key mismatch"),
+    (NO_AUTH_SECRET, r"secrets? \S+ not found"),
+    (HOST_KEY_MISMATCH, r"knownhosts: key (is unknown|mismatch)|host key mismatch"),
     (
-        REFUSED,
+        AUTH_FAILED,
         r"unable to authenticate|authentication (required|failed)|authorization failed|invalid credentials",
     ),
     (NO_BRANCH, r"couldn't find remote ref|reference not found|unable to resolve ref"),
@@ -42,17 +42,17 @@ _BY_REASON = (
     (NO_PATH, r"ArtifactFailed", r"path not found"),
     (NO_ARTIFACT, r"ArtifactFailed", r""),
     (NO_DEPENDENCY, r"DependencyNotReady", r"not found"),
-    (DEPENDENCY, r"DependencyNotReady", r""),
-    (BUILD, r"BuildFailed", r""),
-    (PRUNE, r"PruneFailed", r""),
+    (DEPENDENCY_NOT_READY, r"DependencyNotReady", r""),
+    (BUILD_FAILED, r"BuildFailed", r""),
+    (PRUNE_FAILED, r"PruneFailed", r""),
     (UNHEALTHY, r"HealthCheckFailed", r""),
-    (CHART, r"ChartPullError|InvalidChartReference", r""),
-    (RELEASE, r"(Install|Upgrade|Rollback|Uninstall|Test)Failed|RetriesExceeded|Stalled", r""),
-    (APPLY, r"ReconciliationFailed", r""),
+    (NO_CHART, r"ChartPullError|InvalidChartReference", r""),
+    (RELEASE_FAILED, r"(Install|Upgrade|Rollback|Uninstall|Test)Failed|RetriesExceeded|Stalled", r""),
+    (APPLY_FAILED, r"ReconciliationFailed", r""),
 )
 
 
-def trouble(reason: str, message: str) -> str:
+def classify_failure(reason: str, message: str) -> str:
     """Return the failure category for a Ready condition that is not True, or "" if reconciliation is in progress."""
     if reason in {"Progressing", "ProgressingWithRetry", "never reconciled"}:
         return ""

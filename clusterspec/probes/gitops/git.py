@@ -83,7 +83,7 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
         secret = memory.read(file).hex()
     except OSError:  # git says what is wrong with the file
         return vantage.run(argv, timeout=timeout)
-    with refusals.attempt(refusals.Credential(remote.url, secret)) as attempt:
+    with refusals.track_attempt(refusals.Credential(remote.url, secret)) as attempt:
         if attempt.earlier:
             return Completed(
                 argv, attempt.earlier.status, "", f"Authentication failed: {refusals.NOT_SENT_AGAIN}"
@@ -95,7 +95,7 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
         return process
 
 
-def branches(
+def read_branch_heads(
     vantage: Vantage, remote: Remote, pattern: str = "*", *, timeout: float = 30.0
 ) -> dict[str, str]:
     """Return the latest commit of each branch that matches a glob such as "clusterspec-*", keyed by branch name.
@@ -113,7 +113,7 @@ def branches(
     return {line[2]: line[1] for line in matches if line}
 
 
-def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 60.0) -> frozenset[str]:
+def list_commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 60.0) -> frozenset[str]:
     """Return the hashes of all commits in a branch's history.
 
     `vantage` must share this machine's file system. Raises CannotObserve if git fails.
@@ -130,7 +130,7 @@ def commits(vantage: Vantage, remote: Remote, branch: str, *, timeout: float = 6
     return frozenset(process.stdout.split())
 
 
-def unknown_key() -> str:
+def generate_ssh_key() -> str:
     """Return a new private key for ssh, which no server knows."""
     key_format = (
         serialization.Encoding.PEM,
@@ -140,7 +140,7 @@ def unknown_key() -> str:
     return Ed25519PrivateKey.generate().private_bytes(*key_format).decode()
 
 
-def other_host() -> str:
+def generate_wrong_known_hosts() -> str:
     """Return the content of a known_hosts file that matches no real server."""
     key_format = (serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
     return f"git.invalid {Ed25519PrivateKey.generate().public_key().public_bytes(*key_format).decode()}\n"

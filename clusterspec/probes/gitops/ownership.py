@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.kube import flux
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.gitops.flux import object_key
@@ -130,7 +130,9 @@ def find_drift(api: Api, kustomizations: Collection[Kustomization]) -> Holdings:
     owners = {key: kustomization.key for kustomization in kustomizations for key in kustomization.objects}
     with api.burst:
         listed = map_concurrently(
-            lambda kind: _list_metadata(api, kind), objects.kinds(api), most=objects.MAX_CONCURRENT_REQUESTS
+            lambda kind: _list_metadata(api, kind),
+            objects.list_stored_kinds(api),
+            most=objects.MAX_CONCURRENT_REQUESTS,
         )
     all_objects = [(kind, item) for kind, items in listed.items() for item in items]
     if not all_objects:
@@ -154,15 +156,15 @@ def get_api_path(api: Api, key: str) -> str:
     qualified_kind, _, rest = key.partition(" ")
     kind, _, group = qualified_kind.partition(".")
     namespace, _, name = rest.rpartition("/")
-    for served_kind in objects.kinds(api, group):
+    for served_kind in objects.list_stored_kinds(api, group):
         if served_kind.name == kind:
             return f"{served_kind.group}{f'/namespaces/{namespace}' if namespace else ''}/{served_kind.plural}/{name}"
     raise CannotObserve(key, api.vantage.name, "the cluster does not serve this object's kind")
 
 
-def owner(api: Api, key: str) -> str:
+def get_owning_kustomization(api: Api, key: str) -> str:
     """Return the Kustomization that the labels of an object name, as "NAMESPACE/NAME". Raises CannotObserve."""
-    return _get_labelled_owner(part(api.get(key, get_api_path(api, key)) or {}, "metadata", "labels"))
+    return _get_labelled_owner(get_mapping(api.get(key, get_api_path(api, key)) or {}, "metadata", "labels"))
 
 
 def _get_labelled_owner(labels: Mapping[str, str]) -> str:
@@ -176,7 +178,7 @@ def _get_api_group(kind: Kind) -> str:
 
 def _list_metadata(api: Api, kind: Kind) -> Sequence[JsonObject]:
     resources = api.list(f"the {kind.plural}", f"{kind.group}/{kind.plural}", metadata=True)
-    return [part(item, "metadata") for item in resources]
+    return [get_mapping(item, "metadata") for item in resources]
 
 
 def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) -> Iterator[Held]:
@@ -184,7 +186,7 @@ def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict
         labels: dict[str, str] = metadata.get("labels") or {}
         if (
             metadata.get("ownerReferences")
-            or flux.RELEASE in labels
+            or flux.RELEASE_NAME_LABEL in labels
             or {_CLUSTERSPEC_LABEL, _HELM_RELEASE_LABEL} & labels.items()
         ):
             continue
@@ -195,7 +197,7 @@ def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict
             _CLUSTERSPEC_NAME.fullmatch(metadata.get(field, "")) for field in ("namespace", "name")
         ):
             continue
-        release = part(metadata, "annotations").get("meta.helm.sh/release-name", "")
+        release = get_mapping(metadata, "annotations").get("meta.helm.sh/release-name", "")
         if not labelled_owner and tools == ("helm",) and _CNI_RELEASE.fullmatch(release):
             continue
         if tools and key not in owners and (issued := _parse_issued_secret(key, metadata, tools)):
@@ -210,9 +212,9 @@ def _parse_issued_secret(key: str, metadata: JsonObject, tools: tuple[str, ...])
 
     The field manager is checked too, because a copied Secret has the same annotations as the original.
     """
-    annotations = part(metadata, "annotations")
+    annotations = get_mapping(metadata, "annotations")
     certificate = annotations.get("cert-manager.io/certificate-name", "")
-    managers = (entry.get("manager") for entry in parts(metadata, "managedFields"))
+    managers = (entry.get("manager") for entry in get_list(metadata, "managedFields"))
     if not certificate or "cert-manager-certificates-issuing" not in managers:
         return None
     hosts = tuple(filter(None, str(annotations.get("cert-manager.io/alt-names", "")).split(",")))
@@ -221,7 +223,7 @@ def _parse_issued_secret(key: str, metadata: JsonObject, tools: tuple[str, ...])
 
 def _list_manual_tools(metadata: JsonObject) -> Iterator[str]:
     """Yield the interactive tools that wrote fields other than the status."""
-    for entry in parts(metadata, "managedFields"):
+    for entry in get_list(metadata, "managedFields"):
         name = str(entry.get("manager", ""))
         if not entry.get("subresource") and _INTERACTIVE_TOOLS.fullmatch(name):
             yield name

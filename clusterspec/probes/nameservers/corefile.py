@@ -10,7 +10,7 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
@@ -49,11 +49,13 @@ def cluster_dns(api: Api, namespace: str) -> ClusterDns:
     """Return the details of a running CoreDNS pod. Raises CannotObserve."""
     what = "the cluster DNS"
     pods = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector="k8s-app=kube-dns")
-    running = [part(pod, "spec") for pod in pods if part(pod, "status").get("phase") == "Running"]
+    running = [
+        get_mapping(pod, "spec") for pod in pods if get_mapping(pod, "status").get("phase") == "Running"
+    ]
     if not running:
         raise CannotObserve(what, api.vantage.name, "no CoreDNS pod is running")
     return ClusterDns(
-        parts(running[0], "containers")[0]["image"], running[0]["nodeName"], _read_corefile(api)
+        get_list(running[0], "containers")[0]["image"], running[0]["nodeName"], _read_corefile(api)
     )
 
 
@@ -82,4 +84,4 @@ def has_forwarding_loop(api: Api) -> bool:
 
 def _read_corefile(api: Api) -> str:
     config_map = api.get("the configuration of CoreDNS", _CONFIG_MAP_PATH) or {}
-    return str(part(config_map, "data").get("Corefile", ""))
+    return str(get_mapping(config_map, "data").get("Corefile", ""))

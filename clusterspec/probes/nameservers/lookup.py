@@ -28,10 +28,10 @@ def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
     """
     try:
         if isinstance(vantage, LocalVantage):
-            return tuple(sorted(namespaces.addresses(None, name, _TIMEOUT, ())))
+            return tuple(sorted(namespaces.resolve_host(None, name, _TIMEOUT, ())))
         if isinstance(vantage, NamespaceVantage) and vantage.nameservers:
             namespace_path = Path("/run/netns", vantage.namespace)
-            return tuple(sorted(namespaces.addresses(namespace_path, name, _TIMEOUT, vantage.nameservers)))
+            return tuple(sorted(namespaces.resolve_host(namespace_path, name, _TIMEOUT, vantage.nameservers)))
     except CannotResolve:
         return ()
     except namespaces.CannotEnter as error:

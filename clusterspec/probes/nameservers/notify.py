@@ -112,7 +112,7 @@ class Capture:
             self._failed = error
 
 
-def capture(vantage: Vantage, seconds: float) -> Capture:
+def start_capture(vantage: Vantage, seconds: float) -> Capture:
     """Start capturing a host's DNS packets in the background, for at most `seconds`."""
     return Capture(vantage, seconds)
 

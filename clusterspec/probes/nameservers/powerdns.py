@@ -13,8 +13,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.digests import digest
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.nameservers import zone
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http
@@ -94,7 +94,7 @@ class Service:
         return f"{self.kind} {self.name}{where}, {', '.join(self.ports)}, externalTrafficPolicy {policy}"
 
 
-def pod(api: Api, namespace: str, vip: str) -> Pod:
+def find_ready_pod(api: Api, namespace: str, vip: str) -> Pod:
     """Return the first Ready pod, by name, behind the Service that has the DNS VIP.
 
     Raises:
@@ -112,18 +112,22 @@ def pod(api: Api, namespace: str, vip: str) -> Pod:
     )
     if service is None:
         raise CannotObserve(what, api.vantage.name, f"no Service of {namespace} has this address")
-    selector = ",".join(f"{key}={value}" for key, value in sorted(part(service, "spec", "selector").items()))
+    selector = ",".join(
+        f"{key}={value}" for key, value in sorted(get_mapping(service, "spec", "selector").items())
+    )
     pods = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
     for item in sorted(
         (candidate for candidate in pods if _is_ready(candidate)),
         key=lambda candidate: str(candidate["metadata"]["name"]),
     ):
         metadata = item["metadata"]
-        return Pod(namespace, metadata["name"], item["spec"]["nodeName"], part(metadata, "annotations"))
+        return Pod(
+            namespace, metadata["name"], item["spec"]["nodeName"], get_mapping(metadata, "annotations")
+        )
     raise CannotObserve(what, api.vantage.name, f"none of its {len(pods)} pods is Ready")
 
 
-def services(api: Api, namespace: str) -> tuple[Service, ...]:
+def list_services(api: Api, namespace: str) -> tuple[Service, ...]:
     """Return the Services of the namespace, sorted by name. Raises CannotObserve."""
     return tuple(
         sorted(map(_parse_service, _list_services(api, namespace)), key=lambda service: service.name)
@@ -133,10 +137,10 @@ def services(api: Api, namespace: str) -> tuple[Service, ...]:
 def pod_security_level(api: Api, namespace: str) -> str:
     """Return the Pod Security Standard that a namespace enforces; "" for none. Raises CannotObserve."""
     manifest = api.get(f"the namespace {namespace}", f"/api/v1/namespaces/{namespace}") or {}
-    return str(part(manifest, "metadata", "labels").get("pod-security.kubernetes.io/enforce", ""))
+    return str(get_mapping(manifest, "metadata", "labels").get("pod-security.kubernetes.io/enforce", ""))
 
 
-def settings(powerdns_pod: Vantage) -> Mapping[str, str]:
+def read_settings(powerdns_pod: Vantage) -> Mapping[str, str]:
     """Return the running server's values for `SETTINGS`, keyed by name. Raises CannotObserve."""
     what = "the settings of PowerDNS"
     output = _run_command(powerdns_pod, what, ("pdns_control", "current-config"))
@@ -148,7 +152,7 @@ def settings(powerdns_pod: Vantage) -> Mapping[str, str]:
 
 def notify_interval(powerdns_pod: Vantage) -> float:
     """Return the seconds between two checks for changed zones, for which a primary sends NOTIFY."""
-    server_settings = settings(powerdns_pod)
+    server_settings = read_settings(powerdns_pod)
     return float(
         server_settings.get("xfr-cycle-interval")
         or server_settings.get("slave-cycle-interval")
@@ -156,7 +160,7 @@ def notify_interval(powerdns_pod: Vantage) -> float:
     )
 
 
-def networks(setting: str) -> frozenset[str]:
+def parse_networks(setting: str) -> frozenset[str]:
     """Return the networks in a setting like "10.0.0.0/8,100.64.0.3"; an address is a network too."""
     entries = (entry.strip() for entry in setting.split(","))
     return frozenset(
@@ -164,12 +168,12 @@ def networks(setting: str) -> frozenset[str]:
     )
 
 
-def sysctl(powerdns_pod: Vantage, setting: str) -> str:
+def read_sysctl(powerdns_pod: Vantage, setting: str) -> str:
     """Return the value of a sysctl in the pod. Raises CannotObserve."""
     return _run_command(powerdns_pod, setting, ("cat", f"/proc/sys/{setting.replace('.', '/')}")).strip()
 
 
-def records(powerdns_pod: Vantage, name: str) -> frozenset[Record]:
+def read_records(powerdns_pod: Vantage, name: str) -> frozenset[Record]:
     """Return a zone's records from the database. Raises CannotObserve if there are none, not even an SOA."""
     what = f"the records of {name} in PowerDNS"
     try:
@@ -193,7 +197,7 @@ def zone_kind(powerdns_pod: Vantage, name: str) -> str:
     return match[1]
 
 
-def counters(vantage: Vantage, port: int) -> Mapping[str, int]:
+def read_counters(vantage: Vantage, port: int) -> Mapping[str, int]:
     """Return the counters of a PowerDNS since its start, from the web server on its host's loopback.
 
     The names are those of its metrics without prefix: "incoming_notifications", "udp_queries" ...
@@ -226,24 +230,24 @@ def _list_services(api: Api, namespace: str) -> list[JsonObject]:
 
 
 def _get_external_addresses(service: JsonObject) -> tuple[str, ...]:
-    ingress = parts(service, "status", "loadBalancer", "ingress")
+    ingress = get_list(service, "status", "loadBalancer", "ingress")
     return tuple(sorted(str(entry.get("ip") or entry.get("hostname", "")) for entry in ingress))
 
 
 def _parse_service(service: JsonObject) -> Service:
-    spec = part(service, "spec")
-    ports = (f"{port['port']}/{port.get('protocol', 'TCP')}" for port in parts(spec, "ports"))
+    spec = get_mapping(service, "spec")
+    ports = (f"{port['port']}/{port.get('protocol', 'TCP')}" for port in get_list(spec, "ports"))
     name, kind = service["metadata"]["name"], str(spec.get("type", ""))
     policy = str(spec.get("externalTrafficPolicy", ""))
     return Service(name, kind, policy, tuple(sorted(ports)), _get_external_addresses(service))
 
 
 def _is_ready(item: JsonObject) -> bool:
-    conditions = parts(item, "status", "conditions")
+    conditions = get_list(item, "status", "conditions")
     return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
 
 
-def update_keys(powerdns_pod: Vantage) -> Mapping[str, str]:
+def read_tsig_key_digests(powerdns_pod: Vantage) -> Mapping[str, str]:
     """Return the digests of the TSIG keys, by their names. Raises CannotObserve."""
     what = "the TSIG keys"
     lines = [
@@ -253,7 +257,7 @@ def update_keys(powerdns_pod: Vantage) -> Mapping[str, str]:
     ]
     if any(len(line) != len(("name", "algorithm", "key")) for line in lines):
         raise CannotObserve(what, powerdns_pod.name, "pdnsutil printed no list of keys")
-    return {name.rstrip("."): digest(key) for name, _, key in lines}
+    return {name.rstrip("."): short_sha256(key) for name, _, key in lines}
 
 
 def zone_settings(powerdns_pod: Vantage, name: str) -> Mapping[str, str]:

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.web.ingresses import Route, ingresses
+from clusterspec.probes.web.ingresses import Route, list_ingresses
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -65,12 +65,12 @@ class OwnershipRecord:
         return f"{self.name} belongs to {self.owner}, for {self.resource}"
 
 
-def hosts(api: Api, domain: str, selector: str = "") -> tuple[Host, ...]:
+def list_ingress_hosts(api: Api, domain: str, selector: str = "") -> tuple[Host, ...]:
     """Return the hosts of all Ingresses in the domain, sorted. Raises CannotObserve."""
-    return hosts_of(ingresses(api, selector=selector), domain)
+    return extract_route_hosts(list_ingresses(api, selector=selector), domain)
 
 
-def hosts_of(routes: Iterable[Ingress], domain: str) -> tuple[Host, ...]:
+def extract_route_hosts(routes: Iterable[Ingress], domain: str) -> tuple[Host, ...]:
     """Return the hosts of Ingresses and routes in the domain, sorted."""
     domain_hosts = {
         Host(host.lower(), route.namespace, route.name, route.kind if isinstance(route, Route) else "Ingress")

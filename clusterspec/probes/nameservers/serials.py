@@ -92,7 +92,7 @@ class Ahead:
         return f"ahead of its primary: serial {self.secondary} instead of {self.primary}; it will not retrieve the zone"
 
 
-Standing = InStep | Lag | Late | Broken | Ahead
+ReplicationState = InStep | Lag | Late | Broken | Ahead
 
 
 def is_newer(serial: int, other: int) -> bool:
@@ -100,7 +100,7 @@ def is_newer(serial: int, other: int) -> bool:
     return dns.serial.Serial(serial, _BITS) > dns.serial.Serial(other, _BITS)
 
 
-def lag(
+def compare_serials(
     primary: int,
     secondary: int,
     *,
@@ -109,7 +109,7 @@ def lag(
     first_seen: float,
     now: float,
     latest: int | None = None,
-) -> Standing:
+) -> ReplicationState:
     """Compare the serials of a primary and a secondary.
 
     Args:
@@ -132,7 +132,7 @@ def lag(
     return Late(primary, secondary) if age < refresh + retry else Broken(primary, secondary, age)
 
 
-def soa(answer: Answer | NetworkFailure) -> Soa | None:
+def extract_soa(answer: Answer | NetworkFailure) -> Soa | None:
     """Return the SOA in an answer; None without one."""
     data = answer.data("SOA") if isinstance(answer, Answer) else ()
     if len(data) != 1:

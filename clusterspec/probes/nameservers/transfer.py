@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 PORT = 53
-IDLE = 12.0
+IDLE_TIMEOUT_SECONDS = 12.0
 """Seconds of silence after which a transfer counts as stalled. This exceeds the 10 s timeout of Cilium's DNS proxy."""
 _HEADER_BYTES, _LENGTH_PREFIX_BYTES = 12, 2
 _CHUNK = 1 << 16
@@ -42,7 +42,7 @@ def _format_type(kind: int) -> str:
     return dns.rdatatype.to_text(dns.rdatatype.RdataType.make(kind))
 
 
-How = Literal["closed", "reset", "silent"]
+InterruptionKind = Literal["closed", "reset", "silent"]
 """How a transfer was interrupted: the peer closed the connection, reset it, or stopped sending."""
 
 
@@ -97,7 +97,7 @@ class RefusedTransfer:
 class CutAfterOpening:
     """The transfer was interrupted after the opening SOA record, following `idle` seconds of silence."""
 
-    how: How
+    how: InterruptionKind
     idle: float = field(default=0.0, compare=False)
 
     def __str__(self) -> str:
@@ -108,7 +108,7 @@ class CutAfterOpening:
 class Stalled:
     """The transfer was interrupted after `records` records and `bytes` bytes, following `idle` seconds of silence."""
 
-    how: How
+    how: InterruptionKind
     records: int = field(default=0, compare=False)
     bytes: int = field(default=0, compare=False)
     idle: float = field(default=0.0, compare=False)
@@ -120,15 +120,15 @@ class Stalled:
         )
 
 
-Transfer = Transferred | RefusedTransfer | CutAfterOpening | Stalled | NetworkFailure
+TransferOutcome = Transferred | RefusedTransfer | CutAfterOpening | Stalled | NetworkFailure
 
 
 class _Cut(Exception):
     """The connection ended before the closing SOA."""
 
-    def __init__(self, how: How, idle: float) -> None:
+    def __init__(self, how: InterruptionKind, idle: float) -> None:
         super().__init__(how)
-        self.how: How = how
+        self.how: InterruptionKind = how
         self.idle = idle
 
 
@@ -161,10 +161,10 @@ def fetch(
     zone: str,
     *,
     timeout: float = 5.0,
-    idle: float = IDLE,
+    idle: float = IDLE_TIMEOUT_SECONDS,
     within: float = 60.0,
     port: int = PORT,
-) -> Transfer:
+) -> TransferOutcome:
     """Request a zone transfer and return its outcome.
 
     Args:
@@ -205,7 +205,7 @@ def fetch(
     return Transferred(records, serial, received.messages, received.bytes, elapsed, received.first)
 
 
-def _classify_interruption(received: _Received, interruption: _Cut, timeout: float) -> Transfer:
+def _classify_interruption(received: _Received, interruption: _Cut, timeout: float) -> TransferOutcome:
     if not received.bytes and interruption.how == "silent":
         return TimedOut(timeout)
     if not received.records:
@@ -307,5 +307,5 @@ def _receive_chunk(sock: socket.socket, read_timeout: float, received: _Received
     return chunk
 
 
-def _describe_end(how: How, idle: float) -> str:
+def _describe_end(how: InterruptionKind, idle: float) -> str:
     return f"silent for {idle:.1f} s" if how == "silent" else f"{how} after {idle:.1f} s of silence"

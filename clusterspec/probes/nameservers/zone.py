@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 _MAX_LISTED = 20
 """The maximum number of missing, extra or different records to list."""
-PRIVATE = tuple(
+PRIVATE_NETWORKS = tuple(
     map(
         ip_network,
         (
@@ -104,7 +104,7 @@ def parse(text: str) -> frozenset[Record]:
     )
 
 
-def values(records: Iterable[Record], name: str, rdtype: str) -> tuple[str, ...]:
+def get_record_values(records: Iterable[Record], name: str, rdtype: str) -> tuple[str, ...]:
     """Return the data of the records of one name (absolute or not) and type, sorted."""
     wanted = f"{name.rstrip('.')}.".lower()
     return tuple(
@@ -121,7 +121,7 @@ def find_private_records(records: Iterable[Record]) -> tuple[Record, ...]:
 def is_private(address: str) -> bool:
     """Tell whether the public internet does not route an address."""
     parsed = ip_address(address)
-    return any(parsed in network for network in PRIVATE if network.version == parsed.version)
+    return any(parsed in network for network in PRIVATE_NETWORKS if network.version == parsed.version)
 
 
 def _parse_record(line: str) -> Record:

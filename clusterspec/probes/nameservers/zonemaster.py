@@ -17,7 +17,7 @@ from clusterspec.probes.outcomes import CannotObserve
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
-LEVELS = ("WARNING", "ERROR", "CRITICAL")
+SERIOUS_LEVELS = ("WARNING", "ERROR", "CRITICAL")
 """The levels of findings that are returned."""
 TIMEOUT_SECONDS = 150.0
 _RESULTS = "results"
@@ -38,7 +38,10 @@ class Message:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """A Zonemaster result. `findings` has the messages at one of `LEVELS`; `entries` counts those of all levels."""
+    """A Zonemaster result.
+
+    `findings` has the messages at one of `SERIOUS_LEVELS`; `entries` counts those of all levels.
+    """
 
     findings: tuple[Message, ...]
     entries: int = field(default=0, compare=False)
@@ -49,7 +52,7 @@ class Report:
         )
 
 
-def examine(vantage: Vantage, domain: str, *, root: str | None = None) -> Report:
+def check_delegation(vantage: Vantage, domain: str, *, root: str | None = None) -> Report:
     """Run Zonemaster for a domain over IPv4, with a timeout of 150 seconds.
 
     `root` is the address of the root name server to use, or None for the public root servers.
@@ -74,7 +77,7 @@ def examine(vantage: Vantage, domain: str, *, root: str | None = None) -> Report
             _format_arguments(entry.get("args")),
         )
         for entry in entries
-        if entry.get("level") in LEVELS
+        if entry.get("level") in SERIOUS_LEVELS
     )
     return Report(tuple(sorted(messages, key=str)), len(entries))
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -33,20 +33,20 @@ class Holder:
         return f"{self.namespace}/{self.name} has {assigned} and requested {requested}"
 
 
-def holders(api: Api) -> tuple[Holder, ...]:
+def list_load_balancers(api: Api) -> tuple[Holder, ...]:
     """Return the sorted LoadBalancer Services of all namespaces. Raises CannotObserve if the API request fails."""
     services: list[Holder] = []
     for item in api.list("the Services of all namespaces", "/api/v1/services"):
         metadata, spec = item["metadata"], item.get("spec", {})
         if spec.get("type") != "LoadBalancer":
             continue
-        annotations = part(metadata, "annotations")
+        annotations = get_mapping(metadata, "annotations")
         requests = [
             annotations.get(f"{prefix}/{key}")
             for prefix in _ANNOTATION_PREFIXES
             for key in ("address-pool", "loadBalancerIPs")
         ]
-        ingress = parts(item, "status", "loadBalancer", "ingress")
+        ingress = get_list(item, "status", "loadBalancer", "ingress")
         services.append(
             Holder(
                 namespace=metadata["namespace"],
@@ -66,4 +66,4 @@ def list_terminating_holders(api: Api) -> tuple[Holder, ...]:
         for namespace in namespaces
         if namespace["metadata"].get("deletionTimestamp")
     }
-    return tuple(holder for holder in holders(api) if holder.namespace in names)
+    return tuple(holder for holder in list_load_balancers(api) if holder.namespace in names)

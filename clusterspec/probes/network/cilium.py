@@ -15,7 +15,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import kubernetes
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
@@ -103,8 +103,8 @@ SERVICE_NOT_TRANSLATED = Rule(
 )
 
 
-API = "/apis/cilium.io/v2"
-CONTAINER = "cilium-agent"
+CILIUM_API_PATH = "/apis/cilium.io/v2"
+AGENT_CONTAINER = "cilium-agent"
 _FAILING_STATES = frozenset({"Warning", "Failure"})
 _MIN_CONSECUTIVE_FAILURES = 3
 """Failures in a row. A controller fails once or twice whenever a pod is deleted during its work."""
@@ -132,7 +132,7 @@ class Agents:
         path = f"/apis/apps/v1/namespaces/{self.namespace}/daemonsets/{self.name}"
         if (daemonset := self.api.get(f"the DaemonSet {self.name}", path, optional=True)) is None:
             return None
-        selector = ",".join(map("=".join, part(daemonset, "spec", "selector", "matchLabels").items()))
+        selector = ",".join(map("=".join, get_mapping(daemonset, "spec", "selector", "matchLabels").items()))
         agent_pods = kubernetes.pods(self.api, self.namespace, selector)
         return {pod.node: pod for pod in agent_pods if not pod.terminating}
 
@@ -163,7 +163,7 @@ class Agents:
         )
 
     def _run_in_agent(self, pod: Pod, command: tuple[str, ...]) -> Any:
-        agent = self.enter(pod.namespace, pod.name, CONTAINER)
+        agent = self.enter(pod.namespace, pod.name, AGENT_CONTAINER)
         process = agent.run(["cilium-dbg", *command, "--output=json"], timeout=60.0)
         try:
             return json.loads(process.stdout)
@@ -188,12 +188,15 @@ def _find_status_problems(status: JsonObject) -> Iterator[tuple[Rule, str]]:
         yield COMPONENT_FAILING, "the agent reports no overall status"
     for name in (name for name, value in status.items() if isinstance(value, dict)):
         # Hubble is only for observability, so its problems are not network failures.
-        if not name.startswith("hubble") and (state := part(status, name).get("state")) in _FAILING_STATES:
-            yield COMPONENT_FAILING, f"{name}: {state}: {part(status, name).get('msg', '')}"
-    for name, since in part(status, "stale").items():
+        if (
+            not name.startswith("hubble")
+            and (state := get_mapping(status, name).get("state")) in _FAILING_STATES
+        ):
+            yield COMPONENT_FAILING, f"{name}: {state}: {get_mapping(status, name).get('msg', '')}"
+    for name, since in get_mapping(status, "stale").items():
         yield COMPONENT_FAILING, f"{name} has not responded since {since}"
-    for controller in parts(status, "controllers"):
-        if part(controller, "status").get("consecutive-failure-count", 0) >= _MIN_CONSECUTIVE_FAILURES:
+    for controller in get_list(status, "controllers"):
+        if get_mapping(controller, "status").get("consecutive-failure-count", 0) >= _MIN_CONSECUTIVE_FAILURES:
             yield CONTROLLER_FAILING, f"{controller['name']}: {controller['status'].get('last-failure-msg')}"
 
 
@@ -209,12 +212,12 @@ def check_operator(api: Api, namespace: str, name: str) -> Iterator[Finding]:
         yield Finding.of(NO_OPERATOR, Ref("Deployment", namespace, name), message)
 
 
-def networked_pods(api: Api) -> list[JsonObject]:
+def list_pods_with_own_ip(api: Api) -> list[JsonObject]:
     """Return the running pods that have an address of their own."""
     return [
         pod
         for pod in api.list("the running pods", "/api/v1/pods", fieldSelector="status.phase=Running")
-        if part(pod, "status").get("podIP")
+        if get_mapping(pod, "status").get("podIP")
         and not pod["spec"].get("hostNetwork")
         and not pod["metadata"].get("deletionTimestamp")
     ]
@@ -222,22 +225,22 @@ def networked_pods(api: Api) -> list[JsonObject]:
 
 def has_endpoints(api: Api) -> bool:
     """Return whether Cilium publishes CiliumEndpoints, which `disable-endpoint-crd` switches off."""
-    served = parts(api.get("the kinds of Cilium", API, optional=True) or {}, "resources")
+    served = get_list(api.get("the kinds of Cilium", CILIUM_API_PATH, optional=True) or {}, "resources")
     return any(kind.get("name") == "ciliumendpoints" for kind in served) and bool(
-        api.list("Cilium's endpoints", f"{API}/ciliumendpoints", metadata=True)
+        api.list("Cilium's endpoints", f"{CILIUM_API_PATH}/ciliumendpoints", metadata=True)
     )
 
 
 def find_unmanaged_pods(api: Api) -> Iterator[Finding]:
     """Yield the running pods without a ready CiliumEndpoint that has their address."""
     # List the pods first: an endpoint is created before its pod runs, so a new pod cannot cause a false alarm.
-    pods = networked_pods(api)
+    pods = list_pods_with_own_ip(api)
     endpoints = {
         _get_qualified_name(manifest): manifest
-        for manifest in api.list("Cilium's endpoints", f"{API}/ciliumendpoints")
+        for manifest in api.list("Cilium's endpoints", f"{CILIUM_API_PATH}/ciliumendpoints")
     }
     for pod in pods:
-        owners = parts(pod, "metadata", "ownerReferences")
+        owners = get_list(pod, "metadata", "ownerReferences")
         first_step = (
             "Delete the pod"
             if owners
@@ -259,7 +262,7 @@ def find_unmanaged_pods(api: Api) -> Iterator[Finding]:
             yield Finding.of(NO_ENDPOINT, pod_ref, message, remediation=advice)
             continue
         endpoint_addresses = [
-            ip for pair in parts(endpoint, "status", "networking", "addressing") for ip in pair.values()
+            ip for pair in get_list(endpoint, "status", "networking", "addressing") for ip in pair.values()
         ]
         if address not in endpoint_addresses:
             message = (
@@ -297,20 +300,20 @@ def check_kube_proxy_replacement(agents: Agents) -> Iterator[Finding]:
 def _find_kube_proxy_users(agents: Agents) -> Iterator[Finding]:
     for pod, status in agents.run_debug_command("status").items():
         # Before 1.16, "Strict" meant the same.
-        if (mode := part(status, "kube-proxy-replacement").get("mode")) not in {"True", "Strict"}:
+        if (mode := get_mapping(status, "kube-proxy-replacement").get("mode")) not in {"True", "Strict"}:
             message = f"the node's Cilium agent has KubeProxyReplacement {mode}"
             yield Finding.of(KUBE_PROXY_NOT_REPLACED, Ref("Node", "", pod.node), message)
 
 
-def frontends(api: Api) -> dict[tuple[str, int], str]:
+def map_service_frontends(api: Api) -> dict[tuple[str, int], str]:
     """Map the (address, port) of every cluster IP and load balancer IP to its Service's "NAMESPACE/NAME"."""
     services_by_frontend: dict[tuple[str, int], str] = {}
     for service in api.list("the Services", "/api/v1/services"):
-        if _OTHER_PROXY_LABEL in part(service, "metadata", "labels") or service["metadata"].get(
+        if _OTHER_PROXY_LABEL in get_mapping(service, "metadata", "labels") or service["metadata"].get(
             "deletionTimestamp"
         ):
             continue
-        ingress = parts(service, "status", "loadBalancer", "ingress")
+        ingress = get_list(service, "status", "loadBalancer", "ingress")
         addresses = [
             service["spec"].get("clusterIP"),
             *(entry.get("ip") for entry in ingress if entry.get("ipMode") != "Proxy"),
@@ -318,15 +321,17 @@ def frontends(api: Api) -> dict[tuple[str, int], str]:
         for address in (ip for ip in addresses if ip and ip != "None"):
             services_by_frontend |= {
                 (address, port["port"]): _get_qualified_name(service)
-                for port in parts(service, "spec", "ports")
+                for port in get_list(service, "spec", "ports")
             }
     return services_by_frontend
 
 
 def find_untranslated_services(agents: Agents, wanted: Mapping[tuple[str, int], str]) -> Iterator[Finding]:
-    """Yield a finding for each node whose agent lacks any of the `wanted` entries, which come from `frontends`."""
+    """Yield a finding for each node whose agent lacks any of the `wanted` entries from `map_service_frontends`."""
     for pod, services in agents.run_debug_command("service", "list").items():
-        realized = (part(service, "status", "realized", "frontend-address") for service in services or ())
+        realized = (
+            get_mapping(service, "status", "realized", "frontend-address") for service in services or ()
+        )
         missing = sorted(
             wanted.keys() - {(frontend.get("ip"), frontend.get("port")) for frontend in realized}
         )

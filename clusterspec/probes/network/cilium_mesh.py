@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import part, parts
-from clusterspec.probes.network.cilium import API
+from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.probes.network.cilium import CILIUM_API_PATH
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
@@ -67,16 +67,16 @@ class Responder:
         return f"{'the pods of ' * self.of_pods}{self.node} at {self.address}"
 
 
-def responders(api: Api) -> tuple[Responder, ...]:
+def list_health_responders(api: Api) -> tuple[Responder, ...]:
     """Return the IPv4 health responders of all nodes. Raises CannotObserve if the API request fails."""
     all_responders: list[Responder] = []
-    for item in api.list("the nodes of Cilium", f"{API}/ciliumnodes"):
-        name, addresses = item["metadata"]["name"], parts(item, "spec", "addresses")
+    for item in api.list("the nodes of Cilium", f"{CILIUM_API_PATH}/ciliumnodes"):
+        name, addresses = item["metadata"]["name"], get_list(item, "spec", "addresses")
         internal_ips = [
             entry["ip"] for entry in addresses if entry["type"] == "InternalIP" and "." in entry["ip"]
         ]
         all_responders += [Responder(name, address, of_pods=False) for address in internal_ips[:1]]
-        if address := part(item, "spec", "health").get("ipv4"):
+        if address := get_mapping(item, "spec", "health").get("ipv4"):
             all_responders.append(Responder(name, address, of_pods=True))
     return tuple(all_responders)
 

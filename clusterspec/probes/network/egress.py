@@ -40,7 +40,7 @@ class Egress:
         )
 
 
-def egress(container: Vantage, url: str, name: str, *, without: str = "") -> Egress:
+def probe_egress(container: Vantage, url: str, name: str, *, without: str = "") -> Egress:
     """Request a URL and resolve a hostname from inside a container, within about 8 seconds.
 
     `without` optionally names a network interface that must stay down during the test. Raises CannotObserve if the

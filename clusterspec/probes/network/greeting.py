@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
 
-PORT = 8080
+TEST_POD_PORT = 8080
 """The port of the test pods."""
 _OK = 200
 
@@ -35,7 +35,7 @@ class Greeting:
 
 
 def fetch_greeting(
-    vantage: Vantage, host: str, port: int = PORT, *, timeout: float = 10.0
+    vantage: Vantage, host: str, port: int = TEST_POD_PORT, *, timeout: float = 10.0
 ) -> Greeting | NetworkFailure:
     """Return the greeting at this host and port, in `timeout` seconds including `kubectl exec`.
 
@@ -47,7 +47,7 @@ def fetch_greeting(
 
 def fetch_greeting_via_api(api: Api, namespace: str, pod: str) -> Greeting | NetworkFailure:
     """Return the greeting of a pod through the API server's pod proxy."""
-    path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{PORT}/proxy/"
+    path = f"/api/v1/namespaces/{namespace}/pods/{pod}:{TEST_POD_PORT}/proxy/"
     reply = api.request("GET", path, what=f"pod {namespace}/{pod}")
     return reply if isinstance(reply, NetworkFailure) else parse(reply.status, reply.data)
 

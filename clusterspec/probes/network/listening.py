@@ -24,7 +24,7 @@ def ports(machine: Vantage) -> tuple[int, ...]:
     )
 
 
-def programs(machine: Vantage) -> frozenset[str]:
+def list_running_programs(machine: Vantage) -> frozenset[str]:
     """Return the names of the running programs, in at most 30 s. Raises CannotObserve."""
     return frozenset(_read_proc_files(machine, "the running programs", "/proc/[0-9]*/comm").splitlines())
 

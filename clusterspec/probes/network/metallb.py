@@ -9,7 +9,7 @@ from datetime import datetime
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.kubestate import events
 
 if TYPE_CHECKING:
@@ -75,7 +75,9 @@ def advertisements(api: Api) -> tuple[Advertisement, ...]:
     """Return the L2Advertisements, sorted by name. Raises CannotObserve if, for example, the CRD is missing."""
     manifests = api.list("MetalLB's advertisements", f"{_GROUP}/l2advertisements")
     l2_advertisements = (
-        Advertisement(manifest["metadata"]["name"], tuple(part(manifest, "spec").get("interfaces") or ()))
+        Advertisement(
+            manifest["metadata"]["name"], tuple(get_mapping(manifest, "spec").get("interfaces") or ())
+        )
         for manifest in manifests
     )
     return tuple(sorted(l2_advertisements, key=lambda advertisement: advertisement.name))
@@ -99,14 +101,14 @@ def l2_announcer(api: Api, service: Service) -> str | None:
 def _read_status_announcements(api: Api, what: str, service: Service) -> Iterator[tuple[datetime, str]]:
     """Yield the time and the node of each status of a Service: two of them while a node takes over."""
     for manifest in api.list(what, f"{_GROUP}/servicel2statuses"):
-        metadata, status = part(manifest, "metadata"), part(manifest, "status")
+        metadata, status = get_mapping(manifest, "metadata"), get_mapping(manifest, "status")
         status_service = (status.get("serviceNamespace"), status.get("serviceName"))
         if status_service == (service.namespace, service.name) and status.get("node"):
             update_times = [
-                str(entry["time"]) for entry in parts(metadata, "managedFields") if "time" in entry
+                str(entry["time"]) for entry in get_list(metadata, "managedFields") if "time" in entry
             ]
             # After a takeover MetalLB 0.15 updates the object's label, but leaves the failed node in the status.
-            node = part(metadata, "labels").get(_NODE_LABEL) or status["node"]
+            node = get_mapping(metadata, "labels").get(_NODE_LABEL) or status["node"]
             yield datetime.fromisoformat(max([metadata["creationTimestamp"], *update_times])), str(node)
 
 
@@ -120,11 +122,11 @@ def _read_event_announcements(api: Api, service: Service) -> Iterator[tuple[date
 
 def _serves_l2_status(api: Api, what: str) -> bool:
     api_group = api.get(what, _GROUP) or {}
-    return any(resource.get("name") == "servicel2statuses" for resource in parts(api_group, "resources"))
+    return any(resource.get("name") == "servicel2statuses" for resource in get_list(api_group, "resources"))
 
 
 def _parse_pool(item: JsonObject) -> AddressPool:
-    spec = part(item, "spec")
+    spec = get_mapping(item, "spec")
     return AddressPool(
         item["metadata"]["name"], tuple(spec.get("addresses") or ()), spec.get("autoAssign", True)
     )

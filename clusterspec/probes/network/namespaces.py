@@ -44,7 +44,7 @@ socket.send_fds(socket.socket(fileno=channel), [b"."], [made.fileno()])
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
-def first_process(namespace: Path) -> int | None:
+def find_init_pid(namespace: Path) -> int | None:
     """Return the host PID of the init process of the container in this network namespace, or None if there is none."""
     try:
         namespace_stat = namespace.stat()
@@ -95,7 +95,7 @@ def dial(
     """
     timeout = deadlines.scale_timeout(timeout)
     deadline = time.monotonic() + timeout
-    candidates = addresses(namespace, host, timeout, nameservers, cgroup)
+    candidates = resolve_host(namespace, host, timeout, nameservers, cgroup)
     for remaining_count, address in reversed(list(enumerate(reversed(candidates)))):
         remaining_seconds = max(deadline - time.monotonic(), 0.001)
         try:
@@ -194,7 +194,7 @@ def _connect_socket(
     return sock
 
 
-def addresses(
+def resolve_host(
     namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None = None
 ) -> list[str]:
     """Return the addresses that `dial` would try. Raises CannotResolve or CannotEnter."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import rights
 
@@ -15,7 +15,7 @@ _GROUP = "/apis/cilium.io"
 _CILIUM = f"{_GROUP}/v2/ciliumnodes"
 
 
-def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
+def read_pod_cidrs(api: Api) -> dict[str, tuple[str, ...]]:
     """Return the IPv4 ranges by node. Raises CannotObserve.
 
     Cilium has a pool of its own by default, and then ignores the podCIDR of a Node.
@@ -25,11 +25,11 @@ def pod_ranges(api: Api) -> dict[str, tuple[str, ...]]:
     }
     # Record this permission even without Cilium: clusterspec's RBAC roles are generated from the permissions recorded
     # on test clusters, which may use another CNI plugin.
-    rights.need(*rights.list_request_permissions("GET", _CILIUM, {}))
+    rights.record_permissions(*rights.list_request_permissions("GET", _CILIUM, {}))
     if api.get("the API of Cilium", _GROUP, optional=True):
         for item in api.list("the nodes of Cilium", _CILIUM):
             cilium_ranges = tuple(
-                str(cidr) for cidr in part(item, "spec", "ipam").get("podCIDRs") or () if "." in cidr
+                str(cidr) for cidr in get_mapping(item, "spec", "ipam").get("podCIDRs") or () if "." in cidr
             )
             if cilium_ranges and item["metadata"]["name"] in ranges_by_node:
                 ranges_by_node[item["metadata"]["name"]] = cilium_ranges

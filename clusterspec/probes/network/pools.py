@@ -34,11 +34,11 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Completed, Vantage
 
 _CONNECT_TIMEOUT = 5.0
-_limit: ContextVar[Bounded | None] = ContextVar("limit", default=None)
+_limit: ContextVar[TimeLimitedVantage | None] = ContextVar("limit", default=None)
 """The time limit of the requests that this thread sends."""
 
 
-class Burst:
+class ConnectionReuse:
     """A context manager that allows connections to be reused during a burst of requests.
 
     The object is truthy inside its ``with`` blocks, which may overlap. Leaving the last block calls ``close``.
@@ -63,9 +63,9 @@ class Burst:
                 self.close()
 
 
-def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | Burst) -> None:
+def dial_from(pools: urllib3.PoolManager, vantage: Vantage, *, reuse: bool | ConnectionReuse) -> None:
     """Make a pool manager connect from a vantage point. Connections are reused only while `reuse` is truthy."""
-    if isinstance(reuse, Burst):
+    if isinstance(reuse, ConnectionReuse):
         reuse.close = pools.clear
 
     class Connection(HTTPConnection):
@@ -215,7 +215,7 @@ def _dial_connection(connection: HTTPConnection, vantage: Vantage) -> socket.soc
     return sock
 
 
-class Bounded:
+class TimeLimitedVantage:
     """A vantage point that shuts down its connections after a time limit, and keeps the address of the last peer.
 
     The limit also holds for connections that urllib3 opens from other vantage points in the ``with`` block.

@@ -67,7 +67,7 @@ _NO_ROUTE = 2
 """The exit status of `ip route get` without a route."""
 
 
-def path_to(vantage: Vantage, address: str, *, timeout: float = 10.0) -> NetworkPath | NoRoute:
+def get_route(vantage: Vantage, address: str, *, timeout: float = 10.0) -> NetworkPath | NoRoute:
     """Return the route to one IPv4 address. Raises CannotObserve if `ip` fails."""
     process = vantage.run(["ip", "-json", "route", "get", address], timeout=timeout)
     if process.returncode == _NO_ROUTE and process.stderr.startswith("RTNETLINK answers:"):
@@ -82,7 +82,9 @@ def path_to(vantage: Vantage, address: str, *, timeout: float = 10.0) -> Network
     )
 
 
-def hops(vantage: Vantage, addresses: Iterable[str], *, timeout: float = 10.0) -> dict[str, Hop | NoRoute]:
+def get_first_hops(
+    vantage: Vantage, addresses: Iterable[str], *, timeout: float = 10.0
+) -> dict[str, Hop | NoRoute]:
     """Return the first hop to each IPv4 address; BusyBox suffices. Raises CannotObserve if `ip` fails."""
     destinations = tuple(addresses)
     script = 'for one in "$@"; do echo "$one" $(ip route get "$one" 2>&1); done'

@@ -10,10 +10,10 @@ from datetime import UTC, datetime, timedelta
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import in_order
+from clusterspec.findings.order import sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.fields import labels_of, namespace_of
 from clusterspec.kube.objects import ref_of, running_pods
 from clusterspec.probes.cluster import snapshots
@@ -67,9 +67,9 @@ class Backend:
     new: bool
 
 
-def backends(api: Api) -> list[Backend]:
+def list_service_backends(api: Api) -> list[Backend]:
     """Return all Service backends, except sandboxed pods and headless Services, whose ports may be unused."""
-    objects = snapshots.take(api, "Pod", "Service")
+    objects = snapshots.take_snapshot(api, "Pod", "Service")
     pods = defaultdict[str, list[JsonObject]](list)
     for pod in (
         candidate for candidate in running_pods(objects) if not candidate["spec"].get("runtimeClassName")
@@ -78,7 +78,8 @@ def backends(api: Api) -> list[Backend]:
     return [
         backend
         for service in objects.all("Service")
-        if (selector := part(service, "spec", "selector")) and service["spec"].get("clusterIP") != "None"
+        if (selector := get_mapping(service, "spec", "selector"))
+        and service["spec"].get("clusterIP") != "None"
         for pod in pods[namespace_of(service)]
         if selector.items() <= labels_of(pod).items()
         for backend in _build_backend(service, pod)
@@ -88,15 +89,15 @@ def backends(api: Api) -> list[Backend]:
 def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
     declared = (
         container_port
-        for container in parts(pod, "spec", "containers")
-        for container_port in parts(container, "ports")
+        for container in get_list(pod, "spec", "containers")
+        for container_port in get_list(container, "ports")
     )
     ports_by_name = {
         container_port.get("name"): container_port["containerPort"] for container_port in declared
     }
     tcp = (
         service_port
-        for service_port in parts(service, "spec", "ports")
+        for service_port in get_list(service, "spec", "ports")
         if service_port.get("protocol", "TCP") == "TCP"
     )
     targets = (service_port.get("targetPort") or service_port["port"] for service_port in tcp)
@@ -105,10 +106,10 @@ def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
     )
     ids = [
         status["containerID"]
-        for status in parts(pod, "status", "containerStatuses")
+        for status in get_list(pod, "status", "containerStatuses")
         if status.get("containerID")
     ]
-    for condition in parts(pod, "status", "conditions"):
+    for condition in get_list(pod, "status", "conditions"):
         if ports and ids and (condition["type"], condition["status"]) == ("Ready", "True"):
             new = datetime.now(UTC) - datetime.fromisoformat(condition["lastTransitionTime"]) < _STARTUP_GRACE
             node_and_container = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
@@ -151,7 +152,7 @@ def find_unreachable_services(sockets: Mapping[Backend, Sequence[Socket]]) -> li
     by_service = defaultdict[Ref, list[Finding | None]](list)
     for backend, pod_sockets in sockets.items():
         by_service[backend.service].append(_check_backend(backend, pod_sockets))
-    return in_order(first for first, *others in by_service.values() if first and all(others))
+    return sort_findings(first for first, *others in by_service.values() if first and all(others))
 
 
 def _check_backend(backend: Backend, pod_sockets: Sequence[Socket]) -> Finding | None:

@@ -15,7 +15,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes import deadlines
 from clusterspec.probes.nameservers.search_list import Lookup
-from clusterspec.probes.network.greeting import PORT
+from clusterspec.probes.network.greeting import TEST_POD_PORT
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
 
@@ -93,7 +93,7 @@ def find_stalled_downloads(
 
     def sizes(node: str) -> list[str]:
         address = addresses[next_node[node]]
-        origin = f"http://{f'[{address}]' if ':' in address else address}:{PORT}"
+        origin = f"http://{f'[{address}]' if ':' in address else address}:{TEST_POD_PORT}"
         script = _DOWNLOAD_SCRIPT.format(seconds=deadlines.scale_timeout(_RESPONSE_TIMEOUT_SECONDS))
         return pods[node].run(["sh", "-c", script, "sh", origin], timeout=_COMMAND_SECONDS).stdout.split()
 

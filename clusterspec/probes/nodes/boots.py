@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -14,6 +14,6 @@ if TYPE_CHECKING:
 def boot_id(api: Api, node: str) -> str:
     """Return the ID that the node's kernel generates at each boot. Raises CannotObserve, also if there is none."""
     nodes = api.list(f"the Node {node}", "/api/v1/nodes", fieldSelector=f"metadata.name={node}")
-    if not (boot := nodes and part(nodes[0], "status", "nodeInfo").get("bootID")):
+    if not (boot := nodes and get_mapping(nodes[0], "status", "nodeInfo").get("bootID")):
         raise CannotObserve(f"the boot of {node}", api.vantage.name, "the Node status has no bootID")
     return str(boot)

@@ -44,7 +44,7 @@ class Mirror:
         return f"{self.registry} by {', then '.join(self.endpoints) or 'nothing'}"
 
 
-def mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror, ...]:
+def read_registry_mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror, ...]:
     """Return the mirrors of a node, sorted by registry. Raises CannotObserve if they cannot be read or parsed.
 
     `node` must run commands in the node's PID namespace. `timeout` is in seconds.

@@ -23,9 +23,9 @@ from testinfra.backend.base import BaseBackend, CommandResult  # pyright: ignore
 from testinfra.backend.kubectl import KubectlBackend  # pyright: ignore[reportMissingTypeStubs]
 from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster import rights
-from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.nodes import s6, talos
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -41,11 +41,11 @@ __all__ = [
     "Interface",
     "NodeService",
     "ServiceState",
-    "clock",
     "estimate_clock_offset",
-    "interfaces",
+    "list_interfaces",
+    "list_services",
+    "measure_clock_offset",
     "pod_host",
-    "services",
     "shell_host",
 ]
 _END_MARKER = "--end-of-probe--"
@@ -131,7 +131,7 @@ def pod_host(
     """Return a testinfra host for the node of a probe pod. Each command may take `timeout` seconds."""
     # Testinfra's own argument for the kubeconfig quotes the path twice.
     kubectl_argv = (kubectl, f"--kubeconfig={kubeconfig}")
-    rights.need_exec(namespace)
+    rights.record_exec_permissions(namespace)
     return _create_host(
         _PodBackend(vantage, kubectl_argv, timeout, pod, namespace=namespace, container=container)
     )
@@ -142,7 +142,7 @@ def shell_host(vantage: Vantage, *, timeout: float = 20.0) -> Host:
     return _create_host(_ShellBackend(vantage, timeout))
 
 
-def interfaces(host: Host) -> tuple[Interface, ...]:
+def list_interfaces(host: Host) -> tuple[Interface, ...]:
     """Return the node's network interfaces, sorted by name.
 
     Raises:
@@ -168,7 +168,7 @@ def interfaces(host: Host) -> tuple[Interface, ...]:
     return tuple(sorted(node_interfaces, key=lambda interface: interface.name))
 
 
-def clock(api: Api, name: str) -> ClockOffset:
+def measure_clock_offset(api: Api, name: str) -> ClockOffset:
     """Return the offset of a node's clock, by the moment at which its kubelet's `Date` header changes.
 
     It takes up to a second.
@@ -191,7 +191,10 @@ def clock(api: Api, name: str) -> ClockOffset:
 
 
 def estimate_clock_offset(api: Api, name: str) -> ClockOffset:
-    """Estimate a node's clock offset from one request, with over 0.5 s of uncertainty. Raises as `clock`."""
+    """Estimate a node's clock offset from one request, with over 0.5 s of uncertainty.
+
+    Raises as `measure_clock_offset`.
+    """
     sample = _sample_clock(api, name)
     min_offset, max_offset = sample.node_time - sample.received_at, sample.node_time + 1 - sample.sent_at
     return ClockOffset((min_offset + max_offset) / 2, (max_offset - min_offset) / 2)
@@ -212,10 +215,10 @@ def unsafe_sysctls(api: Api, name: str) -> frozenset[str]:
             api.vantage.name,
             f"expected the key kubeletconfig, but the response has {', '.join(config) or 'nothing'}",
         )
-    return frozenset(part(config, "kubeletconfig").get("allowedUnsafeSysctls") or ())
+    return frozenset(get_mapping(config, "kubeletconfig").get("allowedUnsafeSysctls") or ())
 
 
-def services(
+def list_services(
     host: Host, dialect: Literal["s6", "talos"], *, node: str = "", talosconfig: Path | None = None
 ) -> tuple[NodeService, ...]:
     """Return the services that the node's init supervises, sorted by name.
@@ -236,7 +239,9 @@ def services(
         node_services = s6.parse(_run_script(host, what, s6.SCRIPT), now)
     else:
         try:
-            node_services = talos.parse(_run_script(host, what, talos.command(node, talosconfig)), now)
+            node_services = talos.parse(
+                _run_script(host, what, talos.build_services_command(node, talosconfig)), now
+            )
         except ValueError as error:
             raise CannotObserve(what, _describe_host(host), str(error)) from error
     if not node_services:
@@ -264,7 +269,7 @@ def _sample_clock(api: Api, name: str) -> _Tick:
     reply = api.request("GET", f"/api/v1/nodes/{name}/proxy/healthz", what=what)
     received_at = time.time()
     if isinstance(reply, NetworkFailure) or reply.status != _OK or reply.data != b"ok":
-        reason = str(reply) if isinstance(reply, NetworkFailure) else refusal(reply)
+        reason = str(reply) if isinstance(reply, NetworkFailure) else format_api_error(reply)
         raise CannotObserve(what, api.vantage.name, reason)
     try:
         return _Tick(parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), sent_at, received_at)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 
-def classes(api: Api) -> dict[str, str]:
+def read_runtime_handlers(api: Api) -> dict[str, str]:
     """Return the handler of each RuntimeClass, by its name. Raises CannotObserve."""
     runtime_classes = api.list("the RuntimeClasses", "/apis/node.k8s.io/v1/runtimeclasses")
     return {runtime_class["metadata"]["name"]: runtime_class["handler"] for runtime_class in runtime_classes}
@@ -21,12 +21,12 @@ def classes(api: Api) -> dict[str, str]:
 def kernel_of_node(api: Api, name: str) -> str:
     """Return the release of the kernel that a kubelet reports. Raises CannotObserve."""
     node = api.get(f"the Node {name}", f"/api/v1/nodes/{name}")
-    if release := part(node or {}, "status", "nodeInfo").get("kernelVersion"):
+    if release := get_mapping(node or {}, "status", "nodeInfo").get("kernelVersion"):
         return str(release)
     raise CannotObserve(f"the kernel of {name}", api.vantage.name, "the Node reports none")
 
 
-def kernel_at(pod_or_machine: Vantage) -> str:
+def read_kernel_release(pod_or_machine: Vantage) -> str:
     """Return the kernel release that `uname -r` prints in a pod or on a machine. Raises CannotObserve."""
     process = pod_or_machine.run(["uname", "-r"])
     if process.returncode or not process.stdout.strip():

@@ -8,7 +8,7 @@ _OLDER_MINORS = 3
 _VERSION = re.compile(r"v?(\d+)\.(\d+)")
 
 
-def supports(server: str, kubelet: str) -> bool:
+def is_supported(server: str, kubelet: str) -> bool:
     """Return whether a kubelet is no newer than the server, and at most three minor versions older."""
     server_version, kubelet_version = _VERSION.match(server), _VERSION.match(kubelet)
     if server_version is None or kubelet_version is None:

@@ -145,7 +145,7 @@ class ShellSystem(NodeSystem):
     def read_service_state(self, service: str) -> ServiceState | None:
         """See `NodeSystem.read_service_state`."""
         if self.uses_s6:
-            return _find_state(node.services(self.host, "s6"), service)
+            return _find_state(node.list_services(self.host, "s6"), service)
         process = self.host.run("systemctl show --property=LoadState,ActiveState -- %s", service)
         assignments = (line.partition("=") for line in process.stdout.splitlines())
         properties = {key: value for key, _, value in assignments}
@@ -179,13 +179,13 @@ class TalosSystem(NodeSystem):
     def read_service_state(self, service: str) -> ServiceState | None:
         """See `NodeSystem.read_service_state`."""
         host = node.shell_host(self.workstation)
-        services = node.services(host, "talos", node=self.address, talosconfig=self.talosconfig)
+        services = node.list_services(host, "talos", node=self.address, talosconfig=self.talosconfig)
         return _find_state(services, service)
 
     def _read(self, path: str) -> Completed | None:
         """Run `talosctl read`. Return None for a missing path, and a failed process for a directory or device."""
         process = self.workstation.run(
-            talos_api.talosctl(self.talosconfig, "--nodes", self.address, "read", path)
+            talos_api.build_talosctl_command(self.talosconfig, "--nodes", self.address, "read", path)
         )
         if not process.returncode or _TALOS_NOT_REGULAR in process.stderr:
             return process

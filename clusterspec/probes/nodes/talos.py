@@ -16,7 +16,7 @@ from itertools import pairwise
 from typing import TYPE_CHECKING
 
 from clusterspec import durations
-from clusterspec.jsonobjects import parse_json_object, part
+from clusterspec.jsonobjects import get_mapping, parse_json_object
 from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
@@ -55,7 +55,7 @@ _ETCD_ERROR = re.compile(
 """Matches errors from the node's etcd, but not authentication or connection errors."""
 
 
-def command(node: str, talosconfig: Path | None = None) -> str:
+def build_services_command(node: str, talosconfig: Path | None = None) -> str:
     """Return the command that lists the services of the node with this address."""
     return shlex.join([*_build_talosctl_argv(node, talosconfig), "services"])
 
@@ -106,7 +106,7 @@ def dns_servers(
     process = vantage.run(
         [*_build_talosctl_argv(node, talosconfig), "get", "resolvers", "--output", "json"], timeout=timeout
     )
-    spec = part(parse_json_object(process.stdout.encode()) or {}, "spec")
+    spec = get_mapping(parse_json_object(process.stdout.encode()) or {}, "spec")
     if process.returncode or "dnsServers" not in spec:
         raise CannotObserve(f"the resolvers of {node}", vantage.name, str(process))
     return tuple(map(str, spec["dnsServers"] or ()))
@@ -221,12 +221,12 @@ def _query_etcd(
             raise CannotObserve(f"etcd on {node}", vantage.name, str(process))
         return EtcdRefused(process.returncode, refused[1])
     try:
-        return table(process.stdout, columns)
+        return parse_table(process.stdout, columns)
     except ValueError as error:
         return Malformed(str(error))
 
 
-def table(text: str, columns: tuple[str, ...]) -> tuple[Mapping[str, str], ...]:
+def parse_table(text: str, columns: tuple[str, ...]) -> tuple[Mapping[str, str], ...]:
     """Parse a table with left-aligned columns into one dictionary per row, keyed by column heading.
 
     An empty list of alarms or members has no header. Raises ValueError if one of `columns` is missing.

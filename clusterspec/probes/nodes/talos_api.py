@@ -15,7 +15,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, Shape, parts, require_shape
+from clusterspec.jsonobjects import JsonObject, JsonShape, get_list, require_shape
 from clusterspec.probes.nodes.talos import API_PORT
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated, classify
 
@@ -81,7 +81,7 @@ class Stranger:
         return "admitted" if self.admitted else "refused: certificate required"
 
 
-def talosctl(talosconfig: Path | None, *words: str) -> list[str]:
+def build_talosctl_command(talosconfig: Path | None, *words: str) -> list[str]:
     """Return a talosctl command line. If `talosconfig` is None, talosctl uses its default configuration."""
     return ["talosctl", *([] if talosconfig is None else ["--talosconfig", str(talosconfig)]), *words]
 
@@ -96,7 +96,9 @@ def version(
 ) -> str | Unanswered:
     """Return a node's Talos version, such as "v1.11.5". With `direct`, use the node itself as the API endpoint."""
     endpoint = ("--endpoints", node) if direct else ()
-    process = vantage.run(talosctl(talosconfig, "--nodes", node, *endpoint, "version"), timeout=timeout)
+    process = vantage.run(
+        build_talosctl_command(talosconfig, "--nodes", node, *endpoint, "version"), timeout=timeout
+    )
     if not process.returncode and (tag := _TAG.search(process.stdout)):
         return tag[1]
     if (unavailable := _NO_ANSWER.search(process.stderr)) and not CLIENT_AUTH_ERROR.search(process.stderr):
@@ -104,18 +106,18 @@ def version(
     raise CannotObserve(f"the version of {node}", vantage.name, str(process))
 
 
-def machine(
+def get_machine_status(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _TIMEOUT_SECONDS
 ) -> Machine:
     """Return how far a node has booted, and what it waits for."""
-    shape: Shape = {"spec": {"stage": str, "status": {"ready": bool}}}
+    shape: JsonShape = {"spec": {"stage": str, "status": {"ready": bool}}}
     resources = _get_resources(vantage, node, talosconfig, "machinestatus", shape, timeout)
     if len(resources) != 1:
         raise CannotObserve(f"the machinestatus of {node}", vantage.name, f"talosctl lists {len(resources)}")
     spec = resources[0]["spec"]
     unmet = [
         (str(condition.get("name")), str(condition.get("reason")))
-        for condition in parts(spec, "status", "unmetConditions")
+        for condition in get_list(spec, "status", "unmetConditions")
     ]
     if not (unmet or spec["status"]["ready"]):
         unmet = [("ready", "Talos gives no reason")]
@@ -126,7 +128,7 @@ def diagnostics(
     vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _TIMEOUT_SECONDS
 ) -> tuple[Diagnostic, ...]:
     """Return the diagnostics of a node. Talos lists one after it has lasted for 30 s."""
-    shape: Shape = {"metadata": {"id": str}, "spec": {"message": str}}
+    shape: JsonShape = {"metadata": {"id": str}, "spec": {"message": str}}
     return tuple(
         Diagnostic(
             resource["metadata"]["id"],
@@ -149,7 +151,9 @@ def extensions(
 
 def reboot(vantage: Vantage, node: str, talosconfig: Path | None, timeout: float = _TIMEOUT_SECONDS) -> None:
     """Request a reboot without waiting for it. Success does not prove that the node actually reboots."""
-    process = vantage.run(talosctl(talosconfig, "--nodes", node, "reboot", "--wait=false"), timeout=timeout)
+    process = vantage.run(
+        build_talosctl_command(talosconfig, "--nodes", node, "reboot", "--wait=false"), timeout=timeout
+    )
     if process.returncode or process.stdout.strip():
         raise CannotObserve(f"a reboot of {node}", vantage.name, str(process))
 
@@ -181,10 +185,10 @@ def connect_anonymously(vantage: Vantage, address: str, timeout: float = 10.0) -
 
 
 def _get_resources(
-    vantage: Vantage, node: str, talosconfig: Path | None, kind: str, shape: Shape, timeout: float
+    vantage: Vantage, node: str, talosconfig: Path | None, kind: str, shape: JsonShape, timeout: float
 ) -> Sequence[JsonObject]:
     process = vantage.run(
-        talosctl(talosconfig, "--nodes", node, "get", kind, "--output", "json"), timeout=timeout
+        build_talosctl_command(talosconfig, "--nodes", node, "get", kind, "--output", "json"), timeout=timeout
     )
     if process.returncode:
         raise CannotObserve(f"the {kind} of {node}", vantage.name, str(process))

@@ -14,7 +14,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import CORDONED, NOT_READY
-from clusterspec.probes.nodes.talos_api import CLIENT_AUTH_ERROR, talosctl
+from clusterspec.probes.nodes.talos_api import CLIENT_AUTH_ERROR, build_talosctl_command
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -130,7 +130,7 @@ TALOS_CHECK_FAILED = Rule(
 )
 
 
-RULES: Mapping[str, Rule] = {
+RULE_BY_CHECK: Mapping[str, Rule] = {
     "etcd to be healthy": ETCD_UNHEALTHY,
     "etcd members to be consistent across nodes": ETCD_MEMBERS_DIFFER,
     "etcd members to be control plane nodes": ETCD_MEMBER_UNPLANNED,
@@ -149,7 +149,7 @@ RULES: Mapping[str, Rule] = {
     "all k8s nodes to report schedulable": CORDONED,
 }
 """The rule for each check, keyed by talosctl's description of the check."""
-ADVICE: Mapping[Rule, str] = {
+ADVICE_BY_RULE: Mapping[Rule, str] = {
     NOT_READY: "Read the conditions of the Node.",
     CORDONED: "Run `kubectl uncordon` when maintenance on the node is finished.",
 }
@@ -188,7 +188,7 @@ class Health:
         """Return a finding for each node that the failed check names. `nodes` maps node names to addresses."""
         if not self.failed:
             return []
-        rule = RULES.get(self.failed, TALOS_CHECK_FAILED)
+        rule = RULE_BY_CHECK.get(self.failed, TALOS_CHECK_FAILED)
         # The "are not subset of" error lists the expected nodes, not the faulty ones.
         error_text = "" if "are not subset of" in self.because else self.because
         mentioned_nodes = [
@@ -201,7 +201,9 @@ class Health:
         ]
         evidence = f"talosctl health passed {len(self.passed)} checks, and stopped at this one"
         message = f"waiting for {self.failed}: {self.because}"
-        return [Finding.of(rule, ref, message, evidence, remediation=ADVICE.get(rule)) for ref in objects]
+        return [
+            Finding.of(rule, ref, message, evidence, remediation=ADVICE_BY_RULE.get(rule)) for ref in objects
+        ]
 
 
 def _mentions_node(text: str, node: str, address: str) -> bool:
@@ -212,7 +214,7 @@ def _mentions_node(text: str, node: str, address: str) -> bool:
     return re.search(rf"{name_pattern}|(?<![\d.]){re.escape(address)}(?!\d)", text) is not None
 
 
-def health(
+def run_health_checks(
     vantage: Vantage,
     addresses: Sequence[str],
     talosconfig: Path | None,
@@ -243,7 +245,7 @@ def health(
         f"--wait-timeout={within:g}s",
         *nodes,
     )
-    process = vantage.run(talosctl(talosconfig, *arguments), timeout=within + _GRACE_SECONDS)
+    process = vantage.run(build_talosctl_command(talosconfig, *arguments), timeout=within + _GRACE_SECONDS)
     report = parse(process.stderr)
     if not process.returncode and report.passed and not report.failed:
         return report

@@ -10,12 +10,18 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability import routing, rules
 from clusterspec.probes.observability.prometheus import CONFIGURATION_REJECTED
 from clusterspec.probes.observability.routing import Matcher
 from clusterspec.probes.observability.rules import NO_RULE
-from clusterspec.probes.observability.servers import Server, parse_unix_time, parse_yaml_config, span, total
+from clusterspec.probes.observability.servers import (
+    Server,
+    format_duration,
+    parse_unix_time,
+    parse_yaml_config,
+    sum_samples,
+)
 
 NOT_FIRING = Rule(
     "NotFiring",
@@ -74,12 +80,12 @@ _GENERIC_LABELS = frozenset({"severity", "cluster", "prometheus", "prometheus_re
 _ARBITRARY_LABEL_VALUE = "Zq7 any_value-0.9"
 
 
-def configuration(server: Server) -> JsonObject:
+def get_config(server: Server) -> JsonObject:
     """Return the active configuration, in which Alertmanager redacts secrets."""
-    return parse_yaml_config(part(server.json("/api/v2/status"), "config").get("original", ""))
+    return parse_yaml_config(get_mapping(server.json("/api/v2/status"), "config").get("original", ""))
 
 
-def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
+def list_alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
     """Return the alerts with these labels, including suppressed alerts."""
     all_alerts: list[JsonObject] = server.json("/api/v2/alerts")
     return [alert for alert in all_alerts if labels.items() <= alert["labels"].items()]
@@ -88,10 +94,15 @@ def alerts(server: Server, labels: Mapping[str, str]) -> list[JsonObject]:
 def check_firing(prometheus: Server, name: str, labels: Mapping[str, str]) -> Iterator[Finding]:
     """Yield a finding if no alert of this name fires with these labels."""
     if any(
-        alert.name == name and labels.items() <= alert.labels.items() for alert in rules.firing(prometheus)
+        alert.name == name and labels.items() <= alert.labels.items()
+        for alert in rules.list_firing_alerts(prometheus)
     ):
         return
-    if any(rule["name"] == name for group in rules.groups(prometheus) for rule in parts(group, "rules")):
+    if any(
+        rule["name"] == name
+        for group in rules.list_rule_groups(prometheus)
+        for rule in get_list(group, "rules")
+    ):
         yield Finding.of(
             NOT_FIRING, Ref("Alert", "", name), f"the alert does not fire{_format_labels(labels)}"
         )
@@ -103,9 +114,9 @@ def check_active(
     prometheus: Server, server: Server, name: str, labels: Mapping[str, str]
 ) -> Iterator[Finding]:
     """Yield findings that explain why a firing alert is not active in Alertmanager."""
-    matching = alerts(server, {"alertname": name, **labels})
+    matching = list_alerts(server, {"alertname": name, **labels})
     # Alertmanager keeps an alert for minutes after it last heard of it.
-    alertmanagers = parts(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
+    alertmanagers = get_list(prometheus.json("/api/v1/alertmanagers"), "data", "activeAlertmanagers")
     if not matching or not alertmanagers:
         urls = ", ".join(endpoint["url"] for endpoint in alertmanagers) or "no Alertmanager"
         message = f"{name} fires, and does not reach {server.object}; alerts are sent to {urls}"
@@ -129,12 +140,16 @@ def check_alert_path(prometheus: Server, server: Server, name: str) -> Iterable[
 
 def find_unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
     """Yield a finding for each receiver that gets critical alerts but has no integration."""
-    routes, alerts_by_receiver = configuration(server), dict[str, set[str]]()
-    critical = [rule for rule in rules.alerting(prometheus) if rule.labels.get("severity") == rules.CRITICAL]
+    routes, alerts_by_receiver = get_config(server), dict[str, set[str]]()
+    critical = [
+        rule
+        for rule in rules.list_alerting_rules(prometheus)
+        if rule.labels.get("severity") == rules.CRITICAL
+    ]
     if not critical:
         yield rules.report_no_critical_rule(prometheus)
     for rule in critical:
-        receivers = routing.receivers(routes, rule.labels)
+        receivers = routing.resolve_receivers(routes, rule.labels)
         if not any(receiver.integrations for receiver in receivers):
             alerts_by_receiver.setdefault(receivers[0].name, set()).add(rule.name)
     for name, names in sorted(alerts_by_receiver.items()):
@@ -149,7 +164,7 @@ def check_route(
     prometheus: Server, server: Server, name: str, labels: Mapping[str, str], receiver: str
 ) -> Iterator[Finding]:
     """Yield findings if a pod's alert would miss the receiver or page someone else."""
-    routes, alerting_rules = configuration(server), rules.alerting(prometheus)
+    routes, alerting_rules = get_config(server), rules.list_alerting_rules(prometheus)
     if not any(rule.name == name for rule in alerting_rules):
         yield _report_missing_rule(name)
     advice = (
@@ -187,7 +202,7 @@ def _possible_labels(rule: rules.AlertingRule, pod_labels: Mapping[str, str]) ->
     return values
 
 
-def silences(server: Server, longest: float) -> Iterator[Finding]:
+def check_silences(server: Server, longest: float) -> Iterator[Finding]:
     """Yield findings for silences that are too broad or last more than `longest` seconds."""
     for silence in server.json("/api/v2/silences"):
         if silence["status"]["state"] == "expired":
@@ -200,7 +215,10 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
             Ref("Silence", "", silence["id"]),
             (f"by {silence['createdBy']}: {silence['comment']}",),
         )
-        message = f"the silence mutes {', '.join(map(str, matchers))} for {span(duration)}, until {silence['endsAt']}"
+        message = (
+            f"the silence mutes {', '.join(map(str, matchers))} for {format_duration(duration)}, until "
+            f"{silence['endsAt']}"
+        )
         if not any(map(_is_specific, matchers)):
             yield Finding.of(
                 SILENCED,
@@ -213,7 +231,7 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
             yield Finding.of(
                 SILENCED,
                 name,
-                f"{message}; the limit is {span(longest)}",
+                f"{message}; the limit is {format_duration(longest)}",
                 *evidence,
                 remediation=_format_expire_advice(silence["id"]),
             )
@@ -222,10 +240,10 @@ def silences(server: Server, longest: float) -> Iterator[Finding]:
 def check_replicas(servers: Sequence[Server]) -> Iterator[Finding]:
     """Yield a finding for each replica that rejected its configuration or is missing peers."""
     for server in servers:
-        if total(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:
+        if sum_samples(server.metrics().get("alertmanager_config_last_reload_successful")) != 1:
             message = "Alertmanager still runs an earlier configuration and would fail to restart"
             yield Finding.of(CONFIGURATION_REJECTED, server.object, message)
-        members = max(len(parts(server.json("/api/v2/status"), "cluster", "peers")), 1)
+        members = max(len(get_list(server.json("/api/v2/status"), "cluster", "peers")), 1)
         if members < len(servers):
             message = (
                 f"a replica sees {members} of {len(servers)} cluster members, so notifications are "

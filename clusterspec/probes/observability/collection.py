@@ -1,7 +1,8 @@
 """Compare the log store with the kubelets' logs to check that container output is collected.
 
-A `Pipeline` is the log store (Loki or VictoriaLogs) together with the collector that ships logs to it. `SCENARIOS`
-matches the temporary namespaces of test scenarios, which are ignored because failures there are deliberate.
+A `Pipeline` is the log store (Loki or VictoriaLogs) together with the collector that ships logs to it.
+`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
+are deliberate.
 """
 
 from __future__ import annotations
@@ -11,9 +12,9 @@ from collections.abc import Collection, Iterable, Iterator
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability.logs import Question
-from clusterspec.probes.observability.servers import SCENARIOS, parse_unix_time
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, parse_unix_time
 from clusterspec.probes.observability.shipping import NOT_COLLECTED, Pipeline, container_logs
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
@@ -71,12 +72,16 @@ def _sample_pods(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tupl
         metadata = pod["metadata"]
         namespace = metadata["namespace"]
         # The owner of a static pod is its node.
-        owners = (owner["name"] for owner in parts(metadata, "ownerReferences") if owner["kind"] != "Node")
+        owners = (owner["name"] for owner in get_list(metadata, "ownerReferences") if owner["kind"] != "Node")
         owner = next(owners, metadata["name"])
-        labels_and_annotations = (part(metadata, "labels") | part(metadata, "annotations")).items()
+        labels_and_annotations = (
+            get_mapping(metadata, "labels") | get_mapping(metadata, "annotations")
+        ).items()
         is_excluded = any(_EXCLUSION_MARKERS.get(key) == value for key, value in labels_and_annotations)
         if not (
-            is_excluded or SCENARIOS.fullmatch(namespace) or f"{namespace}/{owner}" == pipeline.collector
+            is_excluded
+            or TEST_NAMESPACE_PATTERN.fullmatch(namespace)
+            or f"{namespace}/{owner}" == pipeline.collector
         ):
             chosen.setdefault((namespace, owner, pod["spec"]["nodeName"]), pod)
     return {(pod["metadata"]["namespace"], pod["metadata"]["name"]): pod for pod in chosen.values()}

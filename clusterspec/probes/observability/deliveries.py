@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.observability import alertmanager
 from clusterspec.probes.observability.notifications import NOT_DELIVERED
-from clusterspec.probes.observability.servers import Failed, Server, total
+from clusterspec.probes.observability.servers import Failed, Server, sum_samples
 
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
@@ -42,10 +42,11 @@ def count_notifications(servers: Iterable[Server]) -> Sent:
     """Return the notification counters, summed over all replicas."""
     replica_metrics = [server.metrics() for server in servers]
     attempts = sum(
-        total(metrics.get("alertmanager_notification_requests_total")) for metrics in replica_metrics
+        sum_samples(metrics.get("alertmanager_notification_requests_total")) for metrics in replica_metrics
     )
     failed = sum(
-        total(metrics.get("alertmanager_notification_requests_failed_total")) for metrics in replica_metrics
+        sum_samples(metrics.get("alertmanager_notification_requests_failed_total"))
+        for metrics in replica_metrics
     )
     return Sent(attempts - failed, failed)
 

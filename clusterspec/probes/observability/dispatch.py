@@ -13,17 +13,17 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from clusterspec.durations import seconds
+from clusterspec.durations import extract_seconds
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import in_order
+from clusterspec.findings.order import sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability import alertmanager, prometheus, promql, relabelling, routing, rules
 from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED, INHIBITED, SILENCED
 from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week
 from clusterspec.probes.observability.relabelling import Dropped
-from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, parse_unix_time
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server, parse_unix_time
 
 ALERT_DROPPED = Rule(
     "AlertDropped",
@@ -128,7 +128,7 @@ def _build_findings(
                 level="warning" if is_warning else "problem",
             )
         )
-    return in_order(findings)
+    return sort_findings(findings)
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,13 +156,13 @@ class _Way:
 
     @classmethod
     def load(cls, metrics: Server, alerts: Server, now: float) -> _Way:
-        alerting, week = part(prometheus.configuration(metrics), "alerting"), Week(now)
-        common, configuration = parts(alerting, "alert_relabel_configs"), alertmanager.configuration(alerts)
-        groups = parts(alerting, "alertmanagers") or [{}]
+        alerting, week = get_mapping(prometheus.get_config(metrics), "alerting"), Week(now)
+        common, configuration = get_list(alerting, "alert_relabel_configs"), alertmanager.get_config(alerts)
+        groups = get_list(alerting, "alertmanagers") or [{}]
         return cls(
             metrics,
             week,
-            [[*common, *parts(group, "alert_relabel_configs")] for group in groups],
+            [[*common, *get_list(group, "alert_relabel_configs")] for group in groups],
             configuration,
             week.named(configuration),
             [
@@ -170,8 +170,10 @@ class _Way:
                 for silence in alerts.json("/api/v2/silences")
                 if silence["status"]["state"] != "expired"
             ],
-            [alert["labels"] for alert in alertmanager.alerts(alerts, {})],
-            frozenset(rule.name for rule in rules.alerting(metrics) if rules.is_constant(rule.expression)),
+            [alert["labels"] for alert in alertmanager.list_alerts(alerts, {})],
+            frozenset(
+                rule.name for rule in rules.list_alerting_rules(metrics) if rules.is_constant(rule.expression)
+            ),
         )
 
     def examples(self, rule: rules.AlertingRule) -> list[Labels]:
@@ -185,7 +187,11 @@ class _Way:
             # Without a threshold a join may meet two series where it expects one.
             with contextlib.suppress(Failed):
                 label_sets = [sample.labels for sample in prometheus.query(self.metrics, expression)]
-        label_sets = [labels for labels in label_sets if not SCENARIOS.fullmatch(labels.get("namespace", ""))]
+        label_sets = [
+            labels
+            for labels in label_sets
+            if not TEST_NAMESPACE_PATTERN.fullmatch(labels.get("namespace", ""))
+        ]
         return [
             {**rule.labels, **{name: labels[name] for name in inherited if name in labels}}
             for labels in label_sets[:_MAX_EXAMPLES] or [dict[str, str]()]
@@ -194,15 +200,19 @@ class _Way:
     def _list_relevant_labels(self) -> set[str]:
         inhibitions = [
             inhibition
-            for inhibition in parts(self.configuration, "inhibit_rules")
+            for inhibition in get_list(self.configuration, "inhibit_rules")
             if self._sources(inhibition)
         ]
         conditions = (
             *(matcher for silence in self.silences for matcher in alertmanager.matchers_of(silence)),
-            *(matcher for inhibition in inhibitions for matcher in routing.matchers(inhibition, "target_")),
+            *(
+                matcher
+                for inhibition in inhibitions
+                for matcher in routing.parse_matchers(inhibition, "target_")
+            ),
         )
         return {matcher.label for matcher in conditions}.union(
-            routing.list_matched_labels(part(self.configuration, "route")),
+            routing.list_matched_labels(get_mapping(self.configuration, "route")),
             *map(relabelling.list_source_labels, self.relabellings),
             *(inhibition.get("equal") or () for inhibition in inhibitions),
         )
@@ -243,16 +253,18 @@ class _Way:
         return [
             alert
             for alert in self.firing
-            if routing.accept(routing.matchers(inhibition, "source_"), alert)
+            if routing.matches_all(routing.parse_matchers(inhibition, "source_"), alert)
             and (alert.get("severity") != rules.CRITICAL or alert.get("alertname") in self.constant)
         ]
 
     def _find_inhibitions(self, labels: Labels) -> Iterator[Obstacle]:
-        for inhibition in parts(self.configuration, "inhibit_rules"):
-            source, target = (list(routing.matchers(inhibition, side)) for side in ("source_", "target_"))
-            for alert in self._sources(inhibition) if routing.accept(target, labels) else ():
+        for inhibition in get_list(self.configuration, "inhibit_rules"):
+            source, target = (
+                list(routing.parse_matchers(inhibition, side)) for side in ("source_", "target_")
+            )
+            for alert in self._sources(inhibition) if routing.matches_all(target, labels) else ():
                 # Two alerts that both match both sides do not inhibit each other.
-                mutual = routing.accept(source, labels) and routing.accept(target, alert)
+                mutual = routing.matches_all(source, labels) and routing.matches_all(target, alert)
                 equal = all(alert.get(name) == labels.get(name) for name in inhibition.get("equal") or ())
                 if equal and not mutual:
                     description = (
@@ -269,7 +281,7 @@ class _Way:
     def _find_silences(self, labels: Labels) -> Iterator[Obstacle]:
         for silence in self.silences:
             matchers = alertmanager.matchers_of(silence)
-            if routing.accept(matchers, labels) and (
+            if routing.matches_all(matchers, labels) and (
                 minutes := self.week.between(
                     parse_unix_time(silence["startsAt"]), parse_unix_time(silence["endsAt"])
                 )
@@ -287,11 +299,15 @@ class _Way:
                 )
 
     def _list_working_routes(self, labels: Labels) -> list[routing.Route]:
-        return [route for route in routing.routes(self.configuration, labels) if route.receiver.integrations]
+        return [
+            route
+            for route in routing.resolve_routes(self.configuration, labels)
+            if route.receiver.integrations
+        ]
 
     def _find_route_obstacles(self, labels: Labels) -> Iterator[Obstacle]:
         if not (working_routes := self._list_working_routes(labels)):
-            receiver = routing.receivers(self.configuration, labels)[0].name
+            receiver = routing.resolve_receivers(self.configuration, labels)[0].name
             advice = ALERT_NOT_ROUTED.remediation
             yield Obstacle(
                 Ref("Receiver", "", receiver),
@@ -309,7 +325,7 @@ class _Way:
             yield Obstacle(
                 Ref("Receiver", "", route.receiver.name), MUTED, description, MUTED.remediation, minutes
             )
-        elif all(seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in working_routes):
+        elif all(extract_seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in working_routes):
             description = f"the receiver's route waits {working_routes[0].wait} before it sends {{alerts}}"
             yield Obstacle(
                 Ref("Receiver", "", working_routes[0].receiver.name),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.jsonobjects import parse_json_object, part, parts
+from clusterspec.jsonobjects import get_list, get_mapping, parse_json_object
 from clusterspec.probes.observability.servers import Sample, Server
 
 
@@ -14,9 +14,11 @@ def evaluate_expression(server: Server, expression: str) -> list[Sample]:
         raise ValueError(f"the query {expression} is invalid: {body.get('error')}")
     if body.get("status") != "success":
         raise server.unusable(path, response)
-    data = part(body, "data")
+    data = get_mapping(body, "data")
     if data.get("resultType") == "scalar":
         return [Sample({}, float(data["result"][1]))]
-    if data.get("resultType") != "vector" or any("value" not in series for series in parts(data, "result")):
+    if data.get("resultType") != "vector" or any(
+        "value" not in series for series in get_list(data, "result")
+    ):
         raise ValueError(f"the query {expression} must return a scalar or an instant vector of numbers")
-    return [Sample(series["metric"], float(series["value"][1])) for series in parts(data, "result")]
+    return [Sample(series["metric"], float(series["value"][1])) for series in get_list(data, "result")]

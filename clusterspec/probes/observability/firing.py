@@ -1,7 +1,7 @@
 """List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods.
 
-`SCENARIOS` matches the temporary namespaces of test scenarios, which are ignored because failures there are
-deliberate.
+`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
+are deliberate.
 """
 
 from __future__ import annotations
@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.order import deduplicate_findings, sort_findings
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, Shape, part, parts, require_shape
+from clusterspec.jsonobjects import JsonObject, JsonShape, get_list, get_mapping, require_shape
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import rules
-from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, is_ready
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server, is_ready
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ _URGENT_SEVERITIES = frozenset({"critical", "page", "emergency", "fatal", "error
 _INFORMATIONAL_SEVERITIES = frozenset({"none", "info", "debug"})
 """The severities of alerts that need no action."""
 _HEARTBEATS = frozenset({"watchdog", "deadmansswitch", "deadmanssnitch", "infoinhibitor"})
-_ALERT_LIST_SHAPE: Shape = [{"labels": dict}]
+_ALERT_LIST_SHAPE: JsonShape = [{"labels": dict}]
 
 
 class Refused(CannotObserve):
@@ -71,7 +71,7 @@ class _Pod:
         return f"Pod {self.namespace}/{self.name}"
 
 
-def firing(api: Api) -> Firing | None:
+def read_firing_alerts(api: Api) -> Firing | None:
     """Return the firing, unsuppressed alerts; None if neither Alertmanager nor Prometheus runs.
 
     Queries one pod of each Alertmanager or, if there is none, of each Prometheus. Raises CannotObserve if a pod does
@@ -82,7 +82,7 @@ def firing(api: Api) -> Firing | None:
         alerts = [
             alert for pod in pods for alert in _query_pod(api, pod, "/api/v2/alerts", _ALERT_LIST_SHAPE)
         ]
-        alerts = [alert for alert in alerts if part(alert, "status").get("state") != "suppressed"]
+        alerts = [alert for alert in alerts if get_mapping(alert, "status").get("state") != "suppressed"]
     elif pods := _find_pods(_PROMETHEUS, running):
         responses = (
             _query_pod(api, pod, "/api/v1/alerts", {"data": {"alerts": _ALERT_LIST_SHAPE}}) for pod in pods
@@ -91,13 +91,15 @@ def firing(api: Api) -> Firing | None:
         alerts = [alert for alert in alerts if alert.get("state") == "firing"]
     else:
         return None
-    return Firing(tuple(map(str, pods)), tuple(in_order(distinct(findings(alerts)))))
+    return Firing(
+        tuple(map(str, pods)), tuple(sort_findings(deduplicate_findings(alerts_to_findings(alerts))))
+    )
 
 
-def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
+def alerts_to_findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield a finding for each actionable alert in an Alertmanager or Prometheus response."""
     for item in alerts:
-        annotations = part(item, "annotations")
+        annotations = get_mapping(item, "annotations")
         description = next(filter(None, map(annotations.get, ("description", "message", "summary"))), "")
         alert = rules.Alert(item["labels"], " ".join(description.split()))
         severity = alert.labels.get("severity", "").lower()
@@ -106,7 +108,7 @@ def findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
         if (
             is_heartbeat
             or severity in _INFORMATIONAL_SEVERITIES
-            or SCENARIOS.fullmatch(alert.labels.get("namespace", ""))
+            or TEST_NAMESPACE_PATTERN.fullmatch(alert.labels.get("namespace", ""))
         ):
             continue
         runbook = annotations.get("runbook_url")
@@ -125,7 +127,7 @@ def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
     by_owner = dict[tuple[str, str], _Pod]()
     for pod in filter(is_ready, pods):
         metadata = pod["metadata"]
-        for container in parts(pod, "spec", "containers"):
+        for container in get_list(pod, "spec", "containers"):
             image = str(container.get("image", "")).partition("@")[0].rpartition("/")[2].partition(":")[0]
             flags = _parse_flags(container)
             # Prometheus in agent mode evaluates no rules.
@@ -137,7 +139,9 @@ def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
                 candidate = _Pod(
                     metadata["namespace"],
                     metadata["name"],
-                    next((owner["name"] for owner in parts(metadata, "ownerReferences")), metadata["name"]),
+                    next(
+                        (owner["name"] for owner in get_list(metadata, "ownerReferences")), metadata["name"]
+                    ),
                     int(port) if port.isdigit() else _PORTS[program],
                     f"/{prefix.strip('/')}".rstrip("/"),
                 )
@@ -169,7 +173,7 @@ def _create_client(api: Api, pod: _Pod) -> Server:
     )
 
 
-def _query_pod(api: Api, pod: _Pod, path: str, shape: Shape) -> Any:
+def _query_pod(api: Api, pod: _Pod, path: str, shape: JsonShape) -> Any:
     """Query a pod by port forwarding, which NetworkPolicies allow, or else by the proxy (`get` only)."""
     what = f"the alerts of {pod}"
     server = _create_client(api, pod)

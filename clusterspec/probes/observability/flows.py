@@ -1,8 +1,8 @@
 """Detect series, log lines and notifications whose volume has collapsed or surged.
 
 A flow is one such volume over time, for example the log lines per second of one namespace. A reading holds the values
-of all flows at one time, and `Past` supplies the earlier readings. `SCENARIOS` matches the temporary namespaces of
-test scenarios, which are ignored because failures there are deliberate.
+of all flows at one time, and `HistoryCache` supplies the earlier readings. `TEST_NAMESPACE_PATTERN` matches the
+temporary namespaces of test scenarios, which are ignored because failures there are deliberate.
 """
 
 from __future__ import annotations
@@ -15,9 +15,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.observability import prometheus, series
-from clusterspec.probes.observability.history import History, Past, Reading
+from clusterspec.probes.observability.history import History, HistoryCache, VolumeReading
 from clusterspec.probes.observability.logs import Store
-from clusterspec.probes.observability.servers import SCENARIOS, Server, is_ready
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Server, is_ready
 from clusterspec.probes.outcomes import CannotObserve
 
 FLOW_STOPPED = Rule(
@@ -55,7 +55,9 @@ _EVENT_METRIC_SUFFIXES = ("_total", "_count", "_sum", "_bucket")
 """Suffixes of counters and histograms, which a program may expose only after the first event since it started."""
 
 
-def check_series(server: Server, past: Past, running: Iterable[JsonObject], now: float) -> Iterator[Finding]:
+def check_series(
+    server: Server, past: HistoryCache, running: Iterable[JsonObject], now: float
+) -> Iterator[Finding]:
     """Yield findings for jobs whose series count changed sharply, unscraped pods, and lost metrics that alerts use."""
     alerts_by_metric = dict[str, set[str]]()
     for selector, alerts in series.map_selectors_to_alerts(server).items():
@@ -67,7 +69,7 @@ def check_series(server: Server, past: Past, running: Iterable[JsonObject], now:
             FLOW_STOPPED, server.object, "no target is up", remediation="Check its scrape configuration."
         )
         return
-    monitors = {target.job: target.monitor for target in prometheus.targets(server)}
+    monitors = {target.job: target.monitor for target in prometheus.list_targets(server)}
     ready = {
         f"{pod['metadata']['namespace']}/{pod['metadata']['name']}": Ref(
             "Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]
@@ -105,7 +107,7 @@ def check_series(server: Server, past: Past, running: Iterable[JsonObject], now:
                 )
 
 
-def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Reading:
+def _read_series_at(server: Server, metrics: Collection[str], at: float) -> VolumeReading:
     sizes = prometheus.query(server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)", at)
     if not sizes:
         return {}
@@ -115,7 +117,8 @@ def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Read
         **{
             f"pod {labels['namespace']}/{labels['pod']}": 1.0
             for labels in pods
-            if {"namespace", "pod"} <= labels.keys() and not SCENARIOS.fullmatch(labels["namespace"])
+            if {"namespace", "pod"} <= labels.keys()
+            and not TEST_NAMESPACE_PATTERN.fullmatch(labels["namespace"])
         },
         **{
             f"metric {labels['__name__']} {labels.get('job', '')}": 1.0
@@ -147,16 +150,16 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
 
 
 def check_log_lines(
-    store: Store, label: str, past: Past, running: Iterable[JsonObject], now: float
+    store: Store, label: str, past: HistoryCache, running: Iterable[JsonObject], now: float
 ) -> Iterator[Finding]:
     """Yield findings for namespaces whose logs stopped or surged. `label` is the log label with the namespace."""
 
-    def rates(end: float, seconds: float = _LINES_SECONDS) -> Reading:
+    def rates(end: float, seconds: float = _LINES_SECONDS) -> VolumeReading:
         counts = store.counts((label,), end - seconds, end)
         return {
             name: count / seconds
             for (name,), count in counts.items()
-            if name and not SCENARIOS.fullmatch(name)
+            if name and not TEST_NAMESPACE_PATTERN.fullmatch(name)
         }
 
     history, active_namespaces = past.history(rates, now), {pod["metadata"]["namespace"] for pod in running}
@@ -193,10 +196,10 @@ def check_log_lines(
             )
 
 
-def check_notifications(metrics: Server, alerts: Ref, past: Past, now: float) -> Iterator[Finding]:
+def check_notifications(metrics: Server, alerts: Ref, past: HistoryCache, now: float) -> Iterator[Finding]:
     """Yield findings about the Alertmanager `alerts` if its notifications have stopped or surged."""
 
-    def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> Reading:
+    def rates(end: float, seconds: int = _NOTIFICATIONS_SECONDS) -> VolumeReading:
         sent = f"sum by (integration) (rate(alertmanager_notifications_total[{seconds}s]))"
         return {
             sample.labels.get("integration", ""): sample.value

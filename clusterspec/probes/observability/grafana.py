@@ -15,7 +15,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.observability.servers import Server
 
 NO_DATA_SOURCE = Rule(
@@ -94,7 +94,10 @@ def check_dashboards(
             yield Finding.of(NOT_FOUND, name, f"{server.object} does not have it", remediation=advice)
             continue
         board = _Dashboard(
-            server, part(server.json(f"/api/dashboards/uid/{hits[0]['uid']}"), "dashboard"), sources, now
+            server,
+            get_mapping(server.json(f"/api/dashboards/uid/{hits[0]['uid']}"), "dashboard"),
+            sources,
+            now,
         )
         for node, address in nodes.items():
             variable_values = board.variables({node, address})
@@ -120,7 +123,7 @@ class _Dashboard:
         if no variable offers the node.
         """
         variable_values, offered = dict[str, str](), False
-        for variable in parts(self.model, "templating", "list"):
+        for variable in get_list(self.model, "templating", "list"):
             values = self._values(variable, variable_values)
             matching = [value for value in values if not names.isdisjoint({value, value.rpartition(":")[0]})]
             variable_values[variable["name"]] = next(iter(matching or values), "")
@@ -144,15 +147,15 @@ class _Dashboard:
                 self.server.json(path, start=int(self.now - 3600), end=int(self.now), **series).get("data")
                 or []
             )
-        current: Any = part(variable, "current").get("value", query)
+        current: Any = get_mapping(variable, "current").get("value", query)
         return [
             str(value) for value in cast("list[object]", current if isinstance(current, list) else [current])
         ]
 
     def empty(self, variable_values: Mapping[str, str]) -> list[str]:
         """Return the titles of the panels of which no query has data of the last ten minutes."""
-        top = parts(self.model, "panels") or parts(self.model, "rows")
-        panels = [*top, *(panel for row in top for panel in parts(row, "panels"))]
+        top = get_list(self.model, "panels") or get_list(self.model, "rows")
+        panels = [*top, *(panel for row in top for panel in get_list(row, "panels"))]
         panel_queries = [
             (panel, queries) for panel in panels if (queries := self._queries(panel, variable_values))
         ]
@@ -173,7 +176,7 @@ class _Dashboard:
                 "intervalMs": 60_000,
                 "maxDataPoints": 10,
             }
-            for number, target in enumerate(parts(panel, "targets"))
+            for number, target in enumerate(get_list(panel, "targets"))
             if target.get("expr") and not target.get("hide")
         ]
 
@@ -181,11 +184,11 @@ class _Dashboard:
         path = "/api/ds/query"
         reply = self.server.ask(path, {"from": "now-10m", "to": "now", "queries": queries})
         # If a query fails, the status is 400 or 207, and the others have their results.
-        results = part(parse_json_object(reply.body) or {}, "results")
+        results = get_mapping(parse_json_object(reply.body) or {}, "results")
         if not results:
             raise self.server.unusable(path, reply)
-        frames = (frame for result in results.values() for frame in parts(result, "frames"))
-        columns = (column for frame in frames for column in parts(frame, "data", "values")[1:])
+        frames = (frame for result in results.values() for frame in get_list(result, "frames"))
+        columns = (column for frame in frames for column in get_list(frame, "data", "values")[1:])
         return any(value is not None for column in columns for value in cast("list[object]", column))
 
     def _source(self, reference: object, variable_values: Mapping[str, str]) -> str:

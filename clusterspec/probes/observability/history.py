@@ -11,11 +11,13 @@ from dataclasses import dataclass
 from typing import TypeAlias
 
 from clusterspec.probes.observability.retention import DAY, HOUR
-from clusterspec.probes.observability.servers import span
+from clusterspec.probes.observability.servers import format_duration
 
-Reading: TypeAlias = dict[str, float]
+VolumeReading: TypeAlias = dict[str, float]
 """The amount of each flow at one time; empty if the store has nothing of that time."""
-Remember: TypeAlias = Callable[[Callable[[dict[str, Reading]], dict[str, Reading]]], dict[str, Reading]]
+ReadingsUpdater: TypeAlias = Callable[
+    [Callable[[dict[str, VolumeReading]], dict[str, VolumeReading]]], dict[str, VolumeReading]
+]
 """Updates the saved readings: it applies a function to them (keyed by Unix time), and saves and returns the result."""
 
 _LOOK_BACK_SECONDS = tuple(60 * 2**power for power in range(11))
@@ -43,7 +45,7 @@ class Change:
     @property
     def since(self) -> str:
         """The duration of the change, for messages."""
-        return f"for at least {span(self.age)}" if self.age else "now"
+        return f"for at least {format_duration(self.age)}" if self.age else "now"
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,8 +94,8 @@ def _detect_drop(before: list[float], after: list[float], factor: float) -> floa
 class History:
     """The current reading (`present`) and the `earlier` readings, keyed by age in seconds, oldest first."""
 
-    earlier: Mapping[float, Reading]
-    present: Reading
+    earlier: Mapping[float, VolumeReading]
+    present: VolumeReading
 
     @property
     def names(self) -> list[str]:
@@ -111,18 +113,18 @@ class History:
         return Flow(tuple((age, reading.get(name, 0.0)) for age, reading in readings))
 
 
-class Past:
+class HistoryCache:
     """Reads a store's history once and caches it while a scenario polls the current values."""
 
-    def __init__(self, remember: Remember) -> None:
+    def __init__(self, remember: ReadingsUpdater) -> None:
         self._remember = remember
-        self._readings: dict[float, Reading] | None = None
+        self._readings: dict[float, VolumeReading] | None = None
 
     def has_baseline(self) -> bool:
         """Whether `history` has found enough earlier readings to detect a change."""
         return len(self._readings or ()) >= _MIN_BASELINE_READINGS
 
-    def history(self, read: Callable[[float], Reading], now: float) -> History:
+    def history(self, read: Callable[[float], VolumeReading], now: float) -> History:
         """Return the earlier and current readings. `read` returns the reading at a Unix time."""
         if self._readings is None:
             new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
@@ -134,7 +136,7 @@ class Past:
         return History(earlier, read(now))
 
 
-def _downsample(readings: dict[str, Reading], now: float) -> dict[str, Reading]:
+def _downsample(readings: dict[str, VolumeReading], now: float) -> dict[str, VolumeReading]:
     """Keep one reading per hour, so that frequent runs need no extra space."""
     times = sorted(int(time) for time, reading in readings.items() if reading and time.isdigit())
     hourly = {time // HOUR: time for time in times if 0 <= now - time < _RETENTION_SECONDS}

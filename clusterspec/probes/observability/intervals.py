@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, tzinfo
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.outcomes import CannotObserve
 
 WEEK_MINUTES = frozenset(range(7 * 24 * 60))
@@ -28,11 +28,14 @@ class Week:
 
     def named(self, configuration: JsonObject) -> Mapping[str, frozenset[int]]:
         """Return the minutes of each interval of a configuration, by its name. Raises CannotObserve."""
-        declared = (*parts(configuration, "time_intervals"), *parts(configuration, "mute_time_intervals"))
+        declared = (
+            *get_list(configuration, "time_intervals"),
+            *get_list(configuration, "mute_time_intervals"),
+        )
         return {
             interval["name"]: frozenset(
                 minute
-                for period in parts(interval, "time_intervals")
+                for period in get_list(interval, "time_intervals")
                 for minute in self._list_minutes(period)
             )
             for interval in declared
@@ -64,7 +67,7 @@ def _load_time_zone(location: str | None) -> tzinfo:
 
 def _contains(period: JsonObject, time: datetime) -> bool:
     clock = f"{time.hour:02}:{time.minute:02}"
-    if (times := parts(period, "times")) and not any(
+    if (times := get_list(period, "times")) and not any(
         hours["start_time"] <= clock < hours["end_time"] for hours in times
     ):
         return False

@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Protocol
 
-from clusterspec.durations import seconds
-from clusterspec.jsonobjects import part, parts
-from clusterspec.probes.observability.servers import Server, parse_unix_time, parse_yaml_config, total
+from clusterspec.durations import extract_seconds
+from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.probes.observability.servers import Server, parse_unix_time, parse_yaml_config, sum_samples
 from clusterspec.probes.outcomes import CannotObserve
 
 _NANO = 10**9
@@ -80,14 +80,14 @@ class Store(Protocol):
         ...
 
 
-def headers(kind: str, tenant: str | None) -> dict[str, str]:
+def tenant_headers(kind: str, tenant: str | None) -> dict[str, str]:
     """Return the headers that choose a tenant."""
     if tenant and kind == "victorialogs":
         return dict(zip(("AccountID", "ProjectID"), tenant.split(":"), strict=True))
     return {"X-Scope-OrgID": tenant} if tenant else {}
 
 
-def store(kind: str, server: Server) -> Store:
+def make_log_store(kind: str, server: Server) -> Store:
     """Return the store of this product."""
     return Loki(server) if kind == "loki" else VictoriaLogs(server)
 
@@ -129,7 +129,7 @@ class Loki:
         )
         if reply.status == 400 and (limit := _LIMIT_ERROR.search(reply.text)) and int(limit[1]) < size:  # noqa: PLR2004
             return self._fetch_page(question, start, int(limit[1]))
-        streams = parts(self.server.parsed(_QUERY_RANGE_PATH, reply), "data", "result")
+        streams = get_list(self.server.parsed(_QUERY_RANGE_PATH, reply), "data", "result")
         lines = (
             Line(int(entry[0]), entry[1], stream["stream"])
             for stream in streams
@@ -151,7 +151,7 @@ class Loki:
         response = self.server.json("/loki/api/v1/query", query=query, time=int(end * _NANO))
         return {
             tuple(series["metric"].get(label, "") for label in labels): float(series["value"][1])
-            for series in parts(response, "data", "result")
+            for series in get_list(response, "data", "result")
         }
 
     def retention(self) -> float | None:
@@ -167,21 +167,21 @@ class Loki:
 
     def _get_shortest_retention(self, *, only_deleting: bool) -> float | None:
         config = parse_yaml_config(self.server.text("/config"))
-        limits, tables = part(config, "limits_config"), part(config, "table_manager")
+        limits, tables = get_mapping(config, "limits_config"), get_mapping(config, "table_manager")
         # Loki with the target "all" runs no table manager, even if one is configured. With other targets, a separate
         # pod may run it.
         targets = str(config.get("target", "")).split(",")
         managed = "all" not in targets or "table-manager" in targets
         deleting = (
-            part(config, "compactor").get("retention_enabled") and limits.get("retention_period"),
+            get_mapping(config, "compactor").get("retention_enabled") and limits.get("retention_period"),
             managed and tables.get("retention_deletes_enabled") and tables.get("retention_period"),
         )
         hiding = (
             limits.get("max_query_lookback"),
-            part(config, "chunk_store_config").get("max_look_back_period"),
+            get_mapping(config, "chunk_store_config").get("max_look_back_period"),
         )
         periods = deleting if only_deleting else (*deleting, *hiding)
-        return min((seconds(period) for period in periods if seconds(period)), default=None)
+        return min((extract_seconds(period) for period in periods if extract_seconds(period)), default=None)
 
     def dropped(self) -> Mapping[str, float]:
         """See `Store.dropped`."""
@@ -222,7 +222,7 @@ class VictoriaLogs:
         response = self.server.json(
             "/select/logsql/field_values", query=_format_window(start, end), field=label
         )
-        return frozenset(entry["value"] for entry in parts(response, "values"))
+        return frozenset(entry["value"] for entry in get_list(response, "values"))
 
     def counts(self, labels: Sequence[str], start: float, end: float) -> Mapping[tuple[str, ...], float]:
         """See `Store.counts`."""
@@ -241,7 +241,7 @@ class VictoriaLogs:
     def retention(self) -> float | None:
         """See `Store.retention`. A number without a unit is months."""
         period = self.flags().get("retentionPeriod", "")
-        return seconds(period) or seconds(f"{period}M") or None
+        return extract_seconds(period) or extract_seconds(f"{period}M") or None
 
     def flags(self) -> Mapping[str, str]:
         """Return the server's command-line flags and their values."""
@@ -258,7 +258,7 @@ def _sum_by_reason(server: Server, metric: str) -> dict[str, float]:
     samples = server.metrics().get(metric, [])
     reasons = {sample.labels.get("reason", "") for sample in samples}
     return {
-        reason: total(sample for sample in samples if sample.labels.get("reason", "") == reason)
+        reason: sum_samples(sample for sample in samples if sample.labels.get("reason", "") == reason)
         for reason in reasons
     }
 

@@ -11,9 +11,9 @@ from itertools import pairwise
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import parts
+from clusterspec.jsonobjects import get_list
 from clusterspec.probes.observability import prometheus
-from clusterspec.probes.observability.servers import Server, span
+from clusterspec.probes.observability.servers import Server, format_duration
 from clusterspec.probes.outcomes import CannotObserve
 
 NOT_DELIVERED = Rule(
@@ -57,7 +57,8 @@ def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Itera
     for integration, times in sorted(failures.items()):
         if max(successes.get(integration, [0.0])) < times[-1]:
             message = (
-                f"its last notification by {integration} failed {span(max(1, round(now - times[-1])))} ago"
+                f"its last notification by {integration} failed "
+                f"{format_duration(max(1, round(now - times[-1])))} ago"
             )
         elif _is_recurring(times, now):
             message = f"notifications through {integration} fail repeatedly, although others succeed"
@@ -84,7 +85,7 @@ def _find_increases(metrics: Server, counter: str, now: float) -> dict[str, list
         "/api/v1/query_range", query=expression, start=now - _WINDOW_SECONDS, end=now, step=_STEP_SECONDS
     )
     increase_times = dict[str, set[float]]()
-    for series in parts(response, "data", "result"):
+    for series in get_list(response, "data", "result"):
         values = series["values"]
         is_new = values[0][0] > now - _WINDOW_SECONDS + _STEP_SECONDS
         for (_, before), (time, after) in pairwise([(0.0, "0"), *values] if is_new else values):

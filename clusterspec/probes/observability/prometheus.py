@@ -1,7 +1,8 @@
 """Prometheus' targets, samples and configuration, by its HTTP API.
 
-A monitor is a Prometheus Operator resource that declares scrape targets, such as a ServiceMonitor. `SCENARIOS`
-matches the temporary namespaces of test scenarios, which are ignored because failures there are deliberate.
+A monitor is a Prometheus Operator resource that declares scrape targets, such as a ServiceMonitor.
+`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
+are deliberate.
 """
 
 from __future__ import annotations
@@ -11,18 +12,18 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from clusterspec.durations import seconds
+from clusterspec.durations import extract_seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability.servers import (
-    SCENARIOS,
+    TEST_NAMESPACE_PATTERN,
     Sample,
     Server,
+    format_duration,
     list_custom_resources,
     parse_yaml_config,
-    span,
 )
 
 if TYPE_CHECKING:
@@ -76,7 +77,7 @@ CONFIGURATION_REJECTED = Rule(
 )
 
 
-OPERATOR = "monitoring.coreos.com/v1"
+OPERATOR_API_VERSION = "monitoring.coreos.com/v1"
 _MONITORS = {
     "serviceMonitor": "ServiceMonitor",
     "podMonitor": "PodMonitor",
@@ -145,20 +146,21 @@ def query(server: Server, expression: str, at: float | None = None) -> list[Samp
     """Evaluate a PromQL instant vector query at the Unix time `at`, by default at the server's current time."""
     response = server.json("/api/v1/query", query=expression, **({} if at is None else {"time": at}))
     return [
-        Sample(series["metric"], float(series["value"][1])) for series in parts(response, "data", "result")
+        Sample(series["metric"], float(series["value"][1])) for series in get_list(response, "data", "result")
     ]
 
 
-def configuration(server: Server) -> JsonObject:
+def get_config(server: Server) -> JsonObject:
     """Return the active configuration, in which Prometheus redacts secrets."""
-    return parse_yaml_config(part(server.json("/api/v1/status/config"), "data").get("yaml", ""))
+    return parse_yaml_config(get_mapping(server.json("/api/v1/status/config"), "data").get("yaml", ""))
 
 
-def targets(server: Server) -> tuple[Target, ...]:
+def list_targets(server: Server) -> tuple[Target, ...]:
     """Return the active targets outside the scenarios' namespaces."""
-    active_targets = parts(server.json("/api/v1/targets", state="active"), "data", "activeTargets")
+    active_targets = get_list(server.json("/api/v1/targets", state="active"), "data", "activeTargets")
     labelled = (
-        (target, part(target, "discoveredLabels") | part(target, "labels")) for target in active_targets
+        (target, get_mapping(target, "discoveredLabels") | get_mapping(target, "labels"))
+        for target in active_targets
     )
     return tuple(
         Target(
@@ -169,17 +171,17 @@ def targets(server: Server) -> tuple[Target, ...]:
             target.get("lastError", ""),
             next((labels[key] for key in _NODE_NAME_LABELS if labels.get(key)), ""),
             labels.get("__meta_kubernetes_pod_name", ""),
-            seconds(target.get("scrapeInterval", "1m")),
-            part(target, "labels"),
+            extract_seconds(target.get("scrapeInterval", "1m")),
+            get_mapping(target, "labels"),
         )
         for target, labels in labelled
-        if not SCENARIOS.fullmatch(labels.get("__meta_kubernetes_namespace", ""))
+        if not TEST_NAMESPACE_PATTERN.fullmatch(labels.get("__meta_kubernetes_namespace", ""))
     )
 
 
 def find_down_targets(server: Server) -> Iterator[Finding]:
     """Yield a finding for each target that is down, or if there are no targets."""
-    active_targets = targets(server)
+    active_targets = list_targets(server)
     if not active_targets:
         yield _report_no_targets(server)
     yield from (target.down for target in active_targets if target.health != "up")
@@ -187,7 +189,7 @@ def find_down_targets(server: Server) -> Iterator[Finding]:
 
 def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
     """Yield findings for nodes where a job's target is missing or down. `nodes` maps names to addresses."""
-    active_targets = targets(server)
+    active_targets = list_targets(server)
     for job in jobs:
         for node, address in nodes.items():
             node_targets = [
@@ -200,23 +202,23 @@ def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[
                 )
 
 
-def monitors(api: Api) -> tuple[Ref, ...]:
+def list_monitors(api: Api) -> tuple[Ref, ...]:
     """Return the ServiceMonitors and PodMonitors of the cluster."""
     return tuple(
         Ref(kind, monitor["metadata"]["namespace"], monitor["metadata"]["name"])
         for kind in ("ServiceMonitor", "PodMonitor")
-        for monitor in list_custom_resources(api, OPERATOR, f"{kind.lower()}s")
+        for monitor in list_custom_resources(api, OPERATOR_API_VERSION, f"{kind.lower()}s")
     )
 
 
 def find_idle_monitors(server: Server, declared: Collection[Ref]) -> Iterator[Finding]:
     """Yield findings for empty scrape pools and for monitors that Prometheus has not loaded."""
-    pools = [str(config["job_name"]) for config in parts(configuration(server), "scrape_configs")]
-    used = {target.pool for target in targets(server)}
+    pools = [str(config["job_name"]) for config in get_list(get_config(server), "scrape_configs")]
+    used = {target.pool for target in list_targets(server)}
     if not pools:
         yield _report_no_targets(server)
     for pool in pools:
-        if pool not in used and not any(map(SCENARIOS.fullmatch, pool.split("/"))):
+        if pool not in used and not any(map(TEST_NAMESPACE_PATTERN.fullmatch, pool.split("/"))):
             yield Finding.of(SELECTS_NOTHING, parse_monitor(pool), f"the scrape pool {pool} has no target")
     for monitor in sorted(set(declared) - set(map(parse_monitor, pools)), key=str):
         yield Finding.of(NOT_LOADED, monitor, f"{server.object} has no scrape pool for this monitor")
@@ -227,28 +229,37 @@ def find_stale_jobs(server: Server) -> Iterator[Finding]:
     samples = query(server, "time() - max by (job) (timestamp(up))")
     ages = {sample.labels.get("job", ""): sample.value for sample in samples}
     intervals = {
-        target.job: target.interval for target in sorted(targets(server), key=lambda target: target.interval)
+        target.job: target.interval
+        for target in sorted(list_targets(server), key=lambda target: target.interval)
     }
     if not intervals:
         yield _report_no_targets(server)
     # A query sees only so far back, so a job that is scraped less often is mostly absent.
-    lookback = seconds(part(server.json("/api/v1/status/flags"), "data").get("query.lookback-delta", "5m"))
+    lookback = extract_seconds(
+        get_mapping(server.json("/api/v1/status/flags"), "data").get("query.lookback-delta", "5m")
+    )
     frequent_jobs = {job: interval for job, interval in intervals.items() if interval < lookback}
     for job, interval in sorted(frequent_jobs.items()):
-        if job not in ages or ages[job] > overdue(interval):
-            age = f"is {span(ages[job])} old" if job in ages else f"is not from the last {span(lookback)}"
-            message = f"the newest sample of the job {job} {age}; it is scraped every {span(interval)}"
+        if job not in ages or ages[job] > stale_after_seconds(interval):
+            age = (
+                f"is {format_duration(ages[job])} old"
+                if job in ages
+                else f"is not from the last {format_duration(lookback)}"
+            )
+            message = (
+                f"the newest sample of the job {job} {age}; it is scraped every {format_duration(interval)}"
+            )
             yield Finding.of(STALE_SAMPLES, server.object, message)
 
 
-def overdue(interval: float) -> float:
+def stale_after_seconds(interval: float) -> float:
     """Return the age in seconds at which a task with this interval counts as stalled."""
     return 3 * interval + 30
 
 
 def check_reload(server: Server) -> Iterator[Finding]:
     """Yield a finding if the last reload of the configuration failed."""
-    state = part(server.json("/api/v1/status/runtimeinfo"), "data")
+    state = get_mapping(server.json("/api/v1/status/runtimeinfo"), "data")
     if state.get("reloadConfigSuccess") is not True:
         message = (
             f"Prometheus still runs the configuration loaded at {state.get('lastConfigTime')} and would "

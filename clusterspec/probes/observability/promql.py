@@ -27,7 +27,7 @@ class Selector:
     job: str = ""
 
 
-def selectors(expression: str) -> Iterator[Selector]:
+def extract_selectors(expression: str) -> Iterator[Selector]:
     """Yield the selectors that begin with the name of a metric."""
     for token in _TOKEN.finditer(expression):
         if token["name"] and token["call"] is None and token["name"].lower() not in _KEYWORDS:

@@ -11,14 +11,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from clusterspec.durations import seconds
+from clusterspec.durations import extract_seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs
-from clusterspec.probes.observability.servers import Server, span, total
+from clusterspec.probes.observability.servers import Server, format_duration, sum_samples
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -84,28 +84,33 @@ class Usage:
 
     def __str__(self) -> str:
         bounds = {"limit": self.limit, "volume": self.volume}
-        limits = "".join(f", {name} {size(value)}" for name, value in bounds.items() if value is not None)
-        return f"{self.object} holds {size(self.held)}, and grows by {size(self.growth * DAY)} a day{limits}"
+        limits = "".join(
+            f", {name} {format_bytes(value)}" for name, value in bounds.items() if value is not None
+        )
+        return (
+            f"{self.object} holds {format_bytes(self.held)}, and grows by {format_bytes(self.growth * DAY)} "
+            f"a day{limits}"
+        )
 
 
-def oldest(server: Server, age: float, now: float) -> float:
+def expected_data_time(server: Server, age: float, now: float) -> float:
     """Return the Unix time at which to expect data of this age. A new store gets an hour's grace."""
     return min(now, max(now - age + min(HOUR, age / 2), server.created + HOUR))
 
 
-def metrics_lost(server: Server, required_seconds: float, now: float) -> Iterator[Finding]:
+def check_metrics_retention(server: Server, required_seconds: float, now: float) -> Iterator[Finding]:
     """Yield findings if Prometheus' retention or oldest sample falls short of `required_seconds` seconds."""
     yield from _check_retention(server, _metrics_retention(server), required_seconds)
-    at = oldest(server, required_seconds, now)
+    at = expected_data_time(server, required_seconds, now)
     if not prometheus.query(server, "count(count_over_time(up[1d]))", at):
         yield _report_lost_data(server, "sample", now - at, now)
 
 
-def logs_lost(store: Store, label: str, required_seconds: float, now: float) -> Iterator[Finding]:
+def check_log_retention(store: Store, label: str, required_seconds: float, now: float) -> Iterator[Finding]:
     """Yield findings if log retention is too short, or if old or overnight lines are missing."""
     yield from _check_retention(store.server, store.retention(), required_seconds)
     for age in sorted({min(DAY / 2 + HOUR, required_seconds), required_seconds}):
-        at = oldest(store.server, age, now)
+        at = expected_data_time(store.server, age, now)
         if not store.lines(Question({label: None}, at - DAY, at, most=1)):
             yield _report_lost_data(store.server, "line", now - at, now)
             return
@@ -113,15 +118,18 @@ def logs_lost(store: Store, label: str, required_seconds: float, now: float) -> 
 
 def _metrics_retention(server: Server) -> float | None:
     """Return the retention in seconds. Prometheus reports "1w", "15GiB" or "1w or 15GiB"."""
-    setting = str(part(server.json("/api/v1/status/runtimeinfo"), "data").get("storageRetention", ""))
-    return seconds(" ".join(word for word in setting.split() if not word.endswith("B"))) or None
+    setting = str(get_mapping(server.json("/api/v1/status/runtimeinfo"), "data").get("storageRetention", ""))
+    return extract_seconds(" ".join(word for word in setting.split() if not word.endswith("B"))) or None
 
 
 def _check_retention(
     server: Server, retention_seconds: float | None, required_seconds: float
 ) -> Iterator[Finding]:
     if retention_seconds is not None and retention_seconds < required_seconds:
-        message = f"retention is {span(retention_seconds)}; the inventory requires {span(required_seconds)}"
+        message = (
+            f"retention is {format_duration(retention_seconds)}; the inventory requires "
+            f"{format_duration(required_seconds)}"
+        )
         yield Finding.of(RETENTION_SHORT, server.object, message)
 
 
@@ -130,8 +138,8 @@ def _report_lost_data(server: Server, what: str, age: float, now: float) -> Find
         HISTORY_LOST,
         server.object,
         (
-            f"this server has no {what}s from about {span(age)} ago, although it was installed "
-            f"{span(now - server.created)} ago"
+            f"this server has no {what}s from about {format_duration(age)} ago, although it was installed "
+            f"{format_duration(now - server.created)} ago"
         ),
     )
 
@@ -141,13 +149,13 @@ def measure_metrics_store(server: Server, now: float) -> Usage:
     server_metrics = server.metrics()
 
     def tsdb(name: str) -> float:
-        return total(server_metrics.get(f"prometheus_tsdb_{name}"))
+        return sum_samples(server_metrics.get(f"prometheus_tsdb_{name}"))
 
     blocks, covered = (
         tsdb("storage_blocks_bytes"),
         tsdb("head_min_time_seconds") - tsdb("lowest_timestamp_seconds"),
     )
-    uptime_seconds = max(now - total(server_metrics.get("process_start_time_seconds")), 60.0)
+    uptime_seconds = max(now - sum_samples(server_metrics.get("process_start_time_seconds")), 60.0)
     growth = blocks / covered if covered >= DAY / 4 else tsdb("head_samples_appended_total") / uptime_seconds
     working = tsdb("wal_storage_size_bytes") + tsdb("head_chunks_storage_size_bytes")
     limit = tsdb("retention_limit_bytes") or None
@@ -164,15 +172,15 @@ def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage
     age = max(min(now - server.created, retention_seconds or now), DAY)
     if isinstance(store, VictoriaLogs):
         server_metrics = server.metrics()
-        data_bytes = total(server_metrics.get("vl_data_size_bytes"))
+        data_bytes = sum_samples(server_metrics.get("vl_data_size_bytes"))
         return Usage(
             server.object,
             data_bytes,
             data_bytes / age,
             kept=retention_seconds,
             limit=_parse_bytes(store.flags().get("retention.maxDiskSpaceUsageBytes", "")) or None,
-            volume=data_bytes + total(server_metrics.get("vl_free_disk_space_bytes")),
-            refusing=bool(total(server_metrics.get("vl_storage_is_read_only"))),
+            volume=data_bytes + sum_samples(server_metrics.get("vl_free_disk_space_bytes")),
+            refusing=bool(sum_samples(server_metrics.get("vl_storage_is_read_only"))),
         )
     used = _query_volume_bytes(metrics, server, "used")
     return None if used is None else Usage(server.object, used, used / age, kept=retention_seconds)
@@ -188,7 +196,8 @@ def add_volume_size(usage: Usage, api: Api, server: Server, metrics: Server | No
     path = f"/api/v1/namespaces/{server.namespace}/persistentvolumeclaims"
     pvcs = [pvc for pvc in api.list("the PVCs", path) if pvc["metadata"]["name"] in server.claims]
     return replace(
-        usage, volume=sum(_parse_bytes(part(pvc, "status", "capacity").get("storage", "")) for pvc in pvcs)
+        usage,
+        volume=sum(_parse_bytes(get_mapping(pvc, "status", "capacity").get("storage", "")) for pvc in pvcs),
     )
 
 
@@ -203,28 +212,34 @@ def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
     else:
         grows_to = usage.working + usage.growth * max(required_seconds, usage.kept)
     if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
-        yield Finding.of(STORE_FULL, usage.object, f"the store accepts no more data, at {size(usage.held)}")
+        yield Finding.of(
+            STORE_FULL, usage.object, f"the store accepts no more data, at {format_bytes(usage.held)}"
+        )
     elif usage.limit is not None and required_bytes > usage.limit:
         message = (
-            f"a retention of {span(required_seconds)} needs {size(required_bytes)}, but the store's size limit is "
-            f"{size(usage.limit)}"
+            f"a retention of {format_duration(required_seconds)} needs {format_bytes(required_bytes)}, "
+            "but the store's size limit is "
+            f"{format_bytes(usage.limit)}"
         )
         yield Finding.of(
             NO_ROOM, usage.object, message, remediation="Raise the store's size limit, or collect less data."
         )
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
-        left = span((usage.volume - usage.held) / usage.growth)
-        message = f"the store deletes nothing, holds {size(usage.held)} of {size(usage.volume)}, and is full in {left}"
+        left = format_duration((usage.volume - usage.held) / usage.growth)
+        message = (
+            f"the store deletes nothing, holds {format_bytes(usage.held)} of {format_bytes(usage.volume)}, "
+            f"and is full in {left}"
+        )
         yield Finding.of(NO_ROOM, usage.object, message)
     elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
         message = (
-            f"the store will grow to {size(min(grows_to, usage.limit or grows_to))}, but has room for only "
-            f"{size(usage.volume)}"
+            f"the store will grow to {format_bytes(min(grows_to, usage.limit or grows_to))}, but has room for only "
+            f"{format_bytes(usage.volume)}"
         )
         yield Finding.of(NO_ROOM, usage.object, message)
 
 
-def size(count: float) -> str:
+def format_bytes(count: float) -> str:
     """Return bytes as text."""
     power = next((exponent for exponent in (4, 3, 2) if count >= 1024**exponent), 1)
     return f"{count / 1024**power:.1f} {' KMGT'[power]}iB"
@@ -238,7 +253,7 @@ def _query_volume_bytes(metrics: Server | None, server: Server, statistic: str) 
     samples = prometheus.query(
         metrics, f"max by (persistentvolumeclaim) (kubelet_volume_stats_{statistic}_bytes{{{selector}}})"
     )
-    return total(samples) if samples else None
+    return sum_samples(samples) if samples else None
 
 
 def _parse_bytes(text: str) -> float:

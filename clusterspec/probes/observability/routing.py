@@ -9,7 +9,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 _MATCHER = re.compile(r'"?([^"=!]+)"?(=~|!~|!=|=)"(.*)"', re.DOTALL)
@@ -86,9 +86,9 @@ class Route:
     wait: str
 
 
-def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route, ...]:
+def resolve_routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route, ...]:
     """Return the routes of an alert with these labels."""
-    receivers_by_name = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
+    receivers_by_name = {item["name"]: _parse_receiver(item) for item in get_list(configuration, "receivers")}
     return tuple(
         Route(
             receivers_by_name[route["receiver"]],
@@ -96,25 +96,25 @@ def routes(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Route,
             tuple(route.get("active_time_intervals") or ()),
             route.get("group_wait", ""),
         )
-        for route in _match_routes(part(configuration, "route"), labels, {})
+        for route in _match_routes(get_mapping(configuration, "route"), labels, {})
     )
 
 
 def list_matched_labels(route: JsonObject) -> set[str]:
     """Return the label names in the matchers of a route and of all its child routes."""
-    return {matcher.label for matcher in matchers(route)}.union(
-        *map(list_matched_labels, parts(route, "routes"))
+    return {matcher.label for matcher in parse_matchers(route)}.union(
+        *map(list_matched_labels, get_list(route, "routes"))
     )
 
 
-def accept(conditions: Iterable[Matcher], labels: Mapping[str, str]) -> bool:
+def matches_all(conditions: Iterable[Matcher], labels: Mapping[str, str]) -> bool:
     """Return whether the labels satisfy all matchers. Raises CannotObserve."""
     return all(matcher.accepts(labels.get(matcher.label, "")) for matcher in conditions)
 
 
-def receivers(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Receiver, ...]:
+def resolve_receivers(configuration: JsonObject, labels: Mapping[str, str]) -> tuple[Receiver, ...]:
     """Return the receivers of an alert with these labels."""
-    return tuple(route.receiver for route in routes(configuration, labels))
+    return tuple(route.receiver for route in resolve_routes(configuration, labels))
 
 
 def possible_receivers(
@@ -125,9 +125,9 @@ def possible_receivers(
     `values` gives the possible values of each known label, where "" means absent. Other labels may have any value.
     The result maps each receiver to the uncertain labels that decide whether the alert reaches it.
     """
-    receivers_by_name = {item["name"]: _parse_receiver(item) for item in parts(configuration, "receivers")}
+    receivers_by_name = {item["name"]: _parse_receiver(item) for item in get_list(configuration, "receivers")}
     reachable: dict[Receiver, frozenset[str]] = {}
-    for name, labels in _match_possible_routes(part(configuration, "route"), values, "", frozenset()):
+    for name, labels in _match_possible_routes(get_mapping(configuration, "route"), values, "", frozenset()):
         reachable.setdefault(receivers_by_name[name], labels)
     return reachable
 
@@ -137,8 +137,8 @@ def _match_possible_routes(
 ) -> Iterator[tuple[str, frozenset[str]]]:
     """Resolve the possible receivers below a route that the alert has matched."""
     receiver, is_taken = route.get("receiver") or inherited, False
-    for child in parts(route, "routes"):
-        outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in matchers(child)]
+    for child in get_list(route, "routes"):
+        outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in parse_matchers(child)]
         if any(True not in possible for _, possible in outcomes):
             continue
         uncertain_labels = frozenset(label for label, possible in outcomes if False in possible)
@@ -166,14 +166,14 @@ def _parse_receiver(item: JsonObject) -> Receiver:
 
 
 def _match_routes(route: JsonObject, labels: Mapping[str, str], parent: JsonObject) -> list[JsonObject]:
-    if not accept(matchers(route), labels):
+    if not matches_all(parse_matchers(route), labels):
         return []
     # Time intervals are not inherited.
     inherited = {
         key: parent[key] for key in ("receiver", "group_wait") if key in parent and not route.get(key)
     }
     effective_route, matched_routes = {**route, **inherited}, list[JsonObject]()
-    for child in parts(route, "routes"):
+    for child in get_list(route, "routes"):
         child_routes = _match_routes(child, labels, effective_route)
         matched_routes += child_routes
         if child_routes and not child.get("continue"):
@@ -181,10 +181,10 @@ def _match_routes(route: JsonObject, labels: Mapping[str, str], parent: JsonObje
     return matched_routes or [effective_route]
 
 
-def matchers(item: JsonObject, side: str = "") -> Iterator[Matcher]:
+def parse_matchers(item: JsonObject, side: str = "") -> Iterator[Matcher]:
     """Yield the matchers of a route, or an inhibit rule's "source_" or "target_" side. Raises CannotObserve."""
     for key, operator in ((f"{side}match", "="), (f"{side}match_re", "=~")):
-        yield from (Matcher(label, operator, str(value)) for label, value in part(item, key).items())
+        yield from (Matcher(label, operator, str(value)) for label, value in get_mapping(item, key).items())
     for text in map(str, item.get(f"{side}matchers") or ()):
         if (match := _MATCHER.fullmatch(text)) is None:
             raise CannotObserve(f"the matcher {text}", "this machine", "not understood")

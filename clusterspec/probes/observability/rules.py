@@ -1,7 +1,7 @@
 """Prometheus' rules, and the alerts that fire.
 
-`SCENARIOS` matches the temporary namespaces of test scenarios, which are ignored because failures there are
-deliberate.
+`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
+are deliberate.
 """
 
 from __future__ import annotations
@@ -15,15 +15,15 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.prometheus import NOT_LOADED
 from clusterspec.probes.observability.servers import (
-    SCENARIOS,
+    TEST_NAMESPACE_PATTERN,
     Server,
+    format_duration,
     list_custom_resources,
     parse_unix_time,
-    span,
 )
 
 if TYPE_CHECKING:
@@ -126,29 +126,29 @@ class AlertingRule:
         return self.labels["alertname"]
 
 
-def groups(server: Server) -> list[JsonObject]:
+def list_rule_groups(server: Server) -> list[JsonObject]:
     """Return the groups of rules."""
-    return parts(server.json("/api/v1/rules"), "data", "groups")
+    return get_list(server.json("/api/v1/rules"), "data", "groups")
 
 
-def alerting(server: Server) -> tuple[AlertingRule, ...]:
+def list_alerting_rules(server: Server) -> tuple[AlertingRule, ...]:
     """Return the alerting rules."""
-    external = part(prometheus.configuration(server), "global", "external_labels")
+    external = get_mapping(prometheus.get_config(server), "global", "external_labels")
     return tuple(
         AlertingRule(
-            {**external, **part(rule, "labels"), "alertname": rule["name"]},
+            {**external, **get_mapping(rule, "labels"), "alertname": rule["name"]},
             rule["query"],
-            frozenset(external.keys() - part(rule, "labels").keys()),
+            frozenset(external.keys() - get_mapping(rule, "labels").keys()),
         )
-        for group in groups(server)
-        for rule in parts(group, "rules")
+        for group in list_rule_groups(server)
+        for rule in get_list(group, "rules")
         if rule["type"] == "alerting"
     )
 
 
 def list_by_severity(server: Server, severity: str) -> list[AlertingRule]:
     """Return the alerting rules of a severity."""
-    return [rule for rule in alerting(server) if rule.labels.get("severity") == severity]
+    return [rule for rule in list_alerting_rules(server) if rule.labels.get("severity") == severity]
 
 
 def is_constant(expression: str) -> bool:
@@ -156,28 +156,28 @@ def is_constant(expression: str) -> bool:
     return _CONSTANT_EXPRESSION.fullmatch(expression) is not None
 
 
-def firing(server: Server) -> tuple[Alert, ...]:
+def list_firing_alerts(server: Server) -> tuple[Alert, ...]:
     """Return the alerts that fire."""
     return tuple(
         Alert(
             alert["labels"],
-            next(filter(None, map(part(alert, "annotations").get, ("description", "summary"))), ""),
+            next(filter(None, map(get_mapping(alert, "annotations").get, ("description", "summary"))), ""),
         )
-        for alert in parts(server.json("/api/v1/alerts"), "data", "alerts")
+        for alert in get_list(server.json("/api/v1/alerts"), "data", "alerts")
         if alert["state"] == "firing"
     )
 
 
-def critical(server: Server) -> Iterator[Finding]:
+def check_critical_alerts(server: Server) -> Iterator[Finding]:
     """Yield a finding for each firing critical alert, or if there is no critical rule."""
-    for alert in firing(server):
-        if alert.labels.get("severity") == CRITICAL and not SCENARIOS.fullmatch(
+    for alert in list_firing_alerts(server):
+        if alert.labels.get("severity") == CRITICAL and not TEST_NAMESPACE_PATTERN.fullmatch(
             alert.labels.get("namespace", "")
         ):
             yield Finding.of(
                 ALERT_FIRING, alert.object, alert.says or "this critical alert fires", reason=alert.name
             )
-    if not any(rule.labels.get("severity") == CRITICAL for rule in alerting(server)):
+    if not any(rule.labels.get("severity") == CRITICAL for rule in list_alerting_rules(server)):
         yield report_no_critical_rule(server)
 
 
@@ -189,19 +189,19 @@ def report_no_critical_rule(server: Server) -> Finding:
     )
 
 
-def declared(api: Api) -> list[JsonObject]:
+def list_prometheus_rules(api: Api) -> list[JsonObject]:
     """Return the PrometheusRules that have a rule."""
-    resources = list_custom_resources(api, prometheus.OPERATOR, "prometheusrules")
+    resources = list_custom_resources(api, prometheus.OPERATOR_API_VERSION, "prometheusrules")
     return [
         resource
         for resource in resources
-        if any(parts(group, "rules") for group in parts(resource, "spec", "groups"))
+        if any(get_list(group, "rules") for group in get_list(resource, "spec", "groups"))
     ]
 
 
 def find_failing_rules(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
     """Yield the rules with an error, the groups that are overdue, and those PrometheusRules that are not loaded."""
-    rule_groups, now = groups(server), prometheus.query(server, "vector(time())")[0].value
+    rule_groups, now = list_rule_groups(server), prometheus.query(server, "vector(time())")[0].value
     if not rule_groups:
         yield Finding.of(NO_RULE, server.object, "Prometheus has no rules")
     for group in rule_groups:
@@ -223,7 +223,7 @@ def find_failing_rules(server: Server, objects: Iterable[JsonObject]) -> Iterato
 
 
 def _check_group(group: JsonObject, now: float) -> Iterator[Finding]:
-    for rule in parts(group, "rules"):
+    for rule in get_list(group, "rules"):
         if rule["health"] == "err":
             advice = f"Correct the rule's expression in {group['file']}."
             yield Finding.of(
@@ -234,7 +234,7 @@ def _check_group(group: JsonObject, now: float) -> Iterator[Finding]:
             )
     # A group that was never evaluated has the year 1, also in the first interval after a start.
     last = max(parse_unix_time(group["lastEvaluation"]), 0) if group["lastEvaluation"] > "1970" else 0
-    if now - last > prometheus.overdue(group["interval"]):
-        state = f"was last evaluated {span(now - last)} ago" if last else "has not been evaluated"
-        message = f"the group {state}; its interval is {span(group['interval'])}"
+    if now - last > prometheus.stale_after_seconds(group["interval"]):
+        state = f"was last evaluated {format_duration(now - last)} ago" if last else "has not been evaluated"
+        message = f"the group {state}; its interval is {format_duration(group['interval'])}"
         yield Finding.of(NOT_EVALUATED, Ref("RuleGroup", "", group["name"]), message)

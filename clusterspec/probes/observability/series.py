@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.observability import prometheus, promql, relabelling, rules
 from clusterspec.probes.observability.prometheus import Target
 from clusterspec.probes.observability.promql import Selector
@@ -62,7 +62,7 @@ _MAX_LISTED = 5
 def map_selectors_to_alerts(server: Server) -> dict[Selector, set[str]]:
     """Return the scraped metrics that alerts read, also through recording rules, with the names of these alerts."""
     recorded, alerting = dict[str, list[str]](), list[JsonObject]()
-    for rule in (rule for group in rules.groups(server) for rule in parts(group, "rules")):
+    for rule in (rule for group in rules.list_rule_groups(server) for rule in get_list(group, "rules")):
         if rule["type"] == "alerting":
             alerting.append(rule)
         else:
@@ -71,7 +71,7 @@ def map_selectors_to_alerts(server: Server) -> dict[Selector, set[str]]:
     for rule in alerting:
         expressions, followed = [rule["query"]], set[str]()
         while expressions:
-            for selector in promql.selectors(expressions.pop()):
+            for selector in promql.extract_selectors(expressions.pop()):
                 if selector.metric not in recorded:
                     readers.setdefault(selector, set()).add(rule["name"])
                 elif selector.metric not in followed:
@@ -85,7 +85,7 @@ def list_exposing_targets(server: Server, metric: str) -> set[tuple[str, str]]:
     targets = (
         item["target"]
         for family in {metric, _SUFFIX.sub("", metric)}
-        for item in parts(server.json("/api/v1/targets/metadata", metric=family), "data")
+        for item in get_list(server.json("/api/v1/targets/metadata", metric=family), "data")
     )
     return {(target.get("job", ""), target.get("instance", "")) for target in targets}
 
@@ -101,7 +101,7 @@ def list_stored_series(
 
 def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[str]) -> tuple[str, ...]:
     """Return the `usual` jobs that exist, plus the job that scrapes node-exporter on most nodes."""
-    targets, exporters = prometheus.targets(server), list_exposing_targets(server, _NODE_EXPORTER_METRIC)
+    targets, exporters = prometheus.list_targets(server), list_exposing_targets(server, _NODE_EXPORTER_METRIC)
     existing = [job for job in usual if any(target.job == job for target in targets)]
     exporting = Counter(
         target.job
@@ -120,7 +120,7 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
     """Yield findings for per-node jobs that lack a working target, store no samples or lack host metrics."""
     yield from prometheus.check_node_targets(server, nodes, jobs)
     targets = [
-        target for target in prometheus.targets(server) if target.job in jobs and target.health == "up"
+        target for target in prometheus.list_targets(server) if target.job in jobs and target.health == "up"
     ]
     sample_counts = prometheus.query(
         server, "sum by (job) (scrape_samples_post_metric_relabeling and up == 1)"
@@ -152,7 +152,7 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
 
 def find_unreadable_series(server: Server) -> Iterator[Finding]:
     """Yield findings for scraped metrics that alerts cannot read. Metrics that no target exposes are fine."""
-    alerts_by_selector, targets = map_selectors_to_alerts(server), prometheus.targets(server)
+    alerts_by_selector, targets = map_selectors_to_alerts(server), prometheus.list_targets(server)
     for metric in _CONTAINER_METRICS:
         alerts_by_selector.setdefault(Selector(metric), set())
     present = list_stored_series(
@@ -163,8 +163,8 @@ def find_unreadable_series(server: Server) -> Iterator[Finding]:
         stored_series.setdefault(labels["__name__"], set()).add(
             (labels.get("job", ""), labels.get("instance", ""))
         )
-    for pool in parts(prometheus.configuration(server), "scrape_configs"):
-        if steps := _keep_predictable_steps(parts(pool, "metric_relabel_configs")):
+    for pool in get_list(prometheus.get_config(server), "scrape_configs"):
+        if steps := _keep_predictable_steps(get_list(pool, "metric_relabel_configs")):
             pool_targets = [
                 target for target in targets if target.pool == pool["job_name"] and target.health == "up"
             ]

@@ -18,11 +18,11 @@ import yaml
 
 from clusterspec import durations
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import distinct
+from clusterspec.findings.order import deduplicate_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
@@ -55,7 +55,7 @@ REFUSED = Rule(
 )
 
 
-SCENARIOS = re.compile(r"clusterspec-[0-9a-f]{8}-.*")
+TEST_NAMESPACE_PATTERN = re.compile(r"clusterspec-[0-9a-f]{8}-.*")
 """The namespaces of scenarios, in which things fail on purpose."""
 _TIMEOUT = 30.0
 _SAMPLE = re.compile(r"^([A-Za-z_:][\w:]*)(?:\{(.*)\})? (\S+)", re.MULTILINE)
@@ -70,14 +70,14 @@ class Failed(Exception):
         self.finding = finding
 
 
-def findings(check: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
+def collect_findings(check: Callable[[], Iterable[Finding]]) -> tuple[Finding, ...]:
     """Run a check and return its distinct findings. A server failure becomes the last finding."""
     collected = list[Finding]()
     try:
         collected.extend(check())
     except Failed as failed:
         collected.append(failed.finding)
-    return tuple(distinct(collected))
+    return tuple(deduplicate_findings(collected))
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,15 +196,19 @@ class Backend:
         service = self.found()
         ports = [
             service_port
-            for service_port in parts(service, "spec", "ports")
+            for service_port in get_list(service, "spec", "ports")
             if service_port["port"] == self.port
         ]
         if not ports:
-            exposed = ", ".join(str(service_port["port"]) for service_port in parts(service, "spec", "ports"))
+            exposed = ", ".join(
+                str(service_port["port"]) for service_port in get_list(service, "spec", "ports")
+            )
             raise Failed(
                 Finding.of(NO_SUCH_PORT, name, f"the Service has no port {self.port}; it exposes {exposed}")
             )
-        selector = ",".join(f"{key}={value}" for key, value in part(service, "spec", "selector").items())
+        selector = ",".join(
+            f"{key}={value}" for key, value in get_mapping(service, "spec", "selector").items()
+        )
         path = f"/api/v1/namespaces/{namespace}/pods"
         pods = self.api.list(f"the pods of {name}", path, labelSelector=selector) if selector else []
         servers = tuple(
@@ -246,7 +250,7 @@ class Backend:
 
 def is_ready(pod: JsonObject) -> bool:
     """Return whether a pod is ready, and not being deleted."""
-    states = {condition["type"]: condition["status"] for condition in parts(pod, "status", "conditions")}
+    states = {condition["type"]: condition["status"] for condition in get_list(pod, "status", "conditions")}
     return states.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
 
 
@@ -257,10 +261,14 @@ def list_custom_resources(api: Api, group: str, plural: str) -> list[JsonObject]
     if not isinstance(probe, NetworkFailure) and probe.status == HTTPStatus.NOT_FOUND:
         return []
     resources = api.list(f"the {plural}", path)
-    return [resource for resource in resources if not SCENARIOS.fullmatch(resource["metadata"]["namespace"])]
+    return [
+        resource
+        for resource in resources
+        if not TEST_NAMESPACE_PATTERN.fullmatch(resource["metadata"]["namespace"])
+    ]
 
 
-def total(samples: Iterable[Sample] | None) -> float:
+def sum_samples(samples: Iterable[Sample] | None) -> float:
     """Return the sum of samples; 0 for a metric that does not exist."""
     return sum(sample.value for sample in samples or ())
 
@@ -280,20 +288,25 @@ def parse_unix_time(text: str) -> float:
     return datetime.fromisoformat(text).timestamp()
 
 
-def span(duration: float) -> str:
+def format_duration(duration: float) -> str:
     """Format a duration in the largest unit that gives a value of at least two."""
-    unit = next((symbol for symbol in "dhm" if duration >= 2 * durations.UNITS[symbol]), "s")
-    return f"{round(duration / float(durations.UNITS[unit]), 1):g} {'min' if unit == 'm' else unit}"
+    unit = next((symbol for symbol in "dhm" if duration >= 2 * durations.SECONDS_PER_UNIT[symbol]), "s")
+    return (
+        f"{round(duration / float(durations.SECONDS_PER_UNIT[unit]), 1):g} {'min' if unit == 'm' else unit}"
+    )
 
 
 def _resolve_port(pod: JsonObject, target: int | str) -> int | None:
-    ports = (port for container in parts(pod, "spec", "containers") for port in parts(container, "ports"))
+    ports = (
+        port for container in get_list(pod, "spec", "containers") for port in get_list(container, "ports")
+    )
     numbers = (int(port["containerPort"]) for port in ports if port.get("name") == target)
     return target if isinstance(target, int) else next(numbers, None)
 
 
 def _list_pvc_names(pod: JsonObject) -> tuple[str, ...]:
     names = (
-        part(volume, "persistentVolumeClaim").get("claimName") for volume in parts(pod, "spec", "volumes")
+        get_mapping(volume, "persistentVolumeClaim").get("claimName")
+        for volume in get_list(pod, "spec", "volumes")
     )
     return tuple(filter(None, names))

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import retention
 from clusterspec.probes.observability.logs import Line, Question, Store, VictoriaLogs
-from clusterspec.probes.observability.servers import SCENARIOS, Failed, Server, is_ready
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server, is_ready
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -88,13 +88,19 @@ LINES_REFUSED = Rule(
 )
 
 
-TRACE = ("Traceback (most recent call last):", "  File one, in outer", "    inner()", "KeyError: on purpose")
-LONG = "".join(f"{number:05}" for number in range(1, 20_001))
-"""100,000 characters; a container runtime writes them as seven partial lines."""
-PRINTS_LONG = (
-    f"printf '{''.join(f'{line}{chr(92)}n' for line in TRACE)}' >&2; seq -w 1 20000 | tr -d '\\n'; echo"
+STACK_TRACE_LINES = (
+    "Traceback (most recent call last):",
+    "  File one, in outer",
+    "    inner()",
+    "KeyError: on purpose",
 )
-"""A shell command that prints `TRACE` to standard error, like a real stack trace, and `LONG` to standard output."""
+LONG_LINE = "".join(f"{number:05}" for number in range(1, 20_001))
+"""100,000 characters; a container runtime writes them as seven partial lines."""
+TRACE_AND_LONG_LINE_COMMAND = (
+    f"printf '{''.join(f'{line}{chr(92)}n' for line in STACK_TRACE_LINES)}' >&2; seq -w 1 20000 | tr -d "
+    "'\\n'; echo"
+)
+"""A shell command that prints `STACK_TRACE_LINES` to stderr, like a real stack trace, and `LONG_LINE` to stdout."""
 _NUMBERED = re.compile(r"numbered line (\d+) ends")
 _CLOCK_SKEW_SECONDS = 600.0
 """Seconds by which a window is widened, for a node whose clock is off."""
@@ -105,7 +111,7 @@ _NO_LOG_STATUSES = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND, HTTP
 _ERROR_PATTERN = re.compile(rf"{_RATE_LIMIT_PATTERN.pattern}|error|fail|drop|discard", re.IGNORECASE)
 
 
-def prints_numbered(count: int) -> str:
+def numbered_lines_command(count: int) -> str:
     """Return a shell command that prints `count` numbered lines in a burst."""
     return f"seq 1 {count} | sed 's/.*/numbered line & ends/'"
 
@@ -177,23 +183,26 @@ class Pipeline:
                 yield Finding.of(LINES_DOUBLED, self._object, message)
 
     def check_long_lines(self, printed: Printed, now: float) -> Iterator[Finding]:
-        """Yield findings if `TRACE` or `LONG` was not stored intact. The trace may be one entry or several."""
+        """Yield findings if `STACK_TRACE_LINES` or `LONG_LINE` was not stored intact.
+
+        The trace may be one entry or several.
+        """
         stored_lines, (node,) = self.lines(printed, now), printed.pods
-        times = [[line.at for line in stored_lines if wanted in line.text] for wanted in TRACE]
+        times = [[line.at for line in stored_lines if wanted in line.text] for wanted in STACK_TRACE_LINES]
         if not all(times):
             yield self._report_lost(printed, node, now, f"lines of a stack trace from {node} are missing")
         elif any(len(timestamps) > 1 for timestamps in times) or times != sorted(times):
             message = "the lines of a stack trace are duplicated or out of order"
             yield Finding.of(LINES_MIXED, self._object, message)
-        elif not any(LONG in line.text for line in stored_lines):
+        elif not any(LONG_LINE in line.text for line in stored_lines):
             yield self._report_truncated(
-                printed, node, now, [len(line.text) for line in stored_lines if LONG[:50] in line.text]
+                printed, node, now, [len(line.text) for line in stored_lines if LONG_LINE[:50] in line.text]
             )
 
     def _report_truncated(self, printed: Printed, node: str, now: float, lengths: Sequence[int]) -> Finding:
         if not lengths:
             return self._report_lost(printed, node, now, f"a line of 100 KB from {node} is missing")
-        message = f"a line of {len(LONG)} characters was truncated to {lengths[0]} characters"
+        message = f"a line of {len(LONG_LINE)} characters was truncated to {lengths[0]} characters"
         return Finding.of(LINE_CUT, self._object, message)
 
     def find_missing_namespaces(self, pods: Collection[JsonObject], now: float) -> Iterator[Finding]:
@@ -205,7 +214,9 @@ class Pipeline:
         for pod in pods:
             namespace = pod["metadata"]["namespace"]
             unseen = (
-                namespace not in stored and namespace not in missing and not SCENARIOS.fullmatch(namespace)
+                namespace not in stored
+                and namespace not in missing
+                and not TEST_NAMESPACE_PATTERN.fullmatch(namespace)
             )
             if unseen and any(
                 container_logs(self.api, pod, f"sinceSeconds={retention.HOUR:.0f}&tailLines=1")
@@ -266,7 +277,9 @@ class Pipeline:
     def _limits_reached(self, pod: JsonObject | None) -> list[str]:
         """Return the collector's own counters of a rate limit that are not 0."""
         ports = [
-            port for container in parts(pod or {}, "spec", "containers") for port in parts(container, "ports")
+            port
+            for container in get_list(pod or {}, "spec", "containers")
+            for port in get_list(container, "ports")
         ]
         if pod is None or not ports:
             return []
@@ -295,7 +308,7 @@ class Pipeline:
         collectors = [
             pod
             for pod in pods
-            if any(owner["name"] == name for owner in parts(pod, "metadata", "ownerReferences"))
+            if any(owner["name"] == name for owner in get_list(pod, "metadata", "ownerReferences"))
         ]
         return max(collectors, key=is_ready, default=None)
 
@@ -307,10 +320,10 @@ def list_running_pods(api: Api) -> list[JsonObject]:
 
 def container_logs(api: Api, pod: JsonObject, query: str) -> Iterator[str]:
     """Yield the log of each container; one that has not started, or whose node does not answer, has none."""
-    metadata = part(pod, "metadata")
+    metadata = get_mapping(pod, "metadata")
     path = f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}/log"
     what = f"the log of {metadata['namespace']}/{metadata['name']}"
-    for container in parts(pod, "spec", "containers"):
+    for container in get_list(pod, "spec", "containers"):
         reply = api.request("GET", f"{path}?container={container['name']}&{query}", what=what)
         if isinstance(reply, NetworkFailure):
             raise CannotObserve(what, api.vantage.name, str(reply))

@@ -15,7 +15,7 @@ from urllib.parse import quote
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import routes
 from clusterspec.probes.observability.servers import Server, list_custom_resources
 from clusterspec.probes.together import map_concurrently
@@ -34,7 +34,7 @@ OPEN_TO_STRANGERS = Rule(
 )
 
 
-QUESTIONS: Mapping[str, tuple[str, str]] = {
+QUERY_BY_PRODUCT: Mapping[str, tuple[str, str]] = {
     "prometheus": ("/api/v1/query?query=count(up)", '"resultType"'),
     "alertmanager": ("/api/v2/status", '"versionInfo"'),
     "loki": ("/loki/api/v1/labels", '"success"'),
@@ -63,7 +63,7 @@ class Entrance:
     public: bool
 
 
-def entrances(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
+def list_exposed_addresses(api: Api, namespace: str, node: str) -> tuple[Entrance, ...]:
     """Return every address that a namespace exposes, because any of them may be a proxy for the store.
 
     `node` is the IP address of a node, which is used for NodePorts.
@@ -88,7 +88,7 @@ def find_anonymous_access(
     product: str, server: Server, candidates: Iterable[Entrance], *, internet: Vantage, lan: Vantage
 ) -> Iterator[Finding]:
     """Yield findings for addresses that serve data anonymously. Raises `Failed` if the control query fails."""
-    path, marker = QUESTIONS[product]
+    path, marker = QUERY_BY_PRODUCT[product]
     if not _has_data(control := server.ask(path), marker):
         raise server.unusable(path, control)
     tenant = {name: value for name, value in server.headers.items() if name in _TENANT_HEADERS}
@@ -134,16 +134,18 @@ def _list_ingress_addresses(item: JsonObject) -> Iterator[Entrance]:
 
 def _list_route_addresses(item: JsonObject) -> Iterator[Entrance]:
     paths = (match.path for rule in routes.gateway_rules(item) for match in rule.matches)
-    return _list_web_addresses(_build_ref("HTTPRoute", item), routes.hosts(item), dict.fromkeys(paths))
+    return _list_web_addresses(
+        _build_ref("HTTPRoute", item), routes.list_hostnames(item), dict.fromkeys(paths)
+    )
 
 
 def _list_service_addresses(item: JsonObject, node: str) -> Iterator[Entrance]:
     load_balancer_addresses = (
         ingress.get("ip") or ingress.get("hostname")
-        for ingress in parts(item, "status", "loadBalancer", "ingress")
+        for ingress in get_list(item, "status", "loadBalancer", "ingress")
     )
-    addresses = [*load_balancer_addresses, *(part(item, "spec").get("externalIPs") or ())]
-    for port in (port for port in parts(item, "spec", "ports") if port.get("protocol", "TCP") == "TCP"):
+    addresses = [*load_balancer_addresses, *(get_mapping(item, "spec").get("externalIPs") or ())]
+    for port in (port for port in get_list(item, "spec", "ports") if port.get("protocol", "TCP") == "TCP"):
         endpoints = [(address, port["port"]) for address in addresses] + [(node, port.get("nodePort"))]
         for host, number in ((str(host), number) for host, number in endpoints if host and number):
             yield Entrance(

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 
@@ -113,7 +113,7 @@ def send_trace(vantage: Vantage, collector: Ref, url: str, trace: Trace) -> Iter
     if isinstance(reply, NetworkFailure):
         yield Finding.of(OTLP_CLOSED, collector, f"{url} from {vantage.name}: {reply}")
     elif reply.status != HTTPStatus.OK or int(
-        part(parse_json_object(reply.body) or {}, "partialSuccess").get("rejectedSpans", 0)
+        get_mapping(parse_json_object(reply.body) or {}, "partialSuccess").get("rejectedSpans", 0)
     ):
         yield Finding.of(SPANS_REJECTED, collector, str(reply))
 
@@ -147,24 +147,24 @@ def _encode_span(trace: Trace, span: Span) -> JsonObject:
 
 
 def _parse_jaeger_spans(response: JsonObject) -> Iterator[Span]:
-    for span in (span for trace in parts(response, "data") for span in parts(trace, "spans")):
-        parent = next((reference["spanID"] for reference in parts(span, "references")), "")
-        note = next((tag["value"] for tag in parts(span, "tags") if tag["key"] == _NOTE_ATTRIBUTE), "")
+    for span in (span for trace in get_list(response, "data") for span in get_list(trace, "spans")):
+        parent = next((reference["spanID"] for reference in get_list(span, "references")), "")
+        note = next((tag["value"] for tag in get_list(span, "tags") if tag["key"] == _NOTE_ATTRIBUTE), "")
         yield Span(span["spanID"], parent, span["operationName"], span["duration"], note)
 
 
 def _parse_tempo_spans(response: JsonObject) -> Iterator[Span]:
-    batches = parts(response, "batches") or parts(response, "resourceSpans")
+    batches = get_list(response, "batches") or get_list(response, "resourceSpans")
     scopes = (
         scope
         for batch in batches
         for key in ("scopeSpans", "instrumentationLibrarySpans")
-        for scope in parts(batch, key)
+        for scope in get_list(batch, key)
     )
-    for span in (span for scope in scopes for span in parts(scope, "spans")):
+    for span in (span for scope in scopes for span in get_list(scope, "spans")):
         notes = (
-            part(attribute, "value").get("stringValue", "")
-            for attribute in parts(span, "attributes")
+            get_mapping(attribute, "value").get("stringValue", "")
+            for attribute in get_list(span, "attributes")
             if attribute["key"] == _NOTE_ATTRIBUTE
         )
         duration = (int(span["endTimeUnixNano"]) - int(span["startTimeUnixNano"])) // 1000

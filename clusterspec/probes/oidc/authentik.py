@@ -3,8 +3,8 @@
 Written from its documentation ("Flow executor (backend)") and API schema. The type of a challenge is its `component`;
 the state of a flow is in the cookies of the session.
 
-This module implements the `signin.Pages` protocol. A `Walker` is an HTTP client that keeps cookies, like a browser
-session.
+This module implements the `signin.Pages` protocol. A `LoginSession` is an HTTP client that keeps cookies, like a
+browser session.
 """
 
 from __future__ import annotations
@@ -13,10 +13,16 @@ import re
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urljoin, urlsplit
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.oidc.pages import extract_text
-from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI, Denied
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.signin import (
+    REASON_CREDENTIALS,
+    REASON_DISABLED,
+    REASON_FORBIDDEN,
+    REASON_REDIRECT_URI,
+    Denied,
+)
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 
 if TYPE_CHECKING:
@@ -31,18 +37,18 @@ _CSRF_COOKIE, _CSRF_HEADER = "authentik_csrf", "X-authentik-CSRF"
 _MESSAGE_ELEMENTS = ("pf-c-login__main-body", "pf-c-form", "title")
 _DENIED_STATUS = frozenset({401, 403})
 _REASONS_BY_MESSAGE: Mapping[str, str] = {
-    "redirect_uri": REDIRECT_URI,
-    "redirection uri": REDIRECT_URI,
-    "redirect uri": REDIRECT_URI,
-    "invalid password": CREDENTIALS,
-    "failed to authenticate": CREDENTIALS,
-    "inactive": DISABLED,
-    "disabled": DISABLED,
-    "denied": FORBIDDEN,
+    "redirect_uri": REASON_REDIRECT_URI,
+    "redirection uri": REASON_REDIRECT_URI,
+    "redirect uri": REASON_REDIRECT_URI,
+    "invalid password": REASON_CREDENTIALS,
+    "failed to authenticate": REASON_CREDENTIALS,
+    "inactive": REASON_DISABLED,
+    "disabled": REASON_DISABLED,
+    "denied": REASON_FORBIDDEN,
 }
 
 
-def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
+def asks(walker: LoginSession, page: Page) -> bool | NetworkFailure:
     """Return whether a page asks for credentials. All stages share one page, so the flow executor is queried."""
     if not _FLOW_PATH.search(urlsplit(page.url).path):
         return False
@@ -52,7 +58,7 @@ def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
     return challenge.get("component") in {_IDENTIFICATION, _PASSWORD}
 
 
-def submit(walker: Walker, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
+def submit(walker: LoginSession, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
     """Log in by completing every stage of every flow, until a redirect leaves Authentik."""
     url, challenge = page.url, _fetch_challenge(walker, page.url)
     for _ in range(_MAX_STAGES):
@@ -79,11 +85,13 @@ def refusal(page: Page) -> Denied:
     """Parse an error page into the reason why the login was denied."""
     message = extract_text(page.text, *_MESSAGE_ELEMENTS)
     return Denied(
-        _classify_error(message) or (FORBIDDEN if page.status in _DENIED_STATUS else ""), page.status, message
+        _classify_error(message) or (REASON_FORBIDDEN if page.status in _DENIED_STATUS else ""),
+        page.status,
+        message,
     )
 
 
-def _follow_redirect(walker: Walker, url: str, host: str) -> Page | NetworkFailure:
+def _follow_redirect(walker: LoginSession, url: str, host: str) -> Page | NetworkFailure:
     """Follow a flow's redirect, unless it leaves the provider."""
     redirect = Page("", 302, {"location": url})
     return walker.follow(redirect, lambda location: host_of(location) != host)
@@ -97,12 +105,12 @@ def _build_executor_url(url: str) -> str:
     return f"{url_parts.scheme}://{url_parts.netloc}/api/v3/flows/executor/{name}/?query={query}"
 
 
-def _fetch_challenge(walker: Walker, url: str) -> JsonObject | NetworkFailure:
+def _fetch_challenge(walker: LoginSession, url: str) -> JsonObject | NetworkFailure:
     answer = walker.get(_build_executor_url(url), {"Accept": "application/json"})
     return _parse_challenge(walker.follow(answer, lambda location: "/api/v3/flows/" not in location))
 
 
-def _submit_answer(walker: Walker, url: str, answer: Mapping[str, Any]) -> JsonObject | NetworkFailure:
+def _submit_answer(walker: LoginSession, url: str, answer: Mapping[str, Any]) -> JsonObject | NetworkFailure:
     token = next((cookie.value for cookie in walker.jar if cookie.name == _CSRF_COOKIE), None)
     headers = {_CSRF_HEADER: token} if token else {}
     page = walker.post_json(_build_executor_url(url), answer, headers)
@@ -133,12 +141,12 @@ def _build_answer(challenge: JsonObject, username: str, password: str) -> dict[s
 
 def _parse_denial(challenge: JsonObject) -> Denied:
     """Read a challenge without a possible answer, or one that was returned with errors."""
-    errors = part(challenge, "response_errors")
-    error_messages = [str(error.get("string", "")) for name in errors for error in parts(errors, name)]
+    errors = get_mapping(challenge, "response_errors")
+    error_messages = [str(error.get("string", "")) for name in errors for error in get_list(errors, name)]
     component = str(challenge.get("component", ""))
     message = "; ".join(error_messages) or str(challenge.get("error_message") or f"it asks for {component}")
     reason = _classify_error(message) or (
-        FORBIDDEN if component == _DENIED else CREDENTIALS if error_messages else ""
+        REASON_FORBIDDEN if component == _DENIED else REASON_CREDENTIALS if error_messages else ""
     )
     return Denied(reason, 200, message)
 

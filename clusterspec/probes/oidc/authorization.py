@@ -18,7 +18,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc import codes, offers, pages
-from clusterspec.probes.oidc.entrances import BROWSER_HEADERS, MOST_REDIRECTS, get_redirect_target, is_outage
+from clusterspec.probes.oidc.entrances import BROWSER_HEADERS, MAX_REDIRECTS, get_redirect_target, is_outage
 from clusterspec.probes.oidc.relying_party import parse_authorization_request
 from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -76,7 +76,7 @@ class Reply:
     @property
     def has_form(self) -> bool:
         """Whether the page has an input field."""
-        return isinstance(self.page, Page) and offers.outline(self.page.text, self.page.url).has_field
+        return isinstance(self.page, Page) and offers.parse_outline(self.page.text, self.page.url).has_field
 
     def __str__(self) -> str:
         if isinstance(self.page, NetworkFailure):
@@ -122,7 +122,7 @@ class ForeignRedirect:
         return f"for the client {self.client_id!r}, {self.provider} {result}"
 
 
-def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = None) -> Reply:
+def follow_authorization(stranger: Stranger, login: str, session: Mapping[str, str] | None = None) -> Reply:
     """Open an authorization request or a portal, and follow the redirects until they leave the provider.
 
     `login` is the URL to open. `session` optionally holds the request headers of a signed-in user.
@@ -148,7 +148,7 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
             urlsplit(redirect.target)[:2] == urlsplit(redirect.url)[:2]
             and strip_query(redirect.target) != redirect_uri
         ),
-        requests=MOST_REDIRECTS,
+        requests=MAX_REDIRECTS,
         target=lambda _, page: get_redirect_target(page),
     )
     if isinstance(last, NetworkFailure):
@@ -158,14 +158,14 @@ def reply(stranger: Stranger, login: str, session: Mapping[str, str] | None = No
     return Reply(last.answer, error, last.target)
 
 
-def foreign_redirect(
+def try_foreign_redirects(
     stranger: Stranger, login: str, session: Mapping[str, str] | None = None
 ) -> ForeignRedirect:
     """Repeat a client's request with foreign redirect URIs, six times at most.
 
     The client's own URI is sent first: a provider may register the first URI it gets. With `prompt=none`, a provider
     has to redirect at once to a URI that it accepts. One that ignores this shows its form for the client's own URI,
-    and must show something else for the foreign ones. The arguments are the same as for `reply`.
+    and must show something else for the foreign ones. The arguments are the same as for `follow_authorization`.
 
     Raises:
         CannotObserve: a request was blocked or unanswered, or the valid request fails too, so rejections prove nothing.
@@ -177,11 +177,13 @@ def foreign_redirect(
         return ForeignRedirect(client, provider, undecided="gets no redirect URI from the browser")
     for silent in (True, False):
         extra_params = {"prompt": "none"} if silent else {}
-        control = reply(stranger, codes.replace_query_params(request.location, **extra_params), session)
+        control = follow_authorization(
+            stranger, codes.replace_query_params(request.location, **extra_params), session
+        )
         if not silent and (control.is_outage or control.refuses):
             raise _build_error(stranger, request, f"the unmodified authorization request returns {control}")
         replies = {
-            uri: reply(
+            uri: follow_authorization(
                 stranger,
                 codes.replace_query_params(request.location, redirect_uri=uri, **extra_params),
                 session,

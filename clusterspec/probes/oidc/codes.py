@@ -1,6 +1,6 @@
 """Obtain an OAuth authorization code by signing a user in at the identity provider (RFC 6749 4.1.1, 4.1.2).
 
-A `Walker` is an HTTP client that keeps cookies, like a browser session. `kind` selects the provider's product in
+A `LoginSession` is an HTTP client that keeps cookies, like a browser session. `kind` selects the provider's product in
 `PROVIDERS`.
 """
 
@@ -12,7 +12,14 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlencode, urlsplit, urlunsplit
 
 from clusterspec.probes.oidc import authentik, keycloak
-from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, Callback, Denied, LoginPage, Pages
+from clusterspec.probes.oidc.signin import (
+    REASON_CREDENTIALS,
+    REASON_DISABLED,
+    Callback,
+    Denied,
+    LoginPage,
+    Pages,
+)
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import NetworkFailure
 
@@ -20,11 +27,11 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from clusterspec.probes.oidc.tokens import Revealed, Verifier
-    from clusterspec.probes.oidc.walk import Walker
+    from clusterspec.probes.oidc.walk import LoginSession
 
 PROVIDERS: Mapping[str, Pages] = {"authentik": authentik, "keycloak": keycloak}
 """The login page handler for each supported provider, keyed by the inventory's `identity.kind`."""
-REPORTED_AS: Mapping[tuple[str, str], str] = {("authentik", DISABLED): CREDENTIALS}
+REPORTED_AS: Mapping[tuple[str, str], str] = {("authentik", REASON_DISABLED): REASON_CREDENTIALS}
 """Maps (provider, real denial reason) to the reason that the provider shows in order to hide which accounts exist."""
 
 
@@ -37,7 +44,7 @@ class Request:
     nonce: str = field(repr=False)
 
 
-def request(
+def build_authorization_request(
     authorization_endpoint: str,
     client_id: str,
     redirect_uri: str,
@@ -68,7 +75,9 @@ def replace_query_params(url: str, **changed: str) -> str:
     return urlunsplit((parts.scheme, parts.netloc, parts.path, urlencode(query), parts.fragment))
 
 
-def open_authorization(walker: Walker, kind: str, url: str) -> LoginPage | Callback | Denied | NetworkFailure:
+def open_authorization(
+    walker: LoginSession, kind: str, url: str
+) -> LoginPage | Callback | Denied | NetworkFailure:
     """Open an authorization request; with a session at the provider it redirects back at once."""
     page = walker.follow(walker.get(url), lambda location: host_of(location) != host_of(url))
     if isinstance(page, NetworkFailure):
@@ -82,7 +91,7 @@ def open_authorization(walker: Walker, kind: str, url: str) -> LoginPage | Callb
 
 
 def sign_in(
-    walker: Walker, kind: str, url: str, username: str, password: Revealed
+    walker: LoginSession, kind: str, url: str, username: str, password: Revealed
 ) -> Callback | Denied | NetworkFailure:
     """Open an authorization request and sign in; the callback is returned, not followed.
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-REQUIRED = (
+REQUIRED_FIELDS = (
     "issuer",
     "authorization_endpoint",
     "token_endpoint",
@@ -56,7 +56,7 @@ class Discovery:
     @property
     def missing(self) -> tuple[str, ...]:
         """The required metadata that the document lacks."""
-        return tuple(name for name in REQUIRED if not self.document.get(name))
+        return tuple(name for name in REQUIRED_FIELDS if not self.document.get(name))
 
     @property
     def endpoints(self) -> Mapping[str, str]:
@@ -77,7 +77,7 @@ class Discovery:
         return f"the issuer {self.issuer or '(none)'}, ID tokens signed with {algorithms}{lacks}"
 
 
-def address_of(issuer: str) -> str:
+def document_url(issuer: str) -> str:
     """Return the URL of an issuer's document (section 4.1)."""
     return f"{issuer.rstrip('/')}/.well-known/openid-configuration"
 
@@ -86,7 +86,7 @@ def discover(
     vantage: Vantage, issuer: str, roots: Path | None, *, timeout: float = 10.0
 ) -> Discovery | Response | NetworkFailure:
     """Fetch an issuer's discovery document; return the raw response if it is not one."""
-    response = http.get(vantage, address_of(issuer), verify=roots, timeout=timeout)
+    response = http.get(vantage, document_url(issuer), verify=roots, timeout=timeout)
     if isinstance(response, NetworkFailure):
         return response
     document = parse_json_object(response.body) if response.status == _OK else None

@@ -3,8 +3,8 @@
 No knowledge of the website, proxy or provider is assumed. Only GET requests are sent.
 
 The result for one website is called its entrance. A login leads either to an OIDC authorization request or to a
-portal, which is the login page of an authenticating proxy. A `Walker` is an HTTP client that keeps cookies, like a
-browser session. An `Offer` is a link or button on a page.
+portal, which is the login page of an authenticating proxy. A `LoginSession` is an HTTP client that keeps cookies,
+like a browser session. An `Offer` is a link or button on a page.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from urllib.parse import parse_qs, unquote, urlsplit
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.offers import Offer, Outline
 from clusterspec.probes.oidc.relying_party import Start, parse_authorization_request
-from clusterspec.probes.oidc.walk import Page, Walker, host_of, strip_query
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of, strip_query
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.web import redirects
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 BROWSER_HEADERS: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-Language": "en"}
 """Browser-like headers. Proxies redirect browsers to the login, but return 401 to other clients."""
-MOST_REDIRECTS = 10
+MAX_REDIRECTS = 10
 _MAX_CLICKS = 2
 """The link depth to follow: from the front page to the login page, and from there to the provider."""
 _MAX_LINKS_PER_PAGE = 3
@@ -110,7 +110,7 @@ class Stranger:
     @property
     def roots(self) -> Path:
         """The PEM file of trusted CAs."""
-        return authorities.trusted(self.named_roots)
+        return authorities.trusted_ca_file(self.named_roots)
 
     def may_ask(self, host: str) -> bool:
         """Whether a host is in `hosts` or shares a parent domain with one, as a misspelt hostname would."""
@@ -118,9 +118,9 @@ class Stranger:
         is_sibling = "." in domain and any(known.partition(".")[2] == domain for known in self.hosts)
         return host in self.hosts or (is_sibling and not is_cluster_internal(host))
 
-    def walker(self) -> Walker:
+    def walker(self) -> LoginSession:
         """Return a client without cookies."""
-        return Walker(self.vantage, self.roots, timeout=self.timeout)
+        return LoginSession(self.vantage, self.roots, timeout=self.timeout)
 
     def page(self, url: str, headers: Mapping[str, str] | None = None) -> Page | NetworkFailure:
         """Request a URL and follow the redirects within its host, but none to a provider."""
@@ -144,7 +144,7 @@ class Stranger:
         }
         return replace(entrance, cookies=tuple(sorted(cookies)))
 
-    def _follow(self, walker: Walker, url: str, clicks: int, visited: set[str]) -> Entrance:
+    def _follow(self, walker: LoginSession, url: str, clicks: int, visited: set[str]) -> Entrance:
         answer, portal = self._follow_redirects(walker, url)
         if isinstance(answer, NetworkFailure):
             return Entrance(url, answer, portal)
@@ -152,7 +152,7 @@ class Stranger:
             return Entrance(url, answer, get_redirect_target(answer))
         if get_redirect_target(answer) or is_outage(answer):
             return Entrance(url, answer, portal)
-        page = offers.outline(answer.text, answer.url)
+        page = offers.parse_outline(answer.text, answer.url)
         entrance = Entrance(url, answer, portal, needs_browser=_needs_browser(page, answer.host))
         visited.add(strip_query(answer.url))
         for offer in _links(page, answer.host)[:_MAX_LINKS_PER_PAGE] if clicks else ():
@@ -164,7 +164,7 @@ class Stranger:
             linked_entrance = self._follow(walker, offer.url, clicks - 1, visited)
             if linked_entrance.login:
                 return replace(entrance, login=linked_entrance.login, dead_end=None)
-            to_provider = offers.rank(offer.label, offer.url) == offers.SINGLE_SIGN_ON
+            to_provider = offers.rank_login_control(offer.label, offer.url) == offers.SINGLE_SIGN_ON
             entrance = replace(
                 entrance,
                 dead_end=entrance.dead_end
@@ -173,7 +173,7 @@ class Stranger:
             )
         return entrance
 
-    def _follow_redirects(self, walker: Walker, url: str) -> tuple[Page | NetworkFailure, str]:
+    def _follow_redirects(self, walker: LoginSession, url: str) -> tuple[Page | NetworkFailure, str]:
         """Return the last response, and the URL of the portal that the website redirected to, or "".
 
         Other redirects to a different host, such as from an old hostname to a new one, are not followed.
@@ -189,7 +189,7 @@ def get_redirect_target(page: Page) -> str:
     """Return the target of an HTTP redirect or meta refresh; "" if there is none."""
     if page.location or "http-equiv" not in page.text:
         return page.location
-    outline = offers.outline(page.text, page.url)
+    outline = offers.parse_outline(page.text, page.url)
     # With scripts, the refresh is usually within <noscript>.
     return outline.refresh if is_authorization_request(outline.refresh) or not outline.has_script else ""
 
@@ -205,7 +205,7 @@ def is_portal(url: str, website: str) -> bool:
     query = unquote(urlsplit(url).query)
     # Some portals get the return URL in Base64. Drop the last four characters, which depend on the rest of the URL.
     encoded = b64encode(f"https://{website}/".encode()).decode()[:-4]
-    return f"//{website}" in query or encoded in query or bool(offers.rank("", url))
+    return f"//{website}" in query or encoded in query or bool(offers.rank_login_control("", url))
 
 
 def is_cluster_internal(host: str) -> bool:
@@ -218,14 +218,14 @@ def is_outage(answer: Page | NetworkFailure) -> bool:
     return isinstance(answer, NetworkFailure) or answer.status >= HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _follow_within_host(walker: Walker, url: str, headers: Mapping[str, str]) -> Page | NetworkFailure:
+def _follow_within_host(walker: LoginSession, url: str, headers: Mapping[str, str]) -> Page | NetworkFailure:
     last = redirects.follow(
         url,
         lambda url: walker.get(url, {**BROWSER_HEADERS, **headers}),
         lambda redirect: (
             host_of(redirect.target) == redirect.answer.host and not is_authorization_request(redirect.target)
         ),
-        requests=MOST_REDIRECTS,
+        requests=MAX_REDIRECTS,
         target=lambda _, page: get_redirect_target(page),
     )
     return last if isinstance(last, NetworkFailure) else last.answer

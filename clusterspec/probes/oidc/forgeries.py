@@ -164,11 +164,14 @@ def _is_login_page(page: Page) -> bool:
     """Return whether a page has a login-like path or a password field, and no sign-out link."""
     if not _is_success(page) or _offers_sign_out(page):
         return False
-    return bool(offers.rank("", page.url)) or offers.outline(page.text, page.url).has_password
+    return (
+        bool(offers.rank_login_control("", page.url))
+        or offers.parse_outline(page.text, page.url).has_password
+    )
 
 
 def _offers_sign_out(page: Page) -> bool:
-    return offers.outline(page.text, page.url).offers_sign_out
+    return offers.parse_outline(page.text, page.url).offers_sign_out
 
 
 def _unsigned_token(entrance: Entrance, username: str, email: str) -> str:

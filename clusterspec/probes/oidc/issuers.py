@@ -19,7 +19,7 @@ from joserfc.errors import JoseError
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.oidc import discovery, keys, offers
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.entrances import is_cluster_internal
@@ -75,7 +75,7 @@ KEYS_NOT_SERVED = Rule(
 )
 
 
-CLIENT = "{client}"
+CLIENT_ID_PLACEHOLDER = "{client}"
 """The placeholder for the client ID in an issuer URL."""
 _PER_CLIENT_PATHS = ("/application/o/{client}/", "/oauth2/openid/{client}")
 """The issuer paths of authentik and Kanidm, which are not a prefix of their authorization endpoints."""
@@ -110,7 +110,7 @@ class Provider:
     def outage(self) -> str:
         """The failing URL and its error; "" if the provider works."""
         if _is_outage(self.document):
-            return f"{discovery.address_of(self.issuer)}: {self.document}"
+            return f"{discovery.document_url(self.issuer)}: {self.document}"
         if isinstance(self.document, Discovery) and _is_outage(self.keys):
             return f"{self.document.url('jwks_uri')}: {self.keys}"
         return ""
@@ -129,8 +129,8 @@ class Provider:
 
 
 def substitute_client_id(issuer: str, client_id: str) -> str:
-    """Return an issuer with the client ID in place of `CLIENT`."""
-    return issuer.replace(CLIENT, quote(client_id, safe=""))
+    """Return an issuer with the client ID in place of `CLIENT_ID_PLACEHOLDER`."""
+    return issuer.replace(CLIENT_ID_PLACEHOLDER, quote(client_id, safe=""))
 
 
 def list_parent_urls(url: str) -> list[str]:
@@ -152,7 +152,7 @@ def fetch_provider(stranger: Stranger, issuer: str) -> Provider:
     return Provider(issuer, stranger.vantage.name, response)
 
 
-def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider | None:
+def find_provider(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider | None:
     """Return the provider to which a login leads, with its keys, or None if no usual URL has a discovery document.
 
     `likely` is an issuer URL to try first. If the provider is down, the search stops and returns that result.
@@ -170,7 +170,7 @@ def search(stranger: Stranger, entrance: Entrance, likely: str = "") -> Provider
 
 def document_findings(provider: Provider) -> Iterator[Finding]:
     """Yield findings that make a discovery document unusable for clients or browsers."""
-    document, evidence = provider.document, (discovery.address_of(provider.issuer),)
+    document, evidence = provider.document, (discovery.document_url(provider.issuer),)
     if not isinstance(document, Discovery):
         message = f"the provider serves no discovery document for the inventory's issuer: {document}"
         yield Finding.of(DISCOVERY_NOT_SERVED, provider.object, message, *evidence)
@@ -194,7 +194,7 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
     if not isinstance(document, Discovery) or provider.keys is None:
         return
     evidence = (document.url("jwks_uri"),)
-    published = parts(provider.keys.document, "keys") if isinstance(provider.keys, Keys) else []
+    published = get_list(provider.keys.document, "keys") if isinstance(provider.keys, Keys) else []
     # With HMAC, a client verifies a token by its own secret.
     algorithms = document.listed("id_token_signing_alg_values_supported")
     needs_key = any(algorithm != "none" and not algorithm.startswith("HS") for algorithm in algorithms)
@@ -223,7 +223,10 @@ def _fetch_keys(stranger: Stranger, provider: Provider) -> Provider:
     uri = provider.document.url("jwks_uri") if isinstance(provider.document, Discovery) else ""
     if not uri.startswith(("https://", "http://")) or is_cluster_internal(_host(uri)):
         return provider
-    return replace(provider, keys=keys.keys(stranger.vantage, uri, stranger.roots, timeout=stranger.timeout))
+    return replace(
+        provider,
+        keys=keys.fetch_signing_keys(stranger.vantage, uri, stranger.roots, timeout=stranger.timeout),
+    )
 
 
 def _is_outage(response: object) -> bool:

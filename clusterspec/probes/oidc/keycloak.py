@@ -1,16 +1,22 @@
 """Log in through the English pages of Keycloak 26, with the login theme `keycloak` or `keycloak.v2`.
 
-This module implements the `signin.Pages` protocol. A `Walker` is an HTTP client that keeps cookies, like a browser
-session.
+This module implements the `signin.Pages` protocol. A `LoginSession` is an HTTP client that keeps cookies, like a
+browser session.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.oidc.pages import extract_text, form
-from clusterspec.probes.oidc.signin import CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI, Denied
-from clusterspec.probes.oidc.walk import Page, Walker, host_of
+from clusterspec.probes.oidc.pages import extract_text, find_form
+from clusterspec.probes.oidc.signin import (
+    REASON_CREDENTIALS,
+    REASON_DISABLED,
+    REASON_FORBIDDEN,
+    REASON_REDIRECT_URI,
+    Denied,
+)
+from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 
 if TYPE_CHECKING:
@@ -27,21 +33,21 @@ _MESSAGE_ELEMENTS = (
 _TITLES = ("pf-v5-c-alert__title", "alert-error", "kc-page-title", "title")
 _DENIED = frozenset({401, 403})
 _REASONS_BY_MESSAGE: Mapping[str, str] = {
-    "invalid username or password": CREDENTIALS,
-    "account is disabled": DISABLED,
-    "invalid parameter: redirect_uri": REDIRECT_URI,
+    "invalid username or password": REASON_CREDENTIALS,
+    "account is disabled": REASON_DISABLED,
+    "invalid parameter: redirect_uri": REASON_REDIRECT_URI,
 }
 
 
-def asks(walker: Walker, page: Page) -> bool | NetworkFailure:
+def asks(walker: LoginSession, page: Page) -> bool | NetworkFailure:
     """Return whether a page has Keycloak's login form."""
     del walker
-    return form(page.text, page.url, _FORM) is not None
+    return find_form(page.text, page.url, _FORM) is not None
 
 
-def submit(walker: Walker, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
+def submit(walker: LoginSession, page: Page, username: str, password: str) -> Page | Denied | NetworkFailure:
     """Submit the login form and return the next page. A failed login returns the same form with an error."""
-    login = form(page.text, page.url, _FORM)
+    login = find_form(page.text, page.url, _FORM)
     if login is None:
         return refusal(page)
     response = walker.post(login.action, {**login.fields, "username": username, "password": password})
@@ -52,4 +58,4 @@ def refusal(page: Page) -> Denied:
     """Parse why a login was denied. A user with a correct password but no permission gets HTTP 401 or 403."""
     message = extract_text(page.text, *_MESSAGE_ELEMENTS, *_TITLES)
     reason = next((reason for words, reason in _REASONS_BY_MESSAGE.items() if words in message.lower()), "")
-    return Denied(reason or (FORBIDDEN if page.status in _DENIED else ""), page.status, message)
+    return Denied(reason or (REASON_FORBIDDEN if page.status in _DENIED else ""), page.status, message)

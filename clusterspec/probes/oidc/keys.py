@@ -15,7 +15,7 @@ from joserfc.errors import JoseError
 from joserfc.jwk import KeySet
 from joserfc.util import urlsafe_b64decode
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, parts
+from clusterspec.jsonobjects import JsonObject, get_list, parse_json_object
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
@@ -26,7 +26,18 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 _OK = 200
-ASYMMETRIC = ("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA")
+ASYMMETRIC_ALGORITHMS = (
+    "RS256",
+    "RS384",
+    "RS512",
+    "PS256",
+    "PS384",
+    "PS512",
+    "ES256",
+    "ES384",
+    "ES512",
+    "EdDSA",
+)
 """Algorithms whose verification key cannot create a signature."""
 
 
@@ -85,7 +96,7 @@ class Signed:
         return f"{signer}, {trust}; claims {', '.join(sorted(self.claims))}"
 
 
-def keys(
+def fetch_signing_keys(
     vantage: Vantage, jwks_uri: str, roots: Path | None, *, timeout: float = 10.0
 ) -> Keys | Response | NetworkFailure:
     """Fetch the key set; return the raw response if it is not one."""
@@ -97,7 +108,7 @@ def keys(
         return response
     public_keys = tuple(
         Key(*(str(jwk.get(name) or "") for name in ("kid", "kty", "alg", "use")))
-        for jwk in parts(document, "keys")
+        for jwk in get_list(document, "keys")
     )
     return Keys(public_keys, document)
 
@@ -107,14 +118,14 @@ def verify(token: str, published: Keys) -> Signed:
     header, claims = (_decode_segment(segment) for segment in (*token.split("."), "", "")[:2])
     signed = Signed(str(header.get("alg") or ""), str(header.get("kid") or ""), claims)
     try:
-        jws.deserialize_compact(token, _key_set(published), algorithms=list(ASYMMETRIC))
+        jws.deserialize_compact(token, _key_set(published), algorithms=list(ASYMMETRIC_ALGORITHMS))
     except (JoseError, ValueError, TypeError) as error:
         return Signed(signed.alg, signed.kid, signed.claims, f"{type(error).__name__}: {error}")
     return signed
 
 
 def _key_set(published: Keys) -> KeySet:
-    signing = [jwk for jwk in parts(published.document, "keys") if jwk.get("use") in {None, "sig"}]
+    signing = [jwk for jwk in get_list(published.document, "keys") if jwk.get("use") in {None, "sig"}]
     return KeySet.import_key_set(cast("Any", {"keys": signing}))
 
 

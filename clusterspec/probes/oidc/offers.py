@@ -54,8 +54,10 @@ class Outline:
     @property
     def logins(self) -> list[Offer]:
         """The controls that may start a login, SSO logins first."""
-        offers = (offer for offer in dict.fromkeys(self.controls) if rank(offer.label, offer.url))
-        return sorted(offers, key=lambda offer: -rank(offer.label, offer.url))
+        offers = (
+            offer for offer in dict.fromkeys(self.controls) if rank_login_control(offer.label, offer.url)
+        )
+        return sorted(offers, key=lambda offer: -rank_login_control(offer.label, offer.url))
 
     @property
     def offers_sign_out(self) -> bool:
@@ -63,7 +65,7 @@ class Outline:
         return any(is_sign_out(offer.label, offer.url) for offer in self.controls)
 
 
-def rank(label: str, url: str) -> int:
+def rank_login_control(label: str, url: str) -> int:
     """Return a control's priority: `SINGLE_SIGN_ON`, `ANY_LOGIN`, or 0 if it does not start a login.
 
     The URL path is checked as well as the label, because the path does not depend on the page's language.
@@ -88,7 +90,7 @@ def path_of(url: str) -> str:
     return ""
 
 
-def outline(html: str, url: str) -> Outline:
+def parse_outline(html: str, url: str) -> Outline:
     """Parse the HTML of the page at `url`. Broken HTML is parsed as far as possible."""
     reader = _Reader(url)
     # The parser of Python 3.11 raises an error at a marked section that it does not know.

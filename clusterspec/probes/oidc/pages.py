@@ -61,7 +61,7 @@ class _Reader(HTMLParser):
                 text.append(data)
 
 
-def elements(html: str) -> tuple[Element, ...]:
+def parse_elements(html: str) -> tuple[Element, ...]:
     """Return the elements of a page in their order; broken HTML is read as far as possible."""
     reader = _Reader()
     # The parser of Python 3.11 raises an error at a marked section that it does not know.
@@ -75,7 +75,7 @@ def elements(html: str) -> tuple[Element, ...]:
 
 def extract_text(html: str, *selectors: str) -> str:
     """Return the text of the first element with one of these ids, classes or tags, tried in their order."""
-    page = elements(html)
+    page = parse_elements(html)
     for selector in selectors:
         for element in page:
             names = {
@@ -88,9 +88,9 @@ def extract_text(html: str, *selectors: str) -> str:
     return ""
 
 
-def form(html: str, url: str, identifier: str) -> Form | None:
+def find_form(html: str, url: str, identifier: str) -> Form | None:
     """Return the form with this ID, or None. `url` is the page's URL, used to resolve a relative action."""
-    page = elements(html)
+    page = parse_elements(html)
     for index, element in enumerate(page):
         if element.tag == "form" and element.attributes.get("id") == identifier:
             end = next((n for n in range(index + 1, len(page)) if page[n].tag == "form"), len(page))

@@ -15,7 +15,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol, cast
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.jsonobjects import part, require_object_list
+from clusterspec.jsonobjects import get_mapping, require_object_list
 from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 OK, NOT_FOUND = 200, 404
 UNAUTHORIZED = frozenset({401, 403})
-STATE, CODE, AUDIENCE = "state", "code", "audience"
+REASON_STATE, REASON_CODE, REASON_AUDIENCE = "state", "code", "audience"
 """Why a relying party refuses a callback."""
 
 
@@ -130,8 +130,8 @@ class Refusal:
     Attributes:
         message: The relying party's error message.
         session: The username, if a session exists despite the rejection.
-        why: The value that was rejected: `STATE`, `CODE` or `AUDIENCE`. It is "" if the error could have another
-            cause, such as the network or the client secret.
+        why: The value that was rejected: `REASON_STATE`, `REASON_CODE` or `REASON_AUDIENCE`. It is "" if the error
+            could have another cause, such as the network or the client secret.
         retry_after: The seconds until a rate limit allows another login, or 0 for any other rejection.
 
     """
@@ -190,13 +190,13 @@ def build_admin_error(what: str, vantage: Vantage, response: object) -> CannotOb
     return CannotObserve(what, vantage.name, cause)
 
 
-def basic(access: Access) -> dict[str, str]:
+def basic_auth_header(access: Access) -> dict[str, str]:
     """Return the header for HTTP Basic authentication (RFC 7617)."""
     credentials = f"{access.name}:{access.secret.reveal()}"
     return {"Authorization": f"Basic {b64encode(credentials.encode()).decode()}"}
 
 
-def reason(message: str, reasons_by_text: Mapping[str, str]) -> str:
+def match_reason(message: str, reasons_by_text: Mapping[str, str]) -> str:
     """Return the reason whose error text (lower case) is in the message; "" if there is none."""
     return next((cause for word, cause in reasons_by_text.items() if word in message.lower()), "")
 
@@ -212,13 +212,13 @@ def parse_username(
         return page
     if page.json is not None and page.status in UNAUTHORIZED:
         return ""
-    name = part(page.json or {}, *within).get(key)
+    name = get_mapping(page.json or {}, *within).get(key)
     if page.status != OK or not name:
         raise build_response_error("the signed-in user", vantage, page)
     return str(name)
 
 
-def objects_of(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list[JsonObject]:
+def parse_json_objects(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list[JsonObject]:
     """Parse a response as a list of JSON objects. Raises CannotObserve for anything else."""
     try:
         return require_object_list(
@@ -228,12 +228,12 @@ def objects_of(page: Page | NetworkFailure, what: str, vantage: Vantage) -> list
         raise build_admin_error(what, vantage, page) from None
 
 
-def texts(item: JsonObject, key: str) -> list[str]:
+def get_string_list(item: JsonObject, key: str) -> list[str]:
     """Return a list of strings in a JSON object; empty if it is missing or null."""
     return [str(value) for value in cast("list[object]", item.get(key) or [])]
 
 
-def errors(document: JsonObject | None) -> str:
+def extract_error_text(document: JsonObject | None) -> str:
     """Return the error messages in a JSON response."""
     document = document or {}
     listed = document.get("errors")

@@ -1,6 +1,6 @@
 """The results of a login at an identity provider, and the interface to its login pages.
 
-A `Walker` is an HTTP client that keeps cookies, like a browser session.
+A `LoginSession` is an HTTP client that keeps cookies, like a browser session.
 """
 
 from __future__ import annotations
@@ -12,10 +12,15 @@ from urllib.parse import parse_qs, urlencode, urlsplit, urlunsplit
 from clusterspec.probes.oidc.walk import Page, strip_query
 
 if TYPE_CHECKING:
-    from clusterspec.probes.oidc.walk import Walker
+    from clusterspec.probes.oidc.walk import LoginSession
     from clusterspec.probes.outcomes import NetworkFailure
 
-CREDENTIALS, DISABLED, FORBIDDEN, REDIRECT_URI = "credentials", "disabled", "forbidden", "redirect_uri"
+REASON_CREDENTIALS, REASON_DISABLED, REASON_FORBIDDEN, REASON_REDIRECT_URI = (
+    "credentials",
+    "disabled",
+    "forbidden",
+    "redirect_uri",
+)
 """Why a provider refuses a login."""
 
 
@@ -74,7 +79,8 @@ class Denied:
     """The provider denied a login and did not redirect back to the application.
 
     Attributes:
-        why: `CREDENTIALS`, `DISABLED`, `FORBIDDEN` or `REDIRECT_URI`, or "" for any other reason.
+        why: `REASON_CREDENTIALS`, `REASON_DISABLED`, `REASON_FORBIDDEN` or `REASON_REDIRECT_URI`, or "" for any other
+            reason.
         message: The provider's error message.
 
     """
@@ -90,12 +96,12 @@ class Denied:
 class Pages(Protocol):
     """The login pages of one kind of provider."""
 
-    def asks(self, walker: Walker, page: Page) -> bool | NetworkFailure:
+    def asks(self, walker: LoginSession, page: Page) -> bool | NetworkFailure:
         """Return whether a page asks for the user's credentials."""
         ...
 
     def submit(
-        self, walker: Walker, page: Page, username: str, password: str
+        self, walker: LoginSession, page: Page, username: str, password: str
     ) -> Page | Denied | NetworkFailure:
         """Submit the login page; return the next page, which may redirect to the relying party."""
         ...

@@ -90,7 +90,7 @@ def new_verifier() -> Verifier:
     return Verifier(secrets.token_urlsafe(32))
 
 
-def exchange(
+def redeem_code(
     vantage: Vantage,
     token_endpoint: str,
     client: Client,
@@ -139,7 +139,7 @@ def parse_token_error(status: int, body: JsonObject | None, text: str = "") -> R
     return RefusedExchange(status, str(body.get("error") or ""), describe(str(description), 200))
 
 
-def userinfo(
+def fetch_userinfo(
     vantage: Vantage, endpoint: str, access_token: str, roots: Path | None, *, timeout: float = 10.0
 ) -> JsonObject | Response | NetworkFailure:
     """Request the token's user (OpenID Connect Core 5.3); an answer without a subject is returned as it is."""

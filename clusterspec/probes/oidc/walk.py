@@ -44,7 +44,7 @@ class Page:
     @property
     def location(self) -> str:
         """The absolute URL of a redirect; "" if it is none."""
-        return redirects.location(self.url, self) if self.headers.get("location") else ""
+        return redirects.resolve_location(self.url, self) if self.headers.get("location") else ""
 
     @property
     def host(self) -> str:
@@ -73,7 +73,7 @@ def host_of(url: str) -> str:
     return urlsplit(url).hostname or ""
 
 
-class Walker:
+class LoginSession:
     """An HTTP session with its own cookies. Each request may take `timeout` seconds.
 
     `roots` is a PEM file of trusted CAs, or None for the default CAs.

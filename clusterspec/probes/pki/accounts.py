@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -25,9 +25,9 @@ ACCOUNT_NOT_REGISTERED = Rule(
 )
 
 
-def settings(api: Api, name: str) -> JsonObject:
+def read_acme_settings(api: Api, name: str) -> JsonObject:
     """Return a ClusterIssuer's `spec.acme`, which refers to Secrets but holds no secret. Raises CannotObserve."""
-    return part(_get_issuer(api, name), "spec", "acme")
+    return get_mapping(_get_issuer(api, name), "spec", "acme")
 
 
 def check_registration(api: Api, name: str, directory: str, shown_as: str) -> tuple[Finding, ...]:
@@ -36,11 +36,11 @@ def check_registration(api: Api, name: str, directory: str, shown_as: str) -> tu
     `shown_as` is the issuer name to use in the finding.
     """
     issuer = _get_issuer(api, name)
-    ready = part(
-        {condition["type"]: condition for condition in parts(issuer, "status", "conditions")}, "Ready"
+    ready = get_mapping(
+        {condition["type"]: condition for condition in get_list(issuer, "status", "conditions")}, "Ready"
     )
-    current = ready.get("observedGeneration") == part(issuer, "metadata").get("generation")
-    account = str(part(issuer, "status", "acme").get("uri", ""))
+    current = ready.get("observedGeneration") == get_mapping(issuer, "metadata").get("generation")
+    account = str(get_mapping(issuer, "status", "acme").get("uri", ""))
     if current and ready.get("status") == "True" and urlsplit(account).netloc == urlsplit(directory).netloc:
         return ()
     reason = ready.get("message") if current else "cert-manager has not finished registering the ACME account"

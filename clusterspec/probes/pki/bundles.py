@@ -21,10 +21,10 @@ def merge_with_system_cas(file: Path) -> Generator[Path]:
         extra_cas = x509.load_pem_x509_certificates(file.read_bytes())
     except ValueError:
         raise ValueError("the file has no certificate in PEM format") from None
-    trusted_pem = memory.read(authorities.trusted())
+    trusted_pem = memory.read(authorities.trusted_ca_file())
     if all(certificate.public_bytes(Encoding.PEM) in trusted_pem for certificate in extra_cas):
         # Keep the parent's bundle. Forked workers would share a new one, and the first to exit would delete it.
-        yield authorities.trusted()
+        yield authorities.trusted_ca_file()
         return
     with NamedTemporaryFile(prefix="clusterspec-authorities-", suffix=".pem") as bundle:
         bundle.writelines(certificate.public_bytes(Encoding.PEM) for certificate in extra_cas)

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Certificate
@@ -101,7 +101,7 @@ class CertificateResource:
     renewal: datetime | None = None
 
     def names_one_of(self, issuers: Iterable[Issuer]) -> bool:
-        """Return whether the Certificate's issuer is one of `issuers`.
+        """Return whether the Certificate's issuer is one of `list_issuers`.
 
         An Issuer must be in the Certificate's namespace. External issuer kinds are assumed to exist.
         """
@@ -145,18 +145,16 @@ class IssuanceStep:
         return f"{self.kind} {self.namespace}/{self.name} of {self.of}: {self.state or 'no state'}{detail}"
 
 
-def issuers(api: Api) -> tuple[Issuer, ...]:
+def list_issuers(api: Api) -> tuple[Issuer, ...]:
     """Return all ClusterIssuers and Issuers, sorted, except those that test scenarios created."""
     resources = [
-        *api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers", labelSelector=NOT_OURS),
-        *api.list("the Issuers", f"{_GROUP}/issuers", labelSelector=NOT_OURS),
+        *api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers", labelSelector=NON_TEST_SELECTOR),
+        *api.list("the Issuers", f"{_GROUP}/issuers", labelSelector=NON_TEST_SELECTOR),
     ]
     return tuple(sorted(map(_parse_issuer, resources), key=lambda issuer: (issuer.namespace, issuer.name)))
 
 
-def certificate_resources(
-    api: Api, namespace: str = "", selector: str = ""
-) -> tuple[CertificateResource, ...]:
+def list_certificates(api: Api, namespace: str = "", selector: str = "") -> tuple[CertificateResource, ...]:
     """Return the sorted Certificates that match a label selector, in one namespace or, for "", in all."""
     resources = api.list(
         f"the Certificates of {namespace or 'all namespaces'}",
@@ -171,12 +169,12 @@ def certificate_resources(
     )
 
 
-def issuance_steps(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
+def list_issuance_steps(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
     """Return the CertificateRequests, Orders and Challenges, in that order, in one namespace or, for "", in all."""
-    return (*_list_requests(api, namespace), *_list_orders(api, namespace), *challenges(api, namespace))
+    return (*_list_requests(api, namespace), *_list_orders(api, namespace), *list_challenges(api, namespace))
 
 
-def challenges(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
+def list_challenges(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
     """Return the pending challenges: cert-manager deletes the others."""
     path = _path(_ACME, namespace, "challenges")
     return tuple(map(_parse_challenge, api.list("the challenges", path)))
@@ -192,35 +190,35 @@ def read_stored_certificate(api: Api, namespace: str, secret: str) -> Certificat
     """Return the certificate in a Secret; None without one. Raises CannotObserve."""
     what = f"the certificate in Secret {namespace}/{secret}"
     resource = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{secret}", optional=True) or {}
-    pem = part(resource, "data").get("tls.crt")
+    pem = get_mapping(resource, "data").get("tls.crt")
     return certificates.read(b64decode(pem), what) if pem else None
 
 
-def bundles(api: Api, name: str, key: str) -> Mapping[str, tuple[Certificate, ...]]:
+def read_ca_bundles(api: Api, name: str, key: str) -> Mapping[str, tuple[Certificate, ...]]:
     """Return the root certificates in the ConfigMaps of this name, by their namespaces."""
     what = f"the trust bundles {name}"
     config_maps = api.list(what, "/api/v1/configmaps", fieldSelector=f"metadata.name={name}")
     return {
-        part(config_map, "metadata")["namespace"]: certificates.read_all(
-            str(part(config_map, "data").get(key, "")).encode(), what
+        get_mapping(config_map, "metadata")["namespace"]: certificates.read_all(
+            str(get_mapping(config_map, "data").get(key, "")).encode(), what
         )
         for config_map in config_maps
     }
 
 
-def update_keys(api: Api, namespace: str, issuer: str = "") -> Mapping[str, str]:
+def read_tsig_digests(api: Api, namespace: str, issuer: str = "") -> Mapping[str, str]:
     """Return the digests of the TSIG keys used for RFC 2136 DNS updates, keyed by key name.
 
     `namespace` is cert-manager's namespace. `issuer` limits the result to one ClusterIssuer.
     """
     solvers = (
-        part(solver, "dns01", "rfc2136")
+        get_mapping(solver, "dns01", "rfc2136")
         for item in api.list("the ClusterIssuers", f"{_GROUP}/clusterissuers")
         if issuer in {"", item["metadata"]["name"]}
-        for solver in parts(item, "spec", "acme", "solvers")
+        for solver in get_list(item, "spec", "acme", "solvers")
     )
     references = {
-        rfc2136["tsigKeyName"]: part(rfc2136, "tsigSecretSecretRef")
+        rfc2136["tsigKeyName"]: get_mapping(rfc2136, "tsigSecretSecretRef")
         for rfc2136 in solvers
         if "tsigKeyName" in rfc2136
     }
@@ -239,7 +237,7 @@ def _path(group: str, namespace: str, plural: str) -> str:
 
 def _parse_ready(item: JsonObject) -> tuple[bool, str]:
     """Return whether the condition Ready is True, and its reason and message."""
-    for condition in parts(item, "status", "conditions"):
+    for condition in get_list(item, "status", "conditions"):
         if condition.get("type") == "Ready":
             detail = ": ".join(filter(None, [condition.get("reason"), condition.get("message")]))
             return condition.get("status") == "True", detail
@@ -248,32 +246,36 @@ def _parse_ready(item: JsonObject) -> tuple[bool, str]:
 
 def _parse_issuer(item: JsonObject) -> Issuer:
     ready, reason = _parse_ready(item)
-    acme = part(item, "spec", "acme")
+    acme = get_mapping(item, "spec", "acme")
     return Issuer(
-        name=part(item, "metadata")["name"],
+        name=get_mapping(item, "metadata")["name"],
         ready=ready,
         reason=reason,
         directory=acme.get("server", ""),
-        solvers=tuple(map(_parse_solver, parts(acme, "solvers"))),
-        namespace=part(item, "metadata").get("namespace", ""),
+        solvers=tuple(map(_parse_solver, get_list(acme, "solvers"))),
+        namespace=get_mapping(item, "metadata").get("namespace", ""),
     )
 
 
 def _parse_solver(item: JsonObject) -> Solver:
     methods = [
-        f"{word} by {next(iter(part(item, key)), 'nothing')}"
+        f"{word} by {next(iter(get_mapping(item, key)), 'nothing')}"
         for key, word in (("dns01", "DNS-01"), ("http01", "HTTP-01"))
         if key in item
     ]
-    selector = part(item, "selector")
+    selector = get_mapping(item, "selector")
     zones = (*(selector.get("dnsZones") or ()), *(selector.get("dnsNames") or ()))
     return Solver(" and ".join(methods) or "nothing", zones)
 
 
 def _parse_certificate(item: JsonObject) -> CertificateResource:
-    metadata, spec, status = part(item, "metadata"), part(item, "spec"), part(item, "status")
+    metadata, spec, status = (
+        get_mapping(item, "metadata"),
+        get_mapping(item, "spec"),
+        get_mapping(item, "status"),
+    )
     ready, reason = _parse_ready(item)
-    issuer = part(spec, "issuerRef")
+    issuer = get_mapping(spec, "issuerRef")
     names = [*(spec.get("dnsNames") or ()), *(spec.get("ipAddresses") or ())]
     return CertificateResource(
         namespace=metadata["namespace"],
@@ -292,9 +294,9 @@ def _parse_certificate(item: JsonObject) -> CertificateResource:
 def _list_requests(api: Api, namespace: str) -> list[IssuanceStep]:
     steps: list[IssuanceStep] = []
     for item in api.list("the requests", _path(_GROUP, namespace, "certificaterequests")):
-        metadata = part(item, "metadata")
+        metadata = get_mapping(item, "metadata")
         ready, reason = _parse_ready(item)
-        certificate = part(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
+        certificate = get_mapping(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
         state = "Ready" if ready else "not Ready"
         steps.append(
             IssuanceStep(
@@ -307,8 +309,8 @@ def _list_requests(api: Api, namespace: str) -> list[IssuanceStep]:
 def _list_orders(api: Api, namespace: str) -> list[IssuanceStep]:
     steps: list[IssuanceStep] = []
     for item in api.list("the orders", _path(_ACME, namespace, "orders")):
-        metadata, status = part(item, "metadata"), part(item, "status")
-        certificate = part(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
+        metadata, status = get_mapping(item, "metadata"), get_mapping(item, "status")
+        certificate = get_mapping(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
         state, reason = status.get("state", ""), status.get("reason", "")
         steps.append(
             IssuanceStep("Order", metadata["namespace"], metadata["name"], certificate, state, reason)
@@ -317,7 +319,11 @@ def _list_orders(api: Api, namespace: str) -> list[IssuanceStep]:
 
 
 def _parse_challenge(item: JsonObject) -> IssuanceStep:
-    metadata, spec, status = part(item, "metadata"), part(item, "spec"), part(item, "status")
+    metadata, spec, status = (
+        get_mapping(item, "metadata"),
+        get_mapping(item, "spec"),
+        get_mapping(item, "status"),
+    )
     name = f"*.{spec.get('dnsName', '')}" if spec.get("wildcard") else spec.get("dnsName", "")
     return IssuanceStep(
         kind=spec.get("type", ""),

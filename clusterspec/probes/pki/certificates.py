@@ -74,9 +74,11 @@ class Pair:
         return f"{self.certificate}; the private key belongs to public key {self.private[:16]}…"
 
 
-def pair(certificate: Path, key: Path) -> Pair:
+def read_key_pair(certificate: Path, key: Path) -> Pair:
     """Read a certificate file and a private key file. Raises OSError, or CannotObserve for invalid content."""
-    return Pair(read(certificate.read_bytes(), str(certificate)), public_key_of(key.read_bytes(), str(key)))
+    return Pair(
+        read(certificate.read_bytes(), str(certificate)), public_key_digest(key.read_bytes(), str(key))
+    )
 
 
 def read(pem: bytes, origin: str) -> Certificate:
@@ -124,12 +126,12 @@ def _parse_certificate(certificate: x509.Certificate) -> Certificate:
 
 
 @lru_cache(maxsize=4)
-def private_key(pem: bytes) -> PrivateKeyTypes:
+def parse_private_key(pem: bytes) -> PrivateKeyTypes:
     """Parse a private key. Cached, as validating a long RSA key takes seconds. Raises TypeError or ValueError."""
     return serialization.load_pem_private_key(pem, password=None)
 
 
-def public_key_of(private_pem: bytes, origin: str) -> str:
+def public_key_digest(private_pem: bytes, origin: str) -> str:
     """Derive the public key from a private key, and return its SHA-256 digest in lower-case hex.
 
     Raises:
@@ -137,7 +139,7 @@ def public_key_of(private_pem: bytes, origin: str) -> str:
 
     """
     try:
-        key = private_key(private_pem)
+        key = parse_private_key(private_pem)
     except (TypeError, ValueError) as error:
         what = "a private key"
         # The library's message may quote the key.

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes import memory
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates, tls
@@ -68,7 +68,7 @@ def read_kubeconfig_validity(api: Api) -> tuple[Validity, ...]:
 
 def read_ca_validity(api: Api) -> tuple[Validity, ...]:
     """Return the validity of the CAs that the API server trusts for clients and for its front proxy."""
-    config = part(
+    config = get_mapping(
         api.get("the CAs of the API server", _AUTHENTICATION_CONFIG_PATH, optional=True) or {}, "data"
     )
     return tuple(
@@ -94,12 +94,13 @@ def _list_client_configs(api: Api) -> Iterator[tuple[str, JsonObject]]:
     for plural in ("validatingwebhookconfigurations", "mutatingwebhookconfigurations"):
         for item in api.list(f"the {plural}", f"{_ADMISSION}/{plural}"):
             yield from (
-                (webhook["name"], part(webhook, "clientConfig")) for webhook in parts(item, "webhooks")
+                (webhook["name"], get_mapping(webhook, "clientConfig"))
+                for webhook in get_list(item, "webhooks")
             )
     for item in api.list("the CustomResourceDefinitions", _CRDS_PATH):
-        yield item["metadata"]["name"], part(item, "spec", "conversion", "webhook", "clientConfig")
+        yield item["metadata"]["name"], get_mapping(item, "spec", "conversion", "webhook", "clientConfig")
     for item in api.list("the APIServices", _API_SERVICES_PATH):
-        yield item["metadata"]["name"], part(item, "spec")
+        yield item["metadata"]["name"], get_mapping(item, "spec")
 
 
 def _parse_validities(owner: str, pem: bytes) -> tuple[Validity, ...]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from base64 import b64decode
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 _ISSUERS = "/apis/cert-manager.io/v1/clusterissuers"
 
 
-def roots(api: Api, namespace: str, issuer: str) -> bytes:
+def read_ca_pem(api: Api, namespace: str, issuer: str) -> bytes:
     """Return the CA certificate in PEM format, from the Secret of a CA ClusterIssuer.
 
     `namespace` is cert-manager's namespace, which holds that Secret. The CA in a server's own TLS Secret is not used:
@@ -26,11 +26,11 @@ def roots(api: Api, namespace: str, issuer: str) -> bytes:
     """
     what = f"the CA of the issuer {issuer}"
     cluster_issuer = api.get(what, f"{_ISSUERS}/{issuer}") or {}
-    name = part(cluster_issuer, "spec", "ca").get("secretName")
+    name = get_mapping(cluster_issuer, "spec", "ca").get("secretName")
     if not name:
         raise CannotObserve(what, api.vantage.name, "the issuer is not of kind CA")
     secret = api.get(what, f"/api/v1/namespaces/{namespace}/secrets/{name}") or {}
-    pem = part(secret, "data").get("tls.crt")
+    pem = get_mapping(secret, "data").get("tls.crt")
     if not pem:
         raise CannotObserve(what, api.vantage.name, f"the Secret {namespace}/{name} has no tls.crt")
     return b64decode(pem)

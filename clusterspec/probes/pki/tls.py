@@ -122,7 +122,7 @@ def trusting(ca: Path | None, *, named: bool = True) -> ssl.SSLContext:
 
     `ca` is a PEM file of trusted CAs, or None for the default CAs. `named` enables hostname verification.
     """
-    file = authorities.trusted(ca)
+    file = authorities.trusted_ca_file(ca)
     with _ca_load_lock:
         return _create_context(file, memory.read(file), named=named)
 

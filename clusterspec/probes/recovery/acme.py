@@ -17,7 +17,7 @@ from joserfc.errors import JoseError
 from joserfc.jwk import ECKey, RSAKey
 from joserfc.registry import HeaderParameter
 
-from clusterspec.jsonobjects import parse_json_object, part
+from clusterspec.jsonobjects import get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
@@ -45,13 +45,13 @@ class Account:
     identities: tuple[str, ...] = ()
 
 
-def account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -> Account:  # noqa: FBT001 - as in `http`
+def look_up_account(vantage: Vantage, directory: str, pem: bytes, verify: bool | Path) -> Account:  # noqa: FBT001 - as in `http`
     """Look up the account of a private key; none is created. Raises CannotObserve if the CA is busy."""
     reply = http.get(vantage, directory, verify=verify)
     urls = (parse_json_object(reply.body) if isinstance(reply, http.Response) else None) or {}
     if "newAccount" not in urls or "newNonce" not in urls:
         return Account(_describe_refusal(vantage, reply))
-    identities = tuple(part(urls, "meta").get("caaIdentities") or ())
+    identities = tuple(get_mapping(urls, "meta").get("caaIdentities") or ())
     key = _parse_key(pem)
     if key is None:
         return Account("the ACME account's Secret holds no private key", identities)

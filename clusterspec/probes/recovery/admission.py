@@ -13,7 +13,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import QUOTA_EXCEEDED
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
@@ -29,21 +29,21 @@ NEXT_POD_REFUSED = Rule(
 _WEBHOOK_KINDS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
 
 
-def webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
+def list_webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
     """Return every admission webhook with its configuration."""
     return [
         (item, webhook)
         for kind in _WEBHOOK_KINDS
         for item in objects.all(kind)
-        for webhook in parts(item, "webhooks")
+        for webhook in get_list(item, "webhooks")
     ]
 
 
-def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
+def report_rejected_pods(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
     """Yield a finding for each rejected pod, on the responsible quota or webhook if known, else on the workload."""
     # Webhooks are listed only after a rejection, but the RBAC role must always allow it.
-    rights.need(*snapshots.get_list_permissions(*_WEBHOOK_KINDS))
-    configurations = cache(partial(snapshots.take, api, *_WEBHOOK_KINDS))
+    rights.record_permissions(*snapshots.get_list_permissions(*_WEBHOOK_KINDS))
+    configurations = cache(partial(snapshots.take_snapshot, api, *_WEBHOOK_KINDS))
     for pod in (pod for pod in next_pods if pod.refused):
         workload = Ref.read(pod.workload)
         message = f"the API server would reject a new pod for the {workload}: {pod.refused}"
@@ -53,7 +53,7 @@ def refusals(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
             yield Finding.of(QUOTA_EXCEEDED, quota, message, remediation=advice)
         elif pod.webhook:
             rejecting_configurations = (
-                item for item, webhook in webhooks(configurations()) if webhook["name"] == pod.webhook
+                item for item, webhook in list_webhooks(configurations()) if webhook["name"] == pod.webhook
             )
             advice = (
                 f"Bring back the server of the webhook {pod.webhook}."

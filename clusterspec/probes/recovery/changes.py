@@ -15,17 +15,17 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import in_order
+from clusterspec.findings.order import sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import namespace_of, values_of
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import decode_data, namespace_of
 from clusterspec.kube.objects import ref_of, running_pods
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import Reading, Template, containers_of, readings
+from clusterspec.probes.recovery.templates import Reading, Template, containers_of, find_config_uses
 from clusterspec.probes.vantage import Vantage
 
 CHANGED_SINCE_START = Rule(
@@ -86,29 +86,29 @@ class Value:
     @property
     def fingerprint(self) -> str:
         """A digest of the value, salted with the container ID."""
-        return digest(self.container_id.encode() + self.content)
+        return short_sha256(self.container_id.encode() + self.content)
 
 
-def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
+def read_startup_values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
     """Yield the values that workload containers read at startup, except files that they reload."""
-    objects = snapshots.take(api, "Pod", "Secret", "ConfigMap")
+    objects = snapshots.take_snapshot(api, "Pod", "Secret", "ConfigMap")
     for pod in running_pods(objects):
         owner = next((template.workload for template in templates if template.owns(pod)), None)
         if owner is None:
             continue
         statuses = [
-            *parts(pod, "status", "initContainerStatuses"),
-            *parts(pod, "status", "containerStatuses"),
+            *get_list(pod, "status", "initContainerStatuses"),
+            *get_list(pod, "status", "containerStatuses"),
         ]
         by_name = {status["name"]: status for status in statuses}
         container_names_and_args = " ".join(
             f"{container['name']} {container.get('args')}" for container in containers_of(pod["spec"])
         )
-        for reading in readings(pod["spec"]):
+        for reading in find_config_uses(pod["spec"]):
             status = by_name.get(reading.container, {})
-            started = (part(status, "state", "running") or part(status, "state", "terminated")).get(
-                "startedAt"
-            )
+            started = (
+                get_mapping(status, "state", "running") or get_mapping(status, "state", "terminated")
+            ).get("startedAt")
             source = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
             if (
                 not started
@@ -122,7 +122,7 @@ def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
                 started,
             )
             used_values = {
-                key: content for key, content in values_of(source).items() if reading.key in {"", key}
+                key: content for key, content in decode_data(source).items() if reading.key in {"", key}
             }
             if reading.how != "folder" or not any(map(_RELOADED_CONTENT.search, used_values.values())):
                 # The `unseal` module tests unseal keys.
@@ -139,8 +139,8 @@ def values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
 
 
 def _get_last_write(source: JsonObject) -> str:
-    writes = [entry["time"] for entry in parts(source, "metadata", "managedFields") if entry.get("time")]
-    return max([*writes, part(source, "metadata").get("creationTimestamp") or ""])
+    writes = [entry["time"] for entry in get_list(source, "metadata", "managedFields") if entry.get("time")]
+    return max([*writes, get_mapping(source, "metadata").get("creationTimestamp") or ""])
 
 
 def get_startup_fingerprints(found: Sequence[Value], remembered: Mapping[str, str]) -> dict[str, str]:
@@ -155,12 +155,14 @@ def find_untested_changes(
     """Return findings for values that changed after their container started. May raise CannotObserve.
 
     Args:
-        found: The current values, from `values`.
+        found: The current values, from `read_startup_values`.
         known: The fingerprints at container start, from `get_startup_fingerprints`.
         at_node: Takes a node name and returns a `Vantage` that runs commands on that node.
 
     """
-    rights.need_exec("that of the probe")  # always declare this RBAC permission, though few runs use it
+    rights.record_exec_permissions(
+        "that of the probe"
+    )  # always declare this RBAC permission, though few runs use it
     outputs: dict[tuple[str, ...], str] = {}
 
     def on_node(value: Value, *path_arguments: str) -> str:
@@ -190,7 +192,7 @@ def find_untested_changes(
             else _has_changed_on_node(value, on_node)
         ):
             changed.setdefault((value.source, value.workload), []).append(value)
-    return in_order(map(_report_change, changed.values()))
+    return sort_findings(map(_report_change, changed.values()))
 
 
 def _has_changed_on_node(value: Value, on_node: Callable[..., str]) -> bool:

@@ -15,14 +15,14 @@ from datetime import UTC, datetime
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import name_of, namespace_of, values_of
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import decode_data, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import readings
+from clusterspec.probes.recovery.templates import find_config_uses
 from clusterspec.probes.vantage import Vantage
 
 PASSWORD_REJECTED = Rule(
@@ -71,13 +71,13 @@ class Login:
         return f"{self.namespace}/{self.pod} with the password in key {self.key} of {self.secret}"
 
 
-def logins(api: Api) -> list[Login]:
+def list_logins(api: Api) -> list[Login]:
     """Return the logins of the running databases that have their password from a Secret."""
-    objects = snapshots.take(api, "Pod", "Secret")
+    objects = snapshots.take_snapshot(api, "Pod", "Secret")
     return [login for pod in running_pods(objects) for login in _list_pod_logins(objects, pod)]
 
 
-def logins_by(api: Api, namespace: str, secret: str) -> list[Login]:
+def list_logins_using_secret(api: Api, namespace: str, secret: str) -> list[Login]:
     """Return the logins whose password comes from this Secret. No other Secret is read."""
     path = f"/api/v1/namespaces/{namespace}"
     pods = api.list(f"the pods of {namespace}", f"{path}/pods")
@@ -90,14 +90,14 @@ def logins_by(api: Api, namespace: str, secret: str) -> list[Login]:
 def _list_pod_logins(objects: Objects, pod: JsonObject) -> Iterator[Login]:
     images = {
         container["name"]: re.split(r"[:@]", container["image"].rpartition("/")[2])[0]
-        for container in parts(pod, "spec", "containers")
+        for container in get_list(pod, "spec", "containers")
     }
-    for usage in readings(pod["spec"]):
+    for usage in find_config_uses(pod["spec"]):
         secret = objects.get(Ref(usage.kind, namespace_of(pod), usage.name))
         is_variable = usage.kind == "Secret" and usage.how == "variable"
-        if not secret or not is_variable or not (address := part(pod, "status").get("podIP")):
+        if not secret or not is_variable or not (address := get_mapping(pod, "status").get("podIP")):
             continue
-        for key, value in values_of(secret).items():
+        for key, value in decode_data(secret).items():
             variable = usage.target if usage.key == key else "" if usage.key else usage.target + key
             for image_pattern, variable_pattern, script in _LOGINS:
                 if re.fullmatch(image_pattern, images.get(usage.container, "")) and re.fullmatch(
@@ -124,7 +124,7 @@ def find_rejected_passwords(found: Sequence[Login], inside: Callable[[Login], Va
     return findings
 
 
-def accepts(login: Login, password: bytes, place: Vantage) -> bool:
+def accepts_password(login: Login, password: bytes, place: Vantage) -> bool:
     """Return whether the database accepts a password now, even if it rejected that password earlier in the run.
 
     `place` runs commands in the database container. May raise CannotObserve.
@@ -136,7 +136,7 @@ def accepts(login: Login, password: bytes, place: Vantage) -> bool:
 def _try_login(login: Login, container: Vantage) -> str:
     """Return the database's error if it refuses the password; "" if it accepts it."""
     server = f"the database {login.namespace}/{login.pod}/{login.container}"
-    with refusals.attempt(refusals.Credential(server, login.password.hex())) as attempt:
+    with refusals.track_attempt(refusals.Credential(server, login.password.hex())) as attempt:
         if attempt.earlier:
             return refusals.NOT_SENT_AGAIN
         process = container.run(("/bin/sh", "-c", login.script, "sh", login.address), stdin=login.password)

@@ -17,11 +17,11 @@ from pathlib import Path
 from urllib.parse import urlencode, urlsplit
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.order import deduplicate_findings, sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import parse_json_object, part, parts
-from clusterspec.kube.fields import name_of, values_of
+from clusterspec.jsonobjects import get_list, get_mapping, parse_json_object
+from clusterspec.kube.fields import decode_data, name_of
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
@@ -161,10 +161,10 @@ class Registries:
         return send("HEAD", url, bearer, server=f"{host}/{image.repository}")
 
 
-Answers = Mapping[Pull, "http.Response | NetworkFailure"]
+RegistryResponses = Mapping[Pull, "http.Response | NetworkFailure"]
 
 
-def list_served_repositories(answers: Answers) -> set[str]:
+def list_served_repositories(answers: RegistryResponses) -> set[str]:
     """Return "REGISTRY/REPOSITORY" for each image whose manifest request succeeded."""
     return {
         pull.image.name
@@ -173,7 +173,7 @@ def list_served_repositories(answers: Answers) -> set[str]:
     }
 
 
-def for_nodes_only(answers: Answers) -> set[Pull]:
+def find_node_only_pulls(answers: RegistryResponses) -> set[Pull]:
     """Return the pulls that failed here but may work on a node, which can have other routes and credentials."""
     return {
         pull
@@ -182,12 +182,12 @@ def for_nodes_only(answers: Answers) -> set[Pull]:
     }
 
 
-def unpullable(
+def find_unpullable(
     api: Api,
     templates: Iterable[Template],
     registries: Registries,
     preloaded: Sequence[str] = (),
-    judged: Callable[[Answers], Answers] = dict,
+    judged: Callable[[RegistryResponses], RegistryResponses] = dict,
 ) -> list[Finding]:
     """Return findings for images that a newly created pod could not pull.
 
@@ -203,8 +203,8 @@ def unpullable(
 
     """
     # A kind is listed only if a template needs it, but the RBAC role for this check must always allow all three.
-    rights.need(*snapshots.get_list_permissions("Node", "ServiceAccount", "Secret"))
-    list_objects = cache(partial(snapshots.take, api))
+    rights.record_permissions(*snapshots.get_list_permissions("Node", "ServiceAccount", "Secret"))
+    list_objects = cache(partial(snapshots.take_snapshot, api))
     findings: list[Finding] = []
     templates_by_pull: dict[Pull, list[tuple[Template, str]]] = {}
     for template in templates:
@@ -237,7 +237,7 @@ def unpullable(
             inconclusive_responses.append(detail)
     if inconclusive_responses and not findings:
         raise CannotObserve("the images", api.vantage.name, "; ".join(sorted(set(inconclusive_responses))))
-    return in_order(distinct(findings))
+    return sort_findings(deduplicate_findings(findings))
 
 
 def _check_preloaded(
@@ -251,8 +251,8 @@ def _check_preloaded(
     nodes_without_image = [
         name_of(node)
         for node in objects.all("Node")
-        if not any(scheduler.objections(template.spec, node))
-        and len(images := parts(node, "status", "images")) < _MAX_NODE_IMAGES
+        if not any(scheduler.explain_node_mismatch(template.spec, node))
+        and len(images := get_list(node, "status", "images")) < _MAX_NODE_IMAGES
         and Image.of(image_name)
         not in {Image.of(name) for entry in images for name in entry.get("names") or ()}
     ]
@@ -269,10 +269,10 @@ def _list_pull_credentials(
     account = list_objects("ServiceAccount").get(
         Ref("ServiceAccount", template.namespace, template.spec.get("serviceAccountName", "default"))
     )
-    for reference in parts(template.spec, "imagePullSecrets") or parts(account, "imagePullSecrets"):
+    for reference in get_list(template.spec, "imagePullSecrets") or get_list(account, "imagePullSecrets"):
         secret = list_objects("Secret").get(Ref("Secret", template.namespace, reference.get("name", "")))
-        values = values_of(secret) if secret else {}
-        auths = part(parse_json_object(values.get(".dockerconfigjson", b"")) or {}, "auths")
+        values = decode_data(secret) if secret else {}
+        auths = get_mapping(parse_json_object(values.get(".dockerconfigjson", b"")) or {}, "auths")
         for server, login in (auths or parse_json_object(values.get(".dockercfg", b"")) or {}).items():
             host = server.split("://")[-1].partition("/")[0].removeprefix("index.")
             if fnmatchcase(registry, host):

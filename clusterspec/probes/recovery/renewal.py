@@ -21,11 +21,11 @@ import dns.tsig
 import dns.update
 
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.order import deduplicate_findings, sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.fields import labels_of, namespace_of, values_of
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import decode_data, labels_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.probes.nameservers import dns as names
 from clusterspec.probes.network.pinned import Pinned
@@ -86,7 +86,7 @@ CHALLENGE_DIVERTED = Rule(
     harmless="The CNAME comes from a wildcard record, which the challenge's TXT record will override.",
 )
 KINDS = ("Certificate", "Issuer", "ClusterIssuer", "Secret", "Service")
-"""The kinds that `obstacles` reads."""
+"""The kinds that `find_blockers` reads."""
 _TSIG_ALGORITHMS = {"HMACMD5": "hmac-md5.sig-alg.reg.int", "HMACSHA1": "hmac-sha1"}
 _CERT_MANAGER_GROUPS = {"", "cert-manager.io"}
 
@@ -111,12 +111,12 @@ class Surroundings:
     folder: Path
 
 
-def obstacles(objects: Objects, around: Surroundings) -> list[Finding]:
+def find_blockers(objects: Objects, around: Surroundings) -> list[Finding]:
     """Return findings for problems that would block a certificate renewal. Raises CannotObserve."""
     findings: list[Finding] = []
     certificates_by_issuer: dict[str, tuple[JsonObject, list[JsonObject]]] = {}
     for certificate in objects.all("Certificate"):
-        issuer_ref = part(certificate, "spec", "issuerRef")
+        issuer_ref = get_mapping(certificate, "spec", "issuerRef")
         kind = issuer_ref.get("kind") or "Issuer"
         if issuer_ref.get("group", "") not in _CERT_MANAGER_GROUPS or kind not in {"Issuer", "ClusterIssuer"}:
             continue
@@ -129,7 +129,7 @@ def obstacles(objects: Objects, around: Surroundings) -> list[Finding]:
             findings.append(Finding.of(ISSUER_MISSING, ref_of(certificate), message))
     for issuer, certificates in certificates_by_issuer.values():
         findings += _Issuer(objects, around, issuer).obstacles(certificates)
-    return in_order(distinct(findings))
+    return sort_findings(deduplicate_findings(findings))
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,7 +139,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
     issuer: JsonObject
 
     def obstacles(self, certificates: list[JsonObject]) -> Iterator[Finding]:
-        spec = part(self.issuer, "spec")
+        spec = get_mapping(self.issuer, "spec")
         if missing := [
             reference for reference in _find_secret_refs(spec) if self._read_secret_value(reference) is None
         ]:
@@ -148,7 +148,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
                     f", key {reference['key']}" * ("key" in reference)
                 )
                 yield self._finding(SECRET_MISSING, f"the next renewal needs the {what}, which is missing")
-        elif settings := part(spec, "acme"):
+        elif settings := get_mapping(spec, "acme"):
             yield from self._check_acme(settings, certificates)
 
     @property
@@ -157,7 +157,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
 
     def _read_secret_value(self, reference: JsonObject) -> bytes | None:
         secret = self.objects.get(Ref("Secret", self._namespace, reference["name"]))
-        values = values_of(secret) if secret else {}
+        values = decode_data(secret) if secret else {}
         return values.get(
             reference.get("key") or "tls.key", None if "key" in reference or not secret else b""
         )
@@ -170,15 +170,15 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
         if bundle := settings.get("caBundle"):
             verify = self.surroundings.folder / "acme-roots.pem"
             verify.write_bytes(b64decode(bundle))
-        key = self._read_secret_value(part(settings, "privateKeySecretRef")) or b""
-        account = acme.account(self.surroundings.outside, settings["server"], key, verify)
+        key = self._read_secret_value(get_mapping(settings, "privateKeySecretRef")) or b""
+        account = acme.look_up_account(self.surroundings.outside, settings["server"], key, verify)
         if account.refusal:
             yield self._finding(ACME_ACCOUNT_UNUSABLE, f"{settings['server']}: {account.refusal}")
         used_dns_solvers: list[tuple[JsonObject, str]] = []
         for certificate in certificates:
-            spec = part(certificate, "spec")
+            spec = get_mapping(certificate, "spec")
             for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
-                solver = _select_solver(parts(settings, "solvers"), certificate, name)
+                solver = _select_solver(get_list(settings, "solvers"), certificate, name)
                 if solver is None:
                     message = f"no solver of {ref_of(self.issuer)} matches {name}"
                     yield Finding.of(NO_SOLVER, ref_of(certificate), message)
@@ -189,7 +189,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
                     used_dns_solvers.append((solver, name.removeprefix("*.")))
                 yield from self._check_dns_name(certificate, name, solver, account.identities)
         for solver, name in used_dns_solvers:
-            if refusal := self._try_solver(part(solver, "dns01"), name):
+            if refusal := self._try_solver(get_mapping(solver, "dns01"), name):
                 yield self._finding(
                     SOLVER_REFUSED, f"the DNS-01 challenge record for {name} cannot be created: {refusal}"
                 )
@@ -215,7 +215,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
                     yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
                 break
         challenge = f"_acme-challenge.{base_name}"
-        if "dns01" in solver and part(solver, "dns01").get("cnameStrategy") != "Follow":
+        if "dns01" in solver and get_mapping(solver, "dns01").get("cnameStrategy") != "Follow":
             alias = self._resolve(challenge, "CNAME").data("CNAME")
             # A CNAME that comes from a wildcard is harmless, because the challenge's TXT record takes precedence.
             if alias and alias != self._resolve(f"_clusterspec-absent.{base_name}", "CNAME").data("CNAME"):
@@ -227,9 +227,9 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
 
     def _try_solver(self, solver: JsonObject, name: str) -> str:
         """Test a PowerDNS API or RFC 2136 solver's credential. Return the error; "" if it works or is untested."""
-        config = part(solver, "webhook", "config")
+        config = get_mapping(solver, "webhook", "config")
         rfc2136_config, uses_powerdns_api = (
-            part(solver, "rfc2136"),
+            get_mapping(solver, "rfc2136"),
             "host" in config and "apiKeySecretRef" in config,
         )
         if not (rfc2136_config or uses_powerdns_api):
@@ -248,7 +248,7 @@ class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
         service = self.objects.get(
             Ref("Service", rest.partition(".")[0] or self.surroundings.namespace, name)
         )
-        address = part(service, "spec").get("clusterIP", "None")
+        address = get_mapping(service, "spec").get("clusterIP", "None")
         return Pinned(self.surroundings.inside, host if address == "None" else address)
 
     def _try_rfc2136(self, solver: JsonObject, zone: str) -> str:
@@ -316,9 +316,9 @@ def _select_solver(solvers: list[JsonObject], certificate: JsonObject, name: str
     """The solver that cert-manager chooses: the one whose selector matches most exactly."""
     ranked: list[tuple[tuple[int, int, int], JsonObject]] = []
     for solver in solvers:
-        selector = part(solver, "selector")
+        selector = get_mapping(solver, "selector")
         labels, exact, zones = (
-            part(selector, "matchLabels"),
+            get_mapping(selector, "matchLabels"),
             selector.get("dnsNames"),
             selector.get("dnsZones"),
         )

@@ -12,12 +12,12 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
-from clusterspec.kube.quantities import quantity
-from clusterspec.kube.selectors import meets, selects
-from clusterspec.probes.recovery.templates import claims_of
+from clusterspec.kube.quantities import parse_quantity
+from clusterspec.kube.selectors import meets_requirement, selector_matches
+from clusterspec.probes.recovery.templates import list_pvc_names
 
 _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
@@ -46,10 +46,10 @@ class Pod:
     @classmethod
     def of(cls, namespace: str, pod: JsonObject, claims: Sequence[str]) -> Pod:
         """Build the scheduler's view of a pod or pod template."""
-        return cls(namespace, labels_of(pod), part(pod, "spec"), claims, _sum_requests(pod))
+        return cls(namespace, labels_of(pod), get_mapping(pod, "spec"), claims, _sum_requests(pod))
 
 
-class Cluster:
+class SimulatedCluster:
     """A simulated cluster: the nodes and the pods on them. Call `begin` before scheduling pods with `place`.
 
     The `returning` argument names nodes to treat as Ready even if they currently are not.
@@ -67,12 +67,15 @@ class Cluster:
             for node in objects.all("Node")
         }
         self.room = {
-            name: {key: quantity(value) for key, value in part(node, "status", "allocatable").items()}
+            name: {
+                key: parse_quantity(value)
+                for key, value in get_mapping(node, "status", "allocatable").items()
+            }
             for name, node in self.nodes.items()
         }
         self._running = defaultdict[str, dict[str, Pod]](dict)
         for pod in running_pods(objects):
-            running = Pod.of(namespace_of(pod), pod, claims_of(pod["spec"]))
+            running = Pod.of(namespace_of(pod), pod, list_pvc_names(pod["spec"]))
             self._running[pod["spec"]["nodeName"]][ref_of(pod)] = running
         self.pods: dict[str, list[Pod]] = {}
         self._requested: dict[str, defaultdict[str, float]] = {}
@@ -84,7 +87,7 @@ class Cluster:
 
     def begin(self, without: Iterable[JsonObject], lost: str = "") -> None:
         """Reset the simulation to the real cluster, minus the pods in `without` and the failed node named `lost`."""
-        removed_pod_nodes = {ref_of(pod): part(pod, "spec").get("nodeName", "") for pod in without}
+        removed_pod_nodes = {ref_of(pod): get_mapping(pod, "spec").get("nodeName", "") for pod in without}
         # Only the nodes that differ are counted again: this is called for every workload of a cluster.
         for node in (self._changed | {*removed_pod_nodes.values()}) & self.nodes.keys():
             self.pods[node], self._requested[node] = [], defaultdict(float)
@@ -100,7 +103,7 @@ class Cluster:
         """Schedule a pod. If no node accepts it, return each node's reason."""
         reasons: dict[str, str] = {}
         anti_affinity_terms, affinity_terms = (
-            [(term, self._domains(pod, term)) for term in parts(pod.spec, "affinity", kind, _REQUIRED)]
+            [(term, self._domains(pod, term)) for term in get_list(pod.spec, "affinity", kind, _REQUIRED)]
             for kind in ("podAntiAffinity", "podAffinity")
         )
         for _, node in self._emptiest_first:
@@ -132,7 +135,7 @@ class Cluster:
         self, pod: Pod, name: str, anti_affinity_terms: _Terms, affinity_terms: _Terms
     ) -> Iterator[str]:
         node = self.nodes[name]
-        yield from objections(pod.spec, node)
+        yield from explain_node_mismatch(pod.spec, node)
         for claim in pod.claims:
             yield from self._check_volume(pod.namespace, claim, node)
         ports = _list_host_ports(pod.spec)
@@ -145,7 +148,7 @@ class Cluster:
             if "matchLabelKeys" not in term and self._domain(name, term) in domains - {None}:
                 yield "pod anti-affinity conflicts with an existing pod"
         for term, domains in affinity_terms:
-            is_first = not domains and selects(term.get("labelSelector"), pod.labels)
+            is_first = not domains and selector_matches(term.get("labelSelector"), pod.labels)
             if not is_first and self._domain(name, term) not in domains:
                 yield "no existing pod satisfies the pod affinity"
         # A node that has reported no resources is not known to lack any.
@@ -155,16 +158,18 @@ class Cluster:
                     yield f"{INSUFFICIENT}{resource}"
 
     def _check_volume(self, namespace: str, claim: str, node: JsonObject) -> Iterator[str]:
-        volume_name = part(self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec").get(
-            "volumeName"
-        )
+        volume_name = get_mapping(
+            self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec"
+        ).get("volumeName")
         volume = (
-            part(self.objects.get(Ref("PersistentVolume", "", volume_name)), "spec") if volume_name else {}
+            get_mapping(self.objects.get(Ref("PersistentVolume", "", volume_name)), "spec")
+            if volume_name
+            else {}
         )
-        if not _matches_node_selector(node, part(volume, "nodeAffinity", "required")):
+        if not _matches_node_selector(node, get_mapping(volume, "nodeAffinity", "required")):
             yield f"the volume of PVC {claim} is on another node"
-        if driver := part(volume, "csi").get("driver"):
-            registered = parts(self.objects.get(Ref("CSINode", "", name_of(node))), "spec", "drivers")
+        if driver := get_mapping(volume, "csi").get("driver"):
+            registered = get_list(self.objects.get(Ref("CSINode", "", name_of(node))), "spec", "drivers")
             if self.objects.all("CSINode") and driver not in {
                 csi_driver["name"] for csi_driver in registered
             }:
@@ -181,13 +186,13 @@ class Cluster:
             for node, pods in self.pods.items()
             for other in pods
             if (anywhere or other.namespace in namespaces)
-            and selects(term.get("labelSelector"), other.labels)
+            and selector_matches(term.get("labelSelector"), other.labels)
         }
 
 
 def _remove_not_ready_taints(node: JsonObject) -> JsonObject:
-    taints = [taint for taint in parts(node, "spec", "taints") if taint["key"] not in _NOT_READY_TAINTS]
-    return {**node, "spec": {**part(node, "spec"), "taints": taints}}
+    taints = [taint for taint in get_list(node, "spec", "taints") if taint["key"] not in _NOT_READY_TAINTS]
+    return {**node, "spec": {**get_mapping(node, "spec"), "taints": taints}}
 
 
 def apply_admission_defaults(
@@ -201,46 +206,49 @@ def apply_admission_defaults(
         own: Existing pods of this template. Their tolerations show what other admission plugins and webhooks add.
 
     """
-    spec, scheduling = part(template, "spec"), part(runtime_class, "scheduling")
+    spec, scheduling = get_mapping(template, "spec"), get_mapping(runtime_class, "scheduling")
     added = {
-        "nodeSelector": {**part(spec, "nodeSelector"), **part(scheduling, "nodeSelector")},
+        "nodeSelector": {**get_mapping(spec, "nodeSelector"), **get_mapping(scheduling, "nodeSelector")},
         "tolerations": [
-            *parts(spec, "tolerations"),
-            *parts(scheduling, "tolerations"),
-            *(toleration for pod in own for toleration in parts(pod, "spec", "tolerations")),
+            *get_list(spec, "tolerations"),
+            *get_list(scheduling, "tolerations"),
+            *(toleration for pod in own for toleration in get_list(pod, "spec", "tolerations")),
         ],
-        "overhead": part(runtime_class, "overhead", "podFixed"),
+        "overhead": get_mapping(runtime_class, "overhead", "podFixed"),
     }
     return {**template, "spec": {**spec, **added}}
 
 
 def infeasible_resize(pod: JsonObject) -> JsonObject | None:
     """Return the condition by which the kubelet refuses an in-place resize permanently; None if it does not."""
-    for condition in parts(pod, "status", "conditions"):
+    for condition in get_list(pod, "status", "conditions"):
         if (condition.get("type"), condition.get("reason")) == ("PodResizePending", "Infeasible"):
             return condition
     # Before Kubernetes 1.33, the kubelet reported this in `status.resize` instead of a condition.
-    return {"reason": "Infeasible"} if part(pod, "status").get("resize") == "Infeasible" else None
+    return {"reason": "Infeasible"} if get_mapping(pod, "status").get("resize") == "Infeasible" else None
 
 
-def objections(spec: JsonObject, node: JsonObject) -> Iterator[str]:
+def explain_node_mismatch(spec: JsonObject, node: JsonObject) -> Iterator[str]:
     """Yield the reasons why a node's name, labels or taints exclude a pod."""
     if spec.get("nodeName") not in {None, "", name_of(node)}:
         yield f"its nodeName is {spec['nodeName']}"
-    for key, value in part(spec, "nodeSelector").items():
+    for key, value in get_mapping(spec, "nodeSelector").items():
         if labels_of(node).get(key) != value:
             yield f"no label {key}={value}"
-    if not _matches_node_selector(node, part(spec, "affinity", "nodeAffinity", _REQUIRED)):
+    if not _matches_node_selector(node, get_mapping(spec, "affinity", "nodeAffinity", _REQUIRED)):
         yield "its node affinity does not match"
-    for spread in parts(spec, "topologySpreadConstraints"):
+    for spread in get_list(spec, "topologySpreadConstraints"):
         if spread["whenUnsatisfiable"] == "DoNotSchedule" and spread["topologyKey"] not in labels_of(node):
             yield f"no label {spread['topologyKey']} for the topology spread constraint"
-    taints = [*parts(node, "spec", "taints"), *([_CORDON] if part(node, "spec").get("unschedulable") else [])]
+    taints = [
+        *get_list(node, "spec", "taints"),
+        *([_CORDON] if get_mapping(node, "spec").get("unschedulable") else []),
+    ]
     # A pod with `nodeName` bypasses the scheduler, so NoSchedule taints do not apply.
     effects = {"NoExecute"} if spec.get("nodeName") else {"NoExecute", "NoSchedule"}
     for taint in taints:
         if taint["effect"] in effects and not any(
-            _tolerates(toleration, taint) for toleration in parts(spec, "tolerations")
+            _tolerates(toleration, taint) for toleration in get_list(spec, "tolerations")
         ):
             yield f"{TAINT}{taint['key']}"
 
@@ -256,34 +264,40 @@ def _tolerates(toleration: JsonObject, taint: JsonObject) -> bool:
 def _matches_node_selector(node: JsonObject, selector: JsonObject) -> bool:
     fields = {"metadata.name": name_of(node)}
     return not selector or any(
-        all(meets(requirement, labels_of(node)) for requirement in parts(term, "matchExpressions"))
-        and all(meets(requirement, fields) for requirement in parts(term, "matchFields"))
-        for term in parts(selector, "nodeSelectorTerms")
+        all(
+            meets_requirement(requirement, labels_of(node))
+            for requirement in get_list(term, "matchExpressions")
+        )
+        and all(meets_requirement(requirement, fields) for requirement in get_list(term, "matchFields"))
+        for term in get_list(selector, "nodeSelectorTerms")
     )
 
 
 def _list_host_ports(spec: JsonObject) -> set[str]:
     key = "containerPort" if spec.get("hostNetwork") else "hostPort"
     ports = (
-        port for container in parts(spec, "containers") for port in parts(container, "ports") if port.get(key)
+        port
+        for container in get_list(spec, "containers")
+        for port in get_list(container, "ports")
+        if port.get(key)
     )
     return {f"{port[key]}/{port.get('protocol', 'TCP')}" for port in ports}
 
 
 def _sum_requests(pod: JsonObject) -> dict[str, float]:
     """Return a pod's requests: its containers and sidecars, or its largest init container if more, plus overhead."""
-    spec = part(pod, "spec")
+    spec = get_mapping(pod, "spec")
     total, largest = defaultdict[str, float](float, pods=1.0), defaultdict[str, float](float)
     for group in ("containers", "initContainers"):
-        for container in parts(spec, group):
+        for container in get_list(spec, group):
             for resource, amount in _get_container_requests(pod, container).items():
                 if group == "containers" or container.get("restartPolicy") == "Always":
                     total[resource] += amount
                 else:
                     largest[resource] = max(largest[resource], amount)
-    overhead = part(spec, "overhead")
+    overhead = get_mapping(spec, "overhead")
     return {
-        resource: max(total[resource], largest[resource]) + quantity(overhead.get(resource))
+        resource: max(total[resource], largest[resource]) + parse_quantity(overhead.get(resource))
         for resource in (*total, *largest, *overhead)
     }
 
@@ -295,16 +309,18 @@ def _get_container_requests(pod: JsonObject, container: JsonObject) -> dict[str,
     infeasible, only the status counts.
     """
     # A limit is the default request.
-    counted = [{**part(container, "resources", "limits"), **part(container, "resources", "requests")}]
+    counted = [
+        {**get_mapping(container, "resources", "limits"), **get_mapping(container, "resources", "requests")}
+    ]
     for status in (
-        *parts(pod, "status", "containerStatuses"),
-        *parts(pod, "status", "initContainerStatuses"),
+        *get_list(pod, "status", "containerStatuses"),
+        *get_list(pod, "status", "initContainerStatuses"),
     ):
         if status.get("name") == container.get("name") and "resources" in status:
-            state = [part(status, "resources", "requests"), part(status, "allocatedResources")]
+            state = [get_mapping(status, "resources", "requests"), get_mapping(status, "allocatedResources")]
             counted = state if infeasible_resize(pod) else [*counted, *state]
     resources = {resource for amounts in counted for resource in amounts}
     return {
-        resource: max(quantity(amounts.get(resource)) for amounts in counted)
+        resource: max(parse_quantity(amounts.get(resource)) for amounts in counted)
         for resource in sorted(resources)
     }

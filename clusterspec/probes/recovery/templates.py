@@ -7,12 +7,12 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts, table, tables
+from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of
-from clusterspec.kube.selectors import selects
+from clusterspec.kube.selectors import selector_matches
 
-WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
+WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
 """The kinds that have a template."""
 _SOURCES = {"secret": "Secret", "configMap": "ConfigMap"}
 
@@ -47,25 +47,25 @@ class Template:
     @property
     def spec(self) -> JsonObject:
         """The specification of the pod."""
-        return part(self.pod, "spec")
+        return get_mapping(self.pod, "spec")
 
     def owns(self, pod: JsonObject) -> bool:
         """Whether a pod is one of the workload's; those of a CronJob are not recognised."""
-        owners = {owner.get("kind") for owner in parts(pod, "metadata", "ownerReferences")}
+        owners = {owner.get("kind") for owner in get_list(pod, "metadata", "ownerReferences")}
         return (
             namespace_of(pod) == self.namespace
             and {"Deployment": "ReplicaSet"}.get(self.kind, self.kind) in owners
-            and selects(part(self.item, "spec").get("selector"), labels_of(pod))
+            and selector_matches(get_mapping(self.item, "spec").get("selector"), labels_of(pod))
         )
 
     def claims(self, replica: int) -> list[str]:
         """Return the names of the PersistentVolumeClaims of one replica."""
-        first = part(self.item, "spec", "ordinals").get("start", 0)
-        claim_templates = parts(self.item, "spec", "volumeClaimTemplates")
+        first = get_mapping(self.item, "spec", "ordinals").get("start", 0)
+        claim_templates = get_list(self.item, "spec", "volumeClaimTemplates")
         claim_names = [
             f"{name_of(template)}-{name_of(self.item)}-{first + replica}" for template in claim_templates
         ]
-        return [*claims_of(self.spec), *claim_names]
+        return [*list_pvc_names(self.spec), *claim_names]
 
     def __str__(self) -> str:
         return str(self.workload)
@@ -98,14 +98,14 @@ class Reading:
     volume: str = ""
 
 
-def templates(objects: Objects) -> tuple[Template, ...]:
+def list_pod_templates(objects: Objects) -> tuple[Template, ...]:
     """Return the templates of all workloads that will start a pod again: not those at 0 replicas, or suspended."""
     pod_templates: list[Template] = []
-    for kind in WORKLOADS:
+    for kind in WORKLOAD_KINDS:
         for item in objects.all(kind):
-            spec = part(item, "spec")
+            spec = get_mapping(item, "spec")
             if spec.get("replicas") != 0 and not spec.get("suspend"):
-                pod = part(part(spec, "jobTemplate", "spec") or spec, "template")
+                pod = get_mapping(get_mapping(spec, "jobTemplate", "spec") or spec, "template")
                 pod_templates.append(
                     Template(ref_of(item), spec.get("replicas", int(kind != "DaemonSet")), item, pod)
                 )
@@ -114,36 +114,36 @@ def templates(objects: Objects) -> tuple[Template, ...]:
 
 def containers_of(spec: JsonObject) -> list[JsonObject]:
     """Return the init containers and the containers of a pod's specification."""
-    return [*tables(spec.get("initContainers")), *tables(spec.get("containers"))]
+    return [*filter_mappings(spec.get("initContainers")), *filter_mappings(spec.get("containers"))]
 
 
-def claims_of(spec: JsonObject) -> list[str]:
+def list_pvc_names(spec: JsonObject) -> list[str]:
     """Return the PersistentVolumeClaims that a pod's specification names."""
-    claims = (part(volume, "persistentVolumeClaim") for volume in parts(spec, "volumes"))
+    claims = (get_mapping(volume, "persistentVolumeClaim") for volume in get_list(spec, "volumes"))
     return [claim["claimName"] for claim in claims if claim]
 
 
-def readings(spec: JsonObject, *, whole_volumes: bool = False) -> Iterator[Reading]:
+def find_config_uses(spec: JsonObject, *, whole_volumes: bool = False) -> Iterator[Reading]:
     """Yield every use of a Secret or ConfigMap by the containers of a pod's specification.
 
     With `whole_volumes`, also yield everything that each volume references, even if no container mounts it.
     """
-    volumes = {volume.get("name"): volume for volume in tables(spec.get("volumes"))}
+    volumes = {volume.get("name"): volume for volume in filter_mappings(spec.get("volumes"))}
     for container in containers_of(spec):
         yield from _list_env_readings(container)
-        for mount in tables(container.get("volumeMounts")):
+        for mount in filter_mappings(container.get("volumeMounts")):
             yield from _list_mount_readings(
                 container.get("name", ""), mount, volumes.get(mount.get("name"), {})
             )
-    for volume in tables(spec.get("volumes")) if whole_volumes else ():
+    for volume in filter_mappings(spec.get("volumes")) if whole_volumes else ():
         yield from _list_mount_readings("", {}, volume)
 
 
-def secrets_of(spec: JsonObject, *, optional: bool) -> set[str]:
+def list_secret_names(spec: JsonObject, *, optional: bool) -> set[str]:
     """Return the Secrets that a pod spec's variables and volumes use. `optional` includes optional references."""
     return {
         reading.name
-        for reading in readings(spec, whole_volumes=True)
+        for reading in find_config_uses(spec, whole_volumes=True)
         if reading.kind == "Secret" and reading.name and (optional or not reading.optional)
     }
 
@@ -151,8 +151,8 @@ def secrets_of(spec: JsonObject, *, optional: bool) -> set[str]:
 def _list_env_readings(container: JsonObject) -> Iterator[Reading]:
     name = container.get("name", "")
     for source_field, kind in _SOURCES.items():
-        for variable in tables(container.get("env")):
-            if source := table(variable, "valueFrom", f"{source_field}KeyRef"):
+        for variable in filter_mappings(container.get("env")):
+            if source := mapping_or_empty(variable, "valueFrom", f"{source_field}KeyRef"):
                 reference_fields = (
                     kind,
                     source.get("name", ""),
@@ -160,8 +160,8 @@ def _list_env_readings(container: JsonObject) -> Iterator[Reading]:
                     bool(source.get("optional")),
                 )
                 yield Reading(name, *reference_fields, "variable", variable.get("name", ""))
-        for variables in tables(container.get("envFrom")):
-            if source := table(variables, f"{source_field}Ref"):
+        for variables in filter_mappings(container.get("envFrom")):
+            if source := mapping_or_empty(variables, f"{source_field}Ref"):
                 reference_fields = (kind, source.get("name", ""), "", bool(source.get("optional")))
                 yield Reading(name, *reference_fields, "variable", variables.get("prefix", ""))
 
@@ -169,12 +169,14 @@ def _list_env_readings(container: JsonObject) -> Iterator[Reading]:
 def _list_mount_readings(container: str, mount: JsonObject, volume: JsonObject) -> Iterator[Reading]:
     path_and_volume = (mount.get("mountPath", ""), volume.get("name", ""))
     sub_path = mount.get("subPath")
-    for volume_source in (volume, *tables(table(volume, "projected").get("sources"))):
+    for volume_source in (volume, *filter_mappings(mapping_or_empty(volume, "projected").get("sources"))):
         for source_field, kind in _SOURCES.items():
-            if not (source := table(volume_source, source_field)):
+            if not (source := mapping_or_empty(volume_source, source_field)):
                 continue
             name, optional = source.get("secretName") or source.get("name", ""), bool(source.get("optional"))
-            keys = {item.get("path"): str(item.get("key", "")) for item in tables(source.get("items"))}
+            keys = {
+                item.get("path"): str(item.get("key", "")) for item in filter_mappings(source.get("items"))
+            }
             # In a projected volume without `items`, the subPath file may come from any of the sources.
             if sub_path and (sub_path in keys or (not keys and volume_source is volume)):
                 yield Reading(

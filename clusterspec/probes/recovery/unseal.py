@@ -24,7 +24,7 @@ from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.probes.secret_stores.vault_reader import Reader
+from clusterspec.probes.secret_stores.vault_reader import VaultReader
 
 UNSEAL_KEY_MISSING = Rule(
     "UnsealKeyMissing",
@@ -40,7 +40,7 @@ UNSEAL_KEY_WRONG = Rule(
     failing="Vault was rekeyed, but the Secret still holds the old key shares.",
     harmless="The Secret also has the root token, which is not a key share.",
 )
-KINDS = frozenset({"shamir", "static"})
+SEAL_TYPES = frozenset({"shamir", "static"})
 """The Vault seal types whose keys can be stored in a Kubernetes Secret."""
 _SNAPSHOT = "sys/storage/raft/snapshot"
 _KEY_BYTES, _NONCE_BYTES, _GCM_TAG_BYTES = 32, 12, 16
@@ -66,14 +66,14 @@ class Sealed:
     blob: bytes = field(default=b"", repr=False)
 
 
-def sample(active: Reader) -> Sealed:
+def fetch_sealed_checksums(active: VaultReader) -> Sealed:
     """Download a snapshot from the active Vault server and return its plain and encrypted checksums.
 
-    Both are empty if the seal type is not in `KINDS` or the storage is not Raft. May raise CannotObserve.
+    Both are empty if the seal type is not in `SEAL_TYPES` or the storage is not Raft. May raise CannotObserve.
     """
     status = active.get("sys/seal-status")
     kind = str(status.get("type"))
-    if kind not in KINDS or status.get("storage_type") != "raft":
+    if kind not in SEAL_TYPES or status.get("storage_type") != "raft":
         return Sealed(kind, 0)
     with active.send("GET", _SNAPSHOT, stream=True) as reply:
         if reply.status_code != HTTPStatus.OK:
@@ -90,7 +90,7 @@ def sample(active: Reader) -> Sealed:
     return Sealed(kind, int(status["t"]) if kind == "shamir" else 1, plain, blob)
 
 
-def wrong_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) -> list[Finding]:
+def check_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) -> list[Finding]:
     """Return findings for missing or wrong unseal keys. `values` is the Secret's data, or None if it is missing."""
     keys = {
         name: _decode_key(value) for name, value in (values or {}).items() if re.search(r"unseal[^.]*$", name)

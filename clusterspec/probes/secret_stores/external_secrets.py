@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
-from clusterspec.durations import duration
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.durations import extract_timedelta
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ class ExternalSecret:
         return f"{self.namespace}/{self.name} from {origin}: {state}{last}, {frequency}"
 
 
-def version(api: Api) -> str:
+def get_api_version(api: Api) -> str:
     """Return the "GROUP/VERSION" of the operator's objects.
 
     Raises:
@@ -136,15 +136,15 @@ def version(api: Api) -> str:
     """
     what = "the API of External Secrets"
     group = api.get(what, f"/apis/{GROUP}", optional=True)
-    preferred = part(group or {}, "preferredVersion").get("groupVersion")
+    preferred = get_mapping(group or {}, "preferredVersion").get("groupVersion")
     if not preferred:
         raise CannotObserve(what, api.vantage.name, f"the cluster does not serve the group {GROUP}")
     return str(preferred)
 
 
-def stores(api: Api) -> tuple[Store, ...]:
+def list_stores(api: Api) -> tuple[Store, ...]:
     """Return all stores, ClusterSecretStores first, sorted."""
-    base = f"/apis/{version(api)}"
+    base = f"/apis/{get_api_version(api)}"
     all_stores = [
         _parse_store(kind, item)
         for kind, plural in (("ClusterSecretStore", "clustersecretstores"), ("SecretStore", "secretstores"))
@@ -153,9 +153,9 @@ def stores(api: Api) -> tuple[Store, ...]:
     return tuple(sorted(all_stores, key=lambda store: (store.kind, store.namespace, store.name)))
 
 
-def external_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[ExternalSecret, ...]:
+def list_external_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[ExternalSecret, ...]:
     """Return the sorted ExternalSecrets that match a label selector in a namespace ("" for all namespaces)."""
-    base = f"/apis/{version(api)}"
+    base = f"/apis/{get_api_version(api)}"
     path = f"{base}/namespaces/{namespace}/externalsecrets" if namespace else f"{base}/externalsecrets"
     what = f"the ExternalSecrets of {namespace or 'all namespaces'}"
     resources = map(_parse_external_secret, api.list(what, path, labelSelector=selector))
@@ -164,7 +164,7 @@ def external_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple
 
 def _parse_ready(item: JsonObject) -> tuple[bool, str]:
     """Return whether the condition Ready is True, with its reason and message."""
-    for condition in parts(item, "status", "conditions"):
+    for condition in get_list(item, "status", "conditions"):
         if condition.get("type") == "Ready":
             detail = ": ".join(filter(None, [condition.get("reason"), condition.get("message")]))
             return condition.get("status") == "True", detail
@@ -172,37 +172,37 @@ def _parse_ready(item: JsonObject) -> tuple[bool, str]:
 
 
 def _parse_store(kind: str, item: JsonObject) -> Store:
-    metadata, provider = part(item, "metadata"), part(item, "spec", "provider")
+    metadata, provider = get_mapping(item, "metadata"), get_mapping(item, "spec", "provider")
     name = next(iter(provider), "")
     ready, reason = _parse_ready(item)
-    login = part(provider, "vault", "auth", "kubernetes")
+    login = get_mapping(provider, "vault", "auth", "kubernetes")
     return Store(
         kind=kind,
         namespace=metadata.get("namespace", ""),
         name=metadata["name"],
         provider=name,
         ready=ready,
-        mount=str(part(provider, name).get("path") or "").strip("/") if name == "vault" else "",
+        mount=str(get_mapping(provider, name).get("path") or "").strip("/") if name == "vault" else "",
         reason=reason,
         login=str(login.get("mountPath") or "").strip("/"),
         role=str(login.get("role") or ""),
-        version=str(part(provider, "vault").get("version") or "v2"),
+        version=str(get_mapping(provider, "vault").get("version") or "v2"),
     )
 
 
 def _parse_external_secret(item: JsonObject) -> ExternalSecret:
-    metadata, spec = part(item, "metadata"), part(item, "spec")
+    metadata, spec = get_mapping(item, "metadata"), get_mapping(item, "spec")
     ready, reason = _parse_ready(item)
-    synced = part(item, "status").get("refreshTime")
-    store = part(spec, "secretStoreRef")
+    synced = get_mapping(item, "status").get("refreshTime")
+    store = get_mapping(spec, "secretStoreRef")
     return ExternalSecret(
         namespace=metadata["namespace"],
         name=metadata["name"],
-        target=part(spec, "target").get("name") or metadata["name"],
+        target=get_mapping(spec, "target").get("name") or metadata["name"],
         ready=ready,
         reason=reason,
         store=f"{store.get('kind') or 'SecretStore'}/{store['name']}" if store.get("name") else "",
-        sources=tuple(_resolve_template_sources(part(spec, "target", "template"), spec)),
+        sources=tuple(_resolve_template_sources(get_mapping(spec, "target", "template"), spec)),
         generators=tuple(_generators(spec)),
         refresh=_parse_refresh_interval(spec),
         synced=datetime.fromisoformat(synced) if synced else None,
@@ -211,7 +211,7 @@ def _parse_external_secret(item: JsonObject) -> ExternalSecret:
 
 
 def _entries(spec: JsonObject) -> list[JsonObject]:
-    return [*parts(spec, "dataFrom"), *parts(spec, "data")]
+    return [*get_list(spec, "dataFrom"), *get_list(spec, "data")]
 
 
 def _is_unchanged(entry: JsonObject, remote: JsonObject) -> bool:
@@ -222,31 +222,31 @@ def _is_unchanged(entry: JsonObject, remote: JsonObject) -> bool:
 
 def _sources(spec: JsonObject) -> Iterator[Source]:
     """Yield the origin of each value that is fetched unchanged, before any template is applied."""
-    for entry in parts(spec, "data"):
-        if _is_unchanged(entry, remote := part(entry, "remoteRef")) and remote.get("property"):
+    for entry in get_list(spec, "data"):
+        if _is_unchanged(entry, remote := get_mapping(entry, "remoteRef")) and remote.get("property"):
             yield Source(str(entry.get("secretKey", "")), str(remote["key"]), str(remote["property"]))
     # Only the last `dataFrom` entry is reliable, because it can overwrite the keys of earlier entries.
-    for entry in parts(spec, "dataFrom")[-1:]:
-        if _is_unchanged(entry, remote := part(entry, "extract")) and not remote.get("property"):
+    for entry in get_list(spec, "dataFrom")[-1:]:
+        if _is_unchanged(entry, remote := get_mapping(entry, "extract")) and not remote.get("property"):
             yield Source("", str(remote["key"]), "")
 
 
 def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
     """Yield the origin of each key of the Secret. A templated key counts only if it is just `{{ .value }}`."""
-    sources, texts = list(_sources(spec)), part(template, "data")
+    sources, texts = list(_sources(spec)), get_mapping(template, "data")
     if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
         yield from (source for source in sources if not texts or (source.key and source.key not in texts))
-    secret_keys = {entry.get("secretKey") for entry in parts(spec, "data")}
+    secret_keys = {entry.get("secretKey") for entry in get_list(spec, "data")}
     for key, text in texts.items():
         match = _SINGLE_VALUE_TEMPLATE.fullmatch(str(text))
         name = str(match[1] or match[2]) if match else ""
-        if name and (name in secret_keys or len(parts(spec, "dataFrom")) == 1):
+        if name and (name in secret_keys or len(get_list(spec, "dataFrom")) == 1):
             wanted = (source for source in sources if source.key == (name if name in secret_keys else ""))
             yield from (Source(key, source.path, source.property or name) for source in wanted)
 
 
 def _generators(spec: JsonObject) -> list[str]:
-    references = (part(entry, "sourceRef", "generatorRef") for entry in _entries(spec))
+    references = (get_mapping(entry, "sourceRef", "generatorRef") for entry in _entries(spec))
     return [f"{entry.get('kind', '')}/{entry['name']}" for entry in references if entry.get("name")]
 
 
@@ -257,4 +257,4 @@ def _parse_refresh_interval(spec: JsonObject) -> timedelta | None:
     text = spec.get("refreshInterval")
     if text is None:
         return _DEFAULT_REFRESH_INTERVAL
-    return duration(text) or None
+    return extract_timedelta(text) or None

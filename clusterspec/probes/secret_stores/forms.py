@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-INNOCENT = re.compile(
+NON_SECRET_VALUE = re.compile(
     r"|(/[\w.@-]+)+/?|true|false|yes|no|on|off|none|basic|bearer|ldap|login|oidc|plain|\d{1,7}[a-z]*"
     r"|.*\$[({]?\w.*|https?://[^@]*",
     re.IGNORECASE | re.DOTALL,
@@ -14,7 +14,7 @@ INNOCENT = re.compile(
 These are the empty string, paths, booleans, authentication method names, numbers, references to other variables,
 and URLs without credentials.
 """
-IN_URL = re.compile(r"//[^\s:/@]*:([^\s/@]+)@|//([^\s:/@]{16,})@|^[^\s:/@]+:([^\s/@]+)@[\w.-]*[(:/]")
+SECRET_IN_URL = re.compile(r"//[^\s:/@]*:([^\s/@]+)@|//([^\s:/@]{16,})@|^[^\s:/@]+:([^\s/@]+)@[\w.-]*[(:/]")
 """The password or token in "postgres://user:PASSWORD@host", "user:PASSWORD@tcp(host)" or "https://TOKEN@host"."""
 _IN_TEXT = re.compile(
     r"(?:password|passwd|pwd|secret|token|api[_-]?key)(?:\\?[\"']\s*:\s*\\?[\"']|=[\"']?)([^\s\"'&;,}\\]+)",
@@ -28,8 +28,12 @@ _TOKENS = re.compile(
 
 def holds_secret(value: str) -> bool:
     """Return whether a text contains a secret in a recognisable format, such as the password in a URL."""
-    candidates = (candidate for pattern in (IN_URL, _IN_TEXT) for candidate in find_captures(pattern, value))
-    return bool(_TOKENS.search(value)) or any(not INNOCENT.fullmatch(candidate) for candidate in candidates)
+    candidates = (
+        candidate for pattern in (SECRET_IN_URL, _IN_TEXT) for candidate in find_captures(pattern, value)
+    )
+    return bool(_TOKENS.search(value)) or any(
+        not NON_SECRET_VALUE.fullmatch(candidate) for candidate in candidates
+    )
 
 
 def find_captures(pattern: re.Pattern[str], value: str) -> list[str]:

@@ -13,15 +13,20 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.secret_stores.forms import IN_URL, INNOCENT, find_captures, holds_secret
+from clusterspec.probes.secret_stores.forms import (
+    NON_SECRET_VALUE,
+    SECRET_IN_URL,
+    find_captures,
+    holds_secret,
+)
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
-SHORTEST = 12
+MIN_SECRET_LENGTH = 12
 """The minimum length of a value to search for, in characters. Shorter values may be ordinary words."""
 _PUBLIC_KEYS = re.compile(
     r"(^|[._-])(ca|cert|certificate|crt|client.?id|database|db|email|groups?|host|hostname|issuer|login|name"
@@ -99,7 +104,7 @@ class Search:
         return f"searched {self.objects} objects for {self.values} Secret values: {summary}"
 
 
-def of_secrets(api: Api) -> Search:
+def find_secret_values(api: Api) -> Search:
     """Search all objects for the values of Secrets.
 
     Raises:
@@ -115,7 +120,7 @@ def of_secrets(api: Api) -> Search:
         what, reason = "secrets in plain text", "no Secret has a value to search for"
         raise CannotObserve(what, api.vantage.name, reason)
     count, literals, index = 0, set[Literal](), _Index(origin_by_value)
-    for kind, item in objects.items(api):
+    for kind, item in objects.iter_objects(api):
         skipped_fields = _SECRET_DATA_FIELDS if kind == "secrets" else frozenset[str]()
         searched_fields = {key: value for key, value in item.items() if key not in skipped_fields}
         literals.update(_find_literals(kind, searched_fields, origin_by_value, index))
@@ -132,11 +137,11 @@ def find_env_literals(api: Api) -> Search:
     """
     literals: set[Literal] = set()
     variables = count = 0
-    for kind, item in objects.items(api, _POD_SPEC_PATHS):
+    for kind, item in objects.iter_objects(api, _POD_SPEC_PATHS):
         count += 1
-        template = part(item, *_POD_SPEC_PATHS[kind])
-        for container in (*parts(template, "initContainers"), *parts(template, "containers")):
-            for variable in parts(container, "env"):
+        template = get_mapping(item, *_POD_SPEC_PATHS[kind])
+        for container in (*get_list(template, "initContainers"), *get_list(template, "containers")):
+            for variable in get_list(container, "env"):
                 variables += _is_secret_name(str(variable.get("name")))
                 if _is_literal(variable):
                     literals.add(
@@ -168,13 +173,13 @@ def _is_literal(variable: Mapping[str, Any]) -> bool:
         return holds_secret(value)
     # A password may consist of digits, whereas a short number in a TOKEN variable is a count.
     digits = value.isdecimal() and _PASSWORD_NAMES.search(_to_upper_snake_case(name))
-    return bool(digits) or holds_secret(value) or not INNOCENT.fullmatch(value)
+    return bool(digits) or holds_secret(value) or not NON_SECRET_VALUE.fullmatch(value)
 
 
 def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
     """Yield each value to search for, with its key and Secret."""
-    metadata = part(secret, "metadata")
-    for key, encoded in part(secret, "data").items():
+    metadata = get_mapping(secret, "metadata")
+    for key, encoded in get_mapping(secret, "data").items():
         if secret.get("type") == _BOOTSTRAP_TYPE and key != "token-secret":
             continue
         try:
@@ -182,13 +187,13 @@ def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
         except (binascii.Error, UnicodeDecodeError):
             continue  # binary values do not occur in texts
         origin = f"{key} of Secret {metadata.get('namespace')}/{metadata.get('name')}"
-        candidates = find_captures(IN_URL, value)
+        candidates = find_captures(SECRET_IN_URL, value)
         if candidates or not (_PUBLIC_KEYS.search(key) or value.startswith(_PUBLIC_VALUES)):
             candidates.append(value)
         for candidate in candidates:
             # A copy of a value with several lines may be indented: its longest line identifies it.
             line = max(candidate.split("\n"), key=len).strip()
-            if len(line) >= SHORTEST:
+            if len(line) >= MIN_SECRET_LENGTH:
                 yield line, origin
                 yield base64.b64encode(candidate.encode()).decode().rstrip("="), origin
 
@@ -201,13 +206,15 @@ class _Index:
     """
 
     _PIECE = 8
-    _STRIDE = SHORTEST - _PIECE + 1
+    _STRIDE = MIN_SECRET_LENGTH - _PIECE + 1
 
     def __init__(self, values: Iterable[str]) -> None:
         self._by_piece: dict[str, set[str]] = {}
         for value in values:
             for start in range(self._STRIDE):
-                self._by_piece.setdefault(value[-SHORTEST:][start : start + self._PIECE], set()).add(value)
+                self._by_piece.setdefault(value[-MIN_SECRET_LENGTH:][start : start + self._PIECE], set()).add(
+                    value
+                )
 
     def within(self, text: str) -> set[str]:
         """Return the values that occur in a text."""
@@ -219,7 +226,7 @@ class _Index:
 def _find_literals(
     kind: str, item: JsonObject, origin_by_value: Mapping[str, str], index: _Index
 ) -> Iterator[Literal]:
-    metadata = {key: value for key, value in part(item, "metadata").items() if key != "managedFields"}
+    metadata = {key: value for key, value in get_mapping(item, "metadata").items() if key != "managedFields"}
     texts = list(_walk_strings({**item, "metadata": metadata}, ""))
     whole = "\n".join(text for _path, text in texts)
     for search_value in index.within(whole):
@@ -228,7 +235,7 @@ def _find_literals(
 
 
 def _format_name(kind: str, item: JsonObject) -> str:
-    metadata = part(item, "metadata")
+    metadata = get_mapping(item, "metadata")
     namespace = metadata.get("namespace")
     return f"{kind} {namespace + '/' if namespace else ''}{metadata.get('name')}"
 

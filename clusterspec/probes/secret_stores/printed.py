@@ -10,11 +10,11 @@ from clusterspec import userfiles
 from clusterspec.probes import memory, sent
 from clusterspec.probes.outcomes import CannotObserve
 
-SECONDS = 120
+TIMEOUT_SECONDS = 120
 """The command's timeout, long enough to type a passphrase."""
 
 
-def text(name: str, command: Sequence[str]) -> str:
+def capture_text(name: str, command: Sequence[str]) -> str:
     """Run the command and return its output without trailing newlines.
 
     The output is registered for redaction under `name`, the credential's name.
@@ -25,11 +25,11 @@ def text(name: str, command: Sequence[str]) -> str:
     """
     try:
         process = subprocess.run(
-            command, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS, check=False
+            command, stdin=subprocess.DEVNULL, capture_output=True, timeout=TIMEOUT_SECONDS, check=False
         )
         if process.returncode == 0 and len(process.stdout) <= userfiles.MAX_FILE_BYTES:
             value = userfiles.decode_text(process.stdout).rstrip("\n")
-            sent.announce(name, value)
+            sent.announce_secret(name, value)
             return value
         reason = (
             f"exited with code {process.returncode}"
@@ -37,7 +37,7 @@ def text(name: str, command: Sequence[str]) -> str:
             else "printed too much output for a secret"
         )
     except subprocess.TimeoutExpired:
-        reason = f"did not finish within {SECONDS} s"
+        reason = f"did not finish within {TIMEOUT_SECONDS} s"
     except OSError as error:
         reason = f"cannot start: {error.strerror}"
     except ValueError:
@@ -45,11 +45,11 @@ def text(name: str, command: Sequence[str]) -> str:
     raise CannotObserve(f"the credential {name}", "this machine", f"`{command[0]}` {reason}")
 
 
-def content(value: str) -> bytes:
+def to_file_content(value: str) -> bytes:
     """Return a secret as file content. OpenSSH rejects a key without a trailing newline."""
     return (f"{value.rstrip()}\n" if "\n" in value else value).encode()
 
 
-def file(name: str, command: Sequence[str]) -> Path:
-    """Like `text`, but return the path of an in-memory file that holds the output until this process exits."""
-    return memory.get_cached_file(name, content(text(name, command)))
+def capture_to_file(name: str, command: Sequence[str]) -> Path:
+    """Like `capture_text`, but return the path of an in-memory file that holds the output until this process exits."""
+    return memory.get_cached_file(name, to_file_content(capture_text(name, command)))

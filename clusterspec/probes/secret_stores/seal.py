@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import parse_json_object
-from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores.vault import PORT, VaultRefused
 
@@ -24,11 +24,15 @@ class SealStatus:
         return "sealed" if self.sealed else "unsealed"
 
 
-def status(api: Api, namespace: str, pod: str) -> SealStatus | NetworkFailure:
+def read_status(api: Api, namespace: str, pod: str) -> SealStatus | NetworkFailure:
     """Return the seal status of the server in a pod. The API proxy checks no certificate and sends no token."""
     path = f"/api/v1/namespaces/{namespace}/pods/https:{pod}:{PORT}/proxy/v1/sys/seal-status"
     reply = api.request("GET", path, what=f"the seal status of {namespace}/{pod}")
     if isinstance(reply, NetworkFailure):
         return reply
     sealed = (parse_json_object(reply.data) or {}).get("sealed")
-    return SealStatus(sealed) if isinstance(sealed, bool) else VaultRefused(reply.status, refusal(reply))
+    return (
+        SealStatus(sealed)
+        if isinstance(sealed, bool)
+        else VaultRefused(reply.status, format_api_error(reply))
+    )

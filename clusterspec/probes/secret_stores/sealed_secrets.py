@@ -18,9 +18,9 @@ from cryptography.hazmat.primitives.asymmetric import padding
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, RSAPublicKey
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import kubeobjects
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Certificate
@@ -85,7 +85,7 @@ class Key:
         return f"{self.name}: {self.certificate}, serial {self.certificate.serial}"
 
 
-def sealed_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[SealedSecret, ...]:
+def list_sealed_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[SealedSecret, ...]:
     """Return the sorted SealedSecrets that match a label selector in a namespace ("" for all namespaces)."""
     path = f"{GROUP}/namespaces/{namespace}/sealedsecrets" if namespace else f"{GROUP}/sealedsecrets"
     what = f"the SealedSecrets of {namespace or 'all namespaces'}"
@@ -93,7 +93,7 @@ def sealed_secrets(api: Api, namespace: str = "", selector: str = "") -> tuple[S
     return tuple(sorted(resources, key=lambda secret: (secret.namespace, secret.name)))
 
 
-def keys(api: Api, namespace: str) -> tuple[Key, ...]:
+def list_key_pairs(api: Api, namespace: str) -> tuple[Key, ...]:
     """Return the key pairs of the controller, the oldest certificate first.
 
     Raises:
@@ -153,7 +153,7 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
     A value that the key does not decrypt has the digest "". Raises CannotObserve on an API error or a non-RSA key.
     """
     try:
-        private = certificates.private_key(key)
+        private = certificates.parse_private_key(key)
     except (TypeError, ValueError) as error:  # the library's message may quote the key
         raise CannotObserve("the sealing key", "this machine", type(error).__name__) from None
     if not isinstance(private, RSAPrivateKey):
@@ -161,7 +161,7 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
     return {
         f"{item['metadata']['namespace']}/{item['metadata']['name']}": {
             name: _decrypt_to_digest(private, str(value), _scope(item))
-            for name, value in part(item, "spec", "encryptedData").items()
+            for name, value in get_mapping(item, "spec", "encryptedData").items()
         }
         for item in api.list("the SealedSecrets", f"{GROUP}/sealedsecrets", labelSelector=selector)
     }
@@ -169,7 +169,7 @@ def decrypt_to_digests(api: Api, key: bytes, selector: str = "") -> Mapping[str,
 
 def _scope(item: JsonObject) -> str:
     """Return the scope that a sealed value is bound to: none, its namespace, or its namespace and name."""
-    metadata, annotations = item["metadata"], part(item, "metadata", "annotations")
+    metadata, annotations = item["metadata"], get_mapping(item, "metadata", "annotations")
     if annotations.get(f"{_ANNOTATION_PREFIX}cluster-wide") == "true":
         return ""
     wide = annotations.get(f"{_ANNOTATION_PREFIX}namespace-wide") == "true"
@@ -181,7 +181,7 @@ def _decrypt_to_digest(private: RSAPrivateKey, sealed: str, scope: str) -> str:
         data = b64decode(sealed)
         end = 2 + int.from_bytes(data[:2], "big")
         session = private.decrypt(data[2:end], _padding(scope))
-        return digest(AESGCM(session).decrypt(_NONCE, data[end:], None))
+        return short_sha256(AESGCM(session).decrypt(_NONCE, data[end:], None))
     except (ValueError, InvalidTag):
         return ""
 
@@ -192,19 +192,23 @@ def _padding(scope: str) -> padding.OAEP:
 
 
 def _parse_sealed_secret(item: JsonObject) -> SealedSecret:
-    metadata = part(item, "metadata")
+    metadata = get_mapping(item, "metadata")
     synced = next(
-        (condition for condition in parts(item, "status", "conditions") if condition.get("type") == "Synced"),
+        (
+            condition
+            for condition in get_list(item, "status", "conditions")
+            if condition.get("type") == "Synced"
+        ),
         None,
     )
-    current = part(item, "status").get("observedGeneration", 0) >= metadata.get("generation", 0)
+    current = get_mapping(item, "status").get("observedGeneration", 0) >= metadata.get("generation", 0)
     reason = "no Synced condition" if synced is None else str(synced.get("message") or "")
     if synced is not None and not current:
         reason = f"its latest version was not processed yet; {reason}"
     return SealedSecret(
         namespace=metadata["namespace"],
         name=metadata["name"],
-        keys=frozenset(part(item, "spec", "encryptedData")),
+        keys=frozenset(get_mapping(item, "spec", "encryptedData")),
         decrypted=synced is not None and current and synced.get("status") == "True",
         reason=reason,
         undecryptable=current and _NO_KEY_MESSAGE in reason,
@@ -212,9 +216,9 @@ def _parse_sealed_secret(item: JsonObject) -> SealedSecret:
 
 
 def _parse_key(item: JsonObject) -> Key:
-    metadata, data = part(item, "metadata"), part(item, "data")
+    metadata, data = get_mapping(item, "metadata"), get_mapping(item, "data")
     origin = f"the Secret {metadata.get('namespace', '')}/{metadata['name']}"
     pair = [b64decode(data.get(key) or "") for key in ("tls.crt", "tls.key")]
     return Key(
-        metadata["name"], certificates.read(pair[0], origin), certificates.public_key_of(pair[1], origin)
+        metadata["name"], certificates.read(pair[0], origin), certificates.public_key_digest(pair[1], origin)
     )

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.digests import digest
-from clusterspec.probes.recovery.templates import secrets_of
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.probes.digests import short_sha256
+from clusterspec.probes.recovery.templates import list_secret_names
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -104,7 +104,7 @@ def read_all(api: Api, namespace: str = "", selector: str = "") -> tuple[SecretD
     return tuple(sorted(secrets, key=lambda secret: (secret.namespace, secret.name)))
 
 
-def keys(api: Api) -> Mapping[tuple[str, str], frozenset[str]]:
+def list_keys(api: Api) -> Mapping[tuple[str, str], frozenset[str]]:
     """Return the keys of all Secrets, by namespace and name. The server sends no value.
 
     The keys are those in the record of which client wrote which field (managedFields).
@@ -112,31 +112,31 @@ def keys(api: Api) -> Mapping[tuple[str, str], frozenset[str]]:
     return {
         (secret["metadata"]["namespace"], secret["metadata"]["name"]): frozenset(
             key.removeprefix("f:")
-            for writer in parts(secret, "metadata", "managedFields")
-            for key in part(writer, "fieldsV1", "f:data")
+            for writer in get_list(secret, "metadata", "managedFields")
+            for key in get_mapping(writer, "fieldsV1", "f:data")
             if key.startswith("f:")
         )
         for secret in api.list("the names of the Secrets", "/api/v1/secrets", metadata=True)
     }
 
 
-def uses(api: Api) -> tuple[SecretUse, ...]:
+def list_pod_uses(api: Api) -> tuple[SecretUse, ...]:
     """Return the running pods with Secrets in their environment or in a volume.
 
     The kubelet updates the files of a volume, but a program may read them only at its start.
     """
     secret_uses: list[SecretUse] = []
     for item in api.list("the pods of all namespaces", "/api/v1/pods"):
-        if part(item, "status").get("phase") == "Running":
-            metadata, started = part(item, "metadata"), _get_start_time(item)
-            used = sorted(secrets_of(part(item, "spec"), optional=True))
+        if get_mapping(item, "status").get("phase") == "Running":
+            metadata, started = get_mapping(item, "metadata"), _get_start_time(item)
+            used = sorted(list_secret_names(get_mapping(item, "spec"), optional=True))
             secret_uses += [
                 SecretUse(metadata["namespace"], metadata["name"], secret, started) for secret in used
             ]
     return tuple(secret_uses)
 
 
-def consumers(api: Api) -> tuple[Consumer, ...]:
+def list_consumers(api: Api) -> tuple[Consumer, ...]:
     """Return the workloads of all namespaces whose pods use Secrets, sorted, without Jobs and those scaled to zero.
 
     Reloader reads its annotations from the workload and from its pod template.
@@ -144,10 +144,13 @@ def consumers(api: Api) -> tuple[Consumer, ...]:
     workloads: list[Consumer] = []
     for kind in ("Deployment", "StatefulSet", "DaemonSet"):
         for item in api.list(f"the {kind}s", f"/apis/apps/v1/{kind.lower()}s"):
-            metadata, template = part(item, "metadata"), part(item, "spec", "template")
-            used = secrets_of(part(template, "spec"), optional=True)
-            if used and part(item, "spec").get("replicas") != 0:
-                annotations = {**part(metadata, "annotations"), **part(template, "metadata", "annotations")}
+            metadata, template = get_mapping(item, "metadata"), get_mapping(item, "spec", "template")
+            used = list_secret_names(get_mapping(template, "spec"), optional=True)
+            if used and get_mapping(item, "spec").get("replicas") != 0:
+                annotations = {
+                    **get_mapping(metadata, "annotations"),
+                    **get_mapping(template, "metadata", "annotations"),
+                }
                 not_reloaded = frozenset(secret for secret in used if not _is_reloaded(annotations, secret))
                 namespace_and_name = metadata["namespace"], metadata["name"]
                 workloads.append(Consumer(kind, *namespace_and_name, frozenset(used), not_reloaded))
@@ -164,22 +167,22 @@ def _is_reloaded(annotations: Mapping[str, str], secret: str) -> bool:
 def _get_start_time(pod: JsonObject) -> datetime | None:
     """Return when the oldest running container started, which is when its environment variables were read."""
     running = [
-        part(status, "state", "running").get("startedAt")
-        for status in parts(pod, "status", "containerStatuses")
+        get_mapping(status, "state", "running").get("startedAt")
+        for status in get_list(pod, "status", "containerStatuses")
     ]
     start_times = sorted(datetime.fromisoformat(timestamp) for timestamp in running if timestamp)
     return start_times[0] if start_times else None
 
 
 def _parse_secret(item: JsonObject) -> SecretDigests:
-    metadata = part(item, "metadata")
-    owners = parts(metadata, "ownerReferences")
+    metadata = get_mapping(item, "metadata")
+    owners = get_list(metadata, "ownerReferences")
     created = metadata.get("creationTimestamp")
-    values = {key: b64decode(value or "") for key, value in part(item, "data").items()}
+    values = {key: b64decode(value or "") for key, value in get_mapping(item, "data").items()}
     return SecretDigests(
         namespace=metadata.get("namespace", ""),
         name=metadata["name"],
-        digests={key: digest(value) if value else "" for key, value in values.items()},
+        digests={key: short_sha256(value) if value else "" for key, value in values.items()},
         owner=f"{owners[0]['kind']}/{owners[0]['name']}" if owners else "",
         created=datetime.fromisoformat(created) if created else None,
     )

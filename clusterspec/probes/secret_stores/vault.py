@@ -19,9 +19,9 @@ import hvac
 import hvac.exceptions
 import requests
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
-from clusterspec.probes.digests import digest
-from clusterspec.probes.network.pools import Bounded
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.probes.digests import short_sha256
+from clusterspec.probes.network.pools import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web import http
 
@@ -150,7 +150,7 @@ class KvSecret:
         return f"version {self.version} with {', '.join(sorted(self.digests)) or 'nothing'}"
 
 
-def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
+def try_call(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
     """Make one call of hvac's client; return its result or the failure.
 
     Raises:
@@ -159,7 +159,7 @@ def ask(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
     """
     token = client.token.read_text(encoding="utf-8").strip() if client.token else ""
     with (
-        Bounded(client.vantage, 2 * client.timeout) as bounded,
+        TimeLimitedVantage(client.vantage, 2 * client.timeout) as bounded,
         http.session(bounded, verify=client.roots, timeout=client.timeout) as web,
     ):
         api = _hvac.Client(
@@ -189,7 +189,7 @@ def _format_errors(text: str) -> str:
     return " ".join(message[:300].split()) or "no reason given"
 
 
-def member(client: VaultClient, name: str) -> Member | NetworkFailure:
+def read_server_state(client: VaultClient, name: str) -> Member | NetworkFailure:
     """Return the state that a server reports. Needs no token and no other server."""
     health = _request_json(client, lambda api: api.sys.read_health_status(method="GET"))
     if isinstance(health, NetworkFailure):
@@ -213,7 +213,7 @@ def _parse_state(health: JsonObject) -> State:
     return State.STANDBY if health.get("standby") else State.ACTIVE
 
 
-def peers(client: VaultClient) -> tuple[Peer, ...] | NetworkFailure:
+def list_peers(client: VaultClient) -> tuple[Peer, ...] | NetworkFailure:
     """Return the Raft peers, sorted by id. Needs a token."""
     data = _request_data(client, lambda api: api.sys.read_raft_config())
     if isinstance(data, NetworkFailure):
@@ -225,17 +225,17 @@ def peers(client: VaultClient) -> tuple[Peer, ...] | NetworkFailure:
             bool(server.get("voter")),
             bool(server.get("leader")),
         )
-        for server in parts(data, "config", "servers")
+        for server in get_list(data, "config", "servers")
     )
     return tuple(sorted(raft_peers, key=lambda peer: peer.id))
 
 
-def engines(client: VaultClient) -> Mapping[str, str] | NetworkFailure:
+def list_engines(client: VaultClient) -> Mapping[str, str] | NetworkFailure:
     """Return the secrets engines by path ("kv/": "kv version 2", "sys/": "system"). Needs a token."""
     return _list_mounts(client, lambda api: api.sys.list_mounted_secrets_engines())
 
 
-def logins(client: VaultClient) -> Logins | NetworkFailure:
+def list_auth_methods(client: VaultClient) -> Logins | NetworkFailure:
     """Return the enabled auth methods. Needs a token."""
     methods = _list_mounts(client, lambda api: api.sys.list_auth_methods())
     return methods if isinstance(methods, NetworkFailure) else Logins(methods)
@@ -277,8 +277,8 @@ def read_secret(
         return None
     if isinstance(data, NetworkFailure):
         return data
-    metadata = part(data, "metadata")
-    values = {key: _digest(value) for key, value in part(data, "data").items()}
+    metadata = get_mapping(data, "metadata")
+    values = {key: _digest(value) for key, value in get_mapping(data, "data").items()}
     return KvSecret(int(metadata.get("version", 0)), values, _parse_time(metadata.get("created_time")))
 
 
@@ -299,11 +299,11 @@ def read_filled_keys(client: VaultClient, path: str) -> tuple[str, ...] | Networ
         return mount
     if mount.get("type") not in {"kv", "generic"}:
         raise ValueError(f"{path} is in a secrets engine of the type {mount.get('type')}, not kv")
-    is_versioned = part(mount, "options").get("version") == "2"
+    is_versioned = get_mapping(mount, "options").get("version") == "2"
     data = read(f"{mount['path']}data/{path.removeprefix(mount['path'])}" if is_versioned else path)
     if isinstance(data, NetworkFailure):
         return None if data == VaultRefused(_STATUS[_errors.InvalidPath]) else data
-    values = part(data, "data") if is_versioned else data
+    values = get_mapping(data, "data") if is_versioned else data
     return tuple(sorted(key for key, value in values.items() if _serialize_value(value)))
 
 
@@ -315,7 +315,7 @@ def _list_mounts(client: VaultClient, call: Callable[[Any], Any]) -> Mapping[str
 
 
 def _describe_mount(mount: JsonObject) -> str:
-    version = part(mount, "options").get("version")
+    version = get_mapping(mount, "options").get("version")
     return str(mount.get("type", "")) + (f" version {version}" if version else "")
 
 
@@ -324,12 +324,14 @@ def _request_data(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject
     reply = _request_json(client, call)
     if isinstance(reply, NetworkFailure):
         return reply
-    return part(reply, "data") or Malformed(f"a response without data: {', '.join(reply) or 'nothing'}")
+    return get_mapping(reply, "data") or Malformed(
+        f"a response without data: {', '.join(reply) or 'nothing'}"
+    )
 
 
 def _request_json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject | NetworkFailure:
     """Return the JSON object of a response of any status; hvac parses only status 200."""
-    reply = ask(client, call)
+    reply = try_call(client, call)
     if isinstance(reply, NetworkFailure):
         return reply
     body = parse_json_object(reply.content) if isinstance(reply, requests.Response) else reply
@@ -338,7 +340,7 @@ def _request_json(client: VaultClient, call: Callable[[Any], Any]) -> JsonObject
 
 def _digest(value: object) -> str:
     """Return the digest that this value would have in a Kubernetes Secret, or "" for an empty value."""
-    return (text := _serialize_value(value)) and digest(text)
+    return (text := _serialize_value(value)) and short_sha256(text)
 
 
 def _serialize_value(value: object) -> str:

@@ -11,13 +11,13 @@ from http import HTTPStatus
 
 import requests
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part
+from clusterspec.jsonobjects import JsonObject, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.web import http
 
 
-class Reader:
+class VaultReader:
     """A client for Vault paths below /v1/. Reads raise CannotObserve on a network failure or an unexpected error."""
 
     def __init__(self, client: VaultClient, web: requests.Session) -> None:
@@ -46,7 +46,7 @@ class Reader:
             return {}
         if body is None or reply.status_code != HTTPStatus.OK:
             raise self.unseen(path, f"HTTP {reply.status_code}: {(body or {}).get('errors', 'no JSON')}")
-        return part(body, "data") if "data" in body else body
+        return get_mapping(body, "data") if "data" in body else body
 
     def names(self, path: str) -> list[str]:
         """Return the names below a path; those of folders end with a slash."""
@@ -77,7 +77,7 @@ _ROLE_FOLDERS_BY_AUTH_TYPE = {
 
 
 @contextmanager
-def open_reader(client: VaultClient) -> Generator[Reader]:
+def open_reader(client: VaultClient) -> Generator[VaultReader]:
     """Provide a reader with the client's token."""
     with http.session(client.vantage, verify=client.roots, timeout=3 * client.timeout) as web:
-        yield Reader(client, web)
+        yield VaultReader(client, web)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hvac
 import requests
 
-from clusterspec.jsonobjects import parse_json_object, table
+from clusterspec.jsonobjects import mapping_or_empty, parse_json_object
 from clusterspec.probes import sent
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.web import http
@@ -32,6 +32,6 @@ class VaultSession:
 
 def _announce_values(response: requests.Response, **_options: object) -> None:
     if "json" in response.headers.get("Content-Type", ""):
-        for key, value in table(parse_json_object(response.content) or {}, "data", "data").items():
+        for key, value in mapping_or_empty(parse_json_object(response.content) or {}, "data", "data").items():
             if isinstance(value, str) and len(value) >= _MIN_SECRET_LENGTH:
-                sent.announce(f"{key} from Vault", value)
+                sent.announce_secret(f"{key} from Vault", value)

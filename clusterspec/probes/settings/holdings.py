@@ -12,14 +12,14 @@ from collections.abc import Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import ingress_paths
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import claims_of
-from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.recovery.templates import list_pvc_names
+from clusterspec.probes.settings.recorded import Settings, flatten_json
 
 DELETED = Rule(
     "Deleted",
@@ -72,7 +72,7 @@ ADDRESS_CHANGED = Rule(
 )
 
 
-HOLDINGS = "the objects"
+TRACKED_OBJECTS_KEY = "the objects"
 """The name under which this module's data is stored in the file of accepted settings."""
 GUARDED, GUARDED_BY = "guarded", "guarded by"
 """Keys tracked for an Ingress or route: each path's restriction ("login at HOST/PATH") and its source."""
@@ -104,41 +104,41 @@ _RULE_AND_MESSAGE_BY_FIELD = {
 }
 
 
-def held(api: Api) -> Settings:
+def read_tracked_objects(api: Api) -> Settings:
     """Return the tracked fields of PVCs, CronJobs, Ingresses, Services and workloads without `ownerReferences`."""
-    objects = snapshots.take(api, "Namespace", *_KINDS)
-    cluster_uid = part(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
+    objects = snapshots.take_snapshot(api, "Namespace", *_KINDS)
+    cluster_uid = get_mapping(objects.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     items = (item for kind in _KINDS for item in objects.all(kind))
     return {
         str(ref_of(item)): _extract_tracked_fields(item, cluster_uid)
         for item in items
-        if not parts(item, "metadata", "ownerReferences")
+        if not get_list(item, "metadata", "ownerReferences")
     }
 
 
 def _extract_tracked_fields(item: JsonObject, cluster_uid: str) -> dict[str, str]:
-    spec = part(item, "spec")
+    spec = get_mapping(item, "spec")
     if volume := spec.get("volumeName"):
         return {"volume": volume, "cluster": cluster_uid}
     if item["kind"] == "Service":
         addresses = [
             f"{ingress.get('ip') or ingress.get('hostname')}:{port['port']}/{port.get('protocol', 'TCP')}"
-            for ingress in parts(item, "status", "loadBalancer", "ingress")
-            for port in parts(spec, "ports")
+            for ingress in get_list(item, "status", "loadBalancer", "ingress")
+            for port in get_list(spec, "ports")
         ]
-        return {**flat({"addresses": addresses}), "cluster": cluster_uid}
+        return {**flatten_json({"addresses": addresses}), "cluster": cluster_uid}
     routes = [
         (entry.host or "*") + (entry.path.rstrip("/") or "/")
         for entry in ingress_paths(item)
         if "/acme-challenge/" not in entry.path
     ]
-    annotations = part(item, "metadata", "annotations")
+    annotations = get_mapping(item, "metadata", "annotations")
     guards = [
         name
         for key in annotations
         if annotations[key] and (name := key.rpartition("/")[2]) in _GUARD_ANNOTATIONS
     ]
-    pod = part(part(spec, "jobTemplate", "spec") or spec, "template", "spec")
+    pod = get_mapping(get_mapping(spec, "jobTemplate", "spec") or spec, "template", "spec")
     tracked_fields = {
         "routes": routes,
         "guards": guards,
@@ -147,16 +147,20 @@ def _extract_tracked_fields(item: JsonObject, cluster_uid: str) -> dict[str, str
     }
     if item["kind"] == "DaemonSet":
         tracked_fields["tolerated"] = [
-            toleration.get("key") or _ANY_TAINT for toleration in parts(pod, "tolerations")
+            toleration.get("key") or _ANY_TAINT for toleration in get_list(pod, "tolerations")
         ]
-    return flat(tracked_fields)
+    return flatten_json(tracked_fields)
 
 
 def _list_mounted_pvcs(pod: JsonObject) -> list[str]:
     mounted = {
-        mount["name"] for container in parts(pod, "containers") for mount in parts(container, "volumeMounts")
+        mount["name"]
+        for container in get_list(pod, "containers")
+        for mount in get_list(container, "volumeMounts")
     }
-    return claims_of({"volumes": [volume for volume in parts(pod, "volumes") if volume["name"] in mounted]})
+    return list_pvc_names(
+        {"volumes": [volume for volume in get_list(pod, "volumes") if volume["name"] in mounted]}
+    )
 
 
 def _split_values(tracked_fields: Mapping[str, str], key: str) -> list[str]:

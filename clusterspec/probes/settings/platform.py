@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from clusterspec.jsonobjects import JsonObject, parts
+from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.cluster.roles import rule_text
+from clusterspec.probes.cluster.roles import format_rbac_rule
 from clusterspec.probes.nameservers import powerdns
-from clusterspec.probes.secret_stores.vault_reader import Reader
-from clusterspec.probes.settings.recorded import DECLARED, Settings, flat
+from clusterspec.probes.secret_stores.vault_reader import VaultReader
+from clusterspec.probes.settings.recorded import DECLARED_BY_KEY, Settings, flatten_json
 from clusterspec.probes.vantage import Vantage
 
 _VOLATILE_KEYS = frozenset(
@@ -47,15 +47,17 @@ _DECLARATIVE_MANAGERS = frozenset(
 """The field managers of GitOps tools, and of Kubernetes' own roles."""
 
 
-def read_vault_settings(vault: Reader) -> Settings:
+def read_vault_settings(vault: VaultReader) -> Settings:
     """Return Vault's engines, auth methods, roles, policies, groups, quotas, audit devices and seal."""
     settings: dict[str, object] = {f"Vault setting {path}": vault.get(path) for path in _VAULT_CONFIG_PATHS}
     for mount, mount_info in vault.mounts("sys/mounts").items():
-        config = vault.get(f"{mount}/config") if flat(mount_info).get("options.version") == "2" else {}
+        config = (
+            vault.get(f"{mount}/config") if flatten_json(mount_info).get("options.version") == "2" else {}
+        )
         settings[f"Vault engine {mount}"] = {
             **mount_info,
             "settings": config,
-            "kv": flat(mount_info).get("options.version"),
+            "kv": flatten_json(mount_info).get("options.version"),
         }
     for mount, mount_info in vault.mounts("sys/auth").items():
         settings[f"Vault method auth/{mount}"] = {**mount_info, "settings": vault.get(f"auth/{mount}/config")}
@@ -71,7 +73,7 @@ def read_vault_settings(vault: Reader) -> Settings:
         "shares": seal.get("n"),
         "threshold": seal.get("t"),
     }
-    return {name: flat(values, _VOLATILE_KEYS) for name, values in settings.items()}
+    return {name: flatten_json(values, _VOLATILE_KEYS) for name, values in settings.items()}
 
 
 def read_zone_settings(inside: Vantage, zone: str) -> Settings:
@@ -79,7 +81,7 @@ def read_zone_settings(inside: Vantage, zone: str) -> Settings:
 
     The SOA serial, ACME challenges and records owned by external-dns are omitted, because they change routinely.
     """
-    records = powerdns.records(inside, zone)
+    records = powerdns.read_records(inside, zone)
     ownership_records = {
         record.name for record in records if record.rdtype == "TXT" and "heritage=external-dns" in record.data
     }
@@ -98,32 +100,35 @@ def read_zone_settings(inside: Vantage, zone: str) -> Settings:
             data = " ".join((*words[:2], *words[3:])) if record.rdtype == "SOA" else record.data
             record_sets[f"DNS record {record.name.rstrip('.')} {record.rdtype}"].append((record.ttl, data))
     settings = {
-        name: flat({"ttl": max(record_set)[0], "data": [data for _, data in record_set]})
+        name: flatten_json({"ttl": max(record_set)[0], "data": [data for _, data in record_set]})
         for name, record_set in record_sets.items()
     }
-    return {**settings, f"DNS zone {zone}": flat(dict(powerdns.zone_settings(inside, zone)))}
+    return {**settings, f"DNS zone {zone}": flatten_json(dict(powerdns.zone_settings(inside, zone)))}
 
 
-def of_rbac(api: Api) -> Settings:
+def read_rbac(api: Api) -> Settings:
     """Return the rules of all roles, and the subjects of all bindings."""
     kinds = ("ClusterRole", "Role", "ClusterRoleBinding", "RoleBinding")
-    return {str(ref): _flatten_rbac_object(item) for ref, item in snapshots.take(api, *kinds).objects.items()}
+    return {
+        str(ref): _flatten_rbac_object(item)
+        for ref, item in snapshots.take_snapshot(api, *kinds).objects.items()
+    }
 
 
 def _flatten_rbac_object(item: JsonObject) -> dict[str, str]:
     # A manual edit that only removes a rule or subject also becomes the whole list's field manager.
-    managers = {entry.get("manager", "") for entry in parts(item, "metadata", "managedFields")}
+    managers = {entry.get("manager", "") for entry in get_list(item, "metadata", "managedFields")}
     subjects = (
         f"{subject['kind']} {subject.get('namespace', '')}/{subject['name']}"
-        for subject in parts(item, "subjects")
+        for subject in get_list(item, "subjects")
     )
     settings = {
         "rules": ""
         if "aggregationRule" in item
-        else "".join(sorted(f"{rule_text(rule)};\n" for rule in parts(item, "rules"))),
+        else "".join(sorted(f"{format_rbac_rule(rule)};\n" for rule in get_list(item, "rules"))),
         "aggregates": item.get("aggregationRule"),
         "role": item.get("roleRef", {}).get("name"),
         "subjects": [subject.replace(" /", " ") for subject in subjects],
-        DECLARED: sorted(managers) if managers <= _DECLARATIVE_MANAGERS else None,
+        DECLARED_BY_KEY: sorted(managers) if managers <= _DECLARATIVE_MANAGERS else None,
     }
-    return flat(settings)
+    return flatten_json(settings)

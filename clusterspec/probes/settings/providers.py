@@ -1,7 +1,7 @@
 """Read settings and credential expiry dates from the Keycloak and authentik admin APIs.
 
 The settings are used for drift detection, so fields that change on their own, such as IDs and timestamps, are
-omitted. Users whose names match `SCRATCH` are temporary test users.
+omitted. Users whose names match `SCRATCH_NAME_PATTERN` are temporary test users.
 """
 
 from __future__ import annotations
@@ -12,14 +12,14 @@ from typing import Any
 from urllib.parse import quote
 
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts, require_shape
-from clusterspec.kube.fields import SCRATCH
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, require_shape
+from clusterspec.kube.fields import SCRATCH_NAME_PATTERN
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.settings.recorded import Settings, flat
+from clusterspec.probes.settings.recorded import Settings, flatten_json
 
-Ask = Callable[[str, str], Any]
+KeycloakRequest = Callable[[str, str], Any]
 """A Keycloak API client: takes an HTTP method and an absolute path, and returns the decoded JSON response."""
-Listed = Callable[[str], Iterable[JsonObject]]
+AuthentikLister = Callable[[str], Iterable[JsonObject]]
 """An authentik API client: takes a path below /api/v3, and returns all objects of that collection."""
 _MAX_USERS = 500
 _KEYCLOAK_LISTS = {
@@ -66,7 +66,7 @@ _AUTHENTIK_IGNORED_FIELDS = frozenset(
 )
 
 
-def of_keycloak(ask: Ask, realm: str) -> Settings:
+def read_keycloak(ask: KeycloakRequest, realm: str) -> Settings:
     """Return a Keycloak realm's settings, and the users, groups and roles of that realm and the master realm."""
     base = f"/admin/realms/{quote(realm, safe='')}"
     export_path = f"{base}/partial-export?exportClients=true&exportGroupsAndRoles=true"
@@ -77,8 +77,8 @@ def of_keycloak(ask: Ask, realm: str) -> Settings:
             f"Keycloak {label} {resource[name]}": _index_by_name(resource) for resource in export.pop(key, ())
         }
     roles = export.pop("roles", {})
-    settings |= {f"Keycloak role {role['name']}": role for role in parts(roles, "realm")}
-    for client, client_roles in part(roles, "client").items():
+    settings |= {f"Keycloak role {role['name']}": role for role in get_list(roles, "realm")}
+    for client, client_roles in get_mapping(roles, "client").items():
         settings |= {f"Keycloak role {client}/{role['name']}": role for role in client_roles}
     for components in export.pop("components", {}).values():
         settings |= {
@@ -93,41 +93,41 @@ def of_keycloak(ask: Ask, realm: str) -> Settings:
     settings[f"Keycloak realm {realm}"] = export
     for name in dict.fromkeys((realm, "master")):
         settings |= _read_users(ask, name)
-    return {name: flat(resource, _KEYCLOAK_IGNORED_FIELDS) for name, resource in settings.items()}
+    return {name: flatten_json(resource, _KEYCLOAK_IGNORED_FIELDS) for name, resource in settings.items()}
 
 
 def _normalise_mapper(mapper: JsonObject) -> JsonObject:
     """Normalise a group mapper by adding the setting that Keycloak adds at the first login."""
     if mapper.get("protocolMapper") != "oidc-group-membership-mapper":
         return mapper
-    return {**mapper, "config": {**part(mapper, "config"), "multivalued": "true"}}
+    return {**mapper, "config": {**get_mapping(mapper, "config"), "multivalued": "true"}}
 
 
 def _index_by_name(item: JsonObject) -> JsonObject:
     """Key an object's mappers and steps by name, so that a difference identifies one of them."""
     steps = {
         f"{step.get('priority')} {step.get('authenticator') or step.get('flowAlias')}": step
-        for step in parts(item, "authenticationExecutions")
+        for step in get_list(item, "authenticationExecutions")
     }
-    mappers = {mapper["name"]: _normalise_mapper(mapper) for mapper in parts(item, "protocolMappers")}
+    mappers = {mapper["name"]: _normalise_mapper(mapper) for mapper in get_list(item, "protocolMappers")}
     return {**item, "protocolMappers": mappers, "authenticationExecutions": steps}
 
 
-def _read_users(request_json: Ask, realm: str) -> dict[str, object]:
+def _read_users(request_json: KeycloakRequest, realm: str) -> dict[str, object]:
     base, users = f"/admin/realms/{quote(realm, safe='')}/users", dict[str, object]()
     for user in require_shape(
         request_json("GET", f"{base}?max={_MAX_USERS}&briefRepresentation=true"), [dict]
     ):
-        if not SCRATCH.search(user["username"]):
+        if not SCRATCH_NAME_PATTERN.search(user["username"]):
             role_mappings: JsonObject = require_shape(
                 request_json("GET", f"{base}/{user['id']}/role-mappings"), dict
             )
-            clients = part(role_mappings, "clientMappings").items()
+            clients = get_mapping(role_mappings, "clientMappings").items()
             users[f"Keycloak user {realm}/{user['username']}"] = {
                 "enabled": user["enabled"],
                 "email": user.get("email"),
                 "groups": [group["path"] for group in request_json("GET", f"{base}/{user['id']}/groups")],
-                "roles": [role["name"] for role in parts(role_mappings, "realmMappings")]
+                "roles": [role["name"] for role in get_list(role_mappings, "realmMappings")]
                 + [
                     f"{client}/{role['name']}"
                     for client, client_roles in clients
@@ -137,7 +137,7 @@ def _read_users(request_json: Ask, realm: str) -> dict[str, object]:
     return users
 
 
-def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
+def list_keycloak_expiries(ask: KeycloakRequest, realm: str) -> Iterator[Expiry]:
     """Yield the expiry dates of a realm's active key certificates and of client secrets with a rotation policy."""
     base = f"/admin/realms/{quote(realm, safe='')}"
     for key in require_shape(ask("GET", f"{base}/keys"), {"keys": [dict]})["keys"]:
@@ -149,7 +149,7 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
                 expires_at,
             )
     for client in require_shape(ask("GET", f"{base}/clients"), [dict]):
-        if seconds := int(part(client, "attributes").get("client.secret.expiration.time") or 0):
+        if seconds := int(get_mapping(client, "attributes").get("client.secret.expiration.time") or 0):
             yield Expiry(
                 Ref("Keycloak", "", f"client {client['clientId']}"),
                 "its secret",
@@ -157,7 +157,7 @@ def ends_in_keycloak(ask: Ask, realm: str) -> Iterator[Expiry]:
             )
 
 
-def read_authentik_settings(listed: Listed) -> Settings:
+def read_authentik_settings(listed: AuthentikLister) -> Settings:
     """Return authentik's applications, providers, flows, stages, policies, users and groups; references are by name."""
     objects: dict[str, JsonObject] = {}
     for path, (label, key) in _AUTHENTIK_COLLECTIONS.items():
@@ -179,7 +179,7 @@ def read_authentik_settings(listed: Listed) -> Settings:
         names |= {resource[key]: name for key in ("pk", "policybindingmodel_ptr_id") if key in resource}
         objects[f"authentik binding {name}"] = resource
     for resource in listed("/policies/bindings/"):
-        bound_subject = names.get(resource.get("policy") or resource.get("group") or "") or part(
+        bound_subject = names.get(resource.get("policy") or resource.get("group") or "") or get_mapping(
             resource, "user_obj"
         ).get("username")
         objects[f"authentik binding {names.get(resource['target'], 'an object')}: {bound_subject}"] = {
@@ -187,10 +187,10 @@ def read_authentik_settings(listed: Listed) -> Settings:
             "user": None,
         }
     for resource in objects.values():
-        resource["served by"] = part(resource, "provider_obj").get("name")
-        resource["serves"] = [provider["name"] for provider in parts(resource, "providers_obj")]
+        resource["served by"] = get_mapping(resource, "provider_obj").get("name")
+        resource["serves"] = [provider["name"] for provider in get_list(resource, "providers_obj")]
     return {
-        name: flat(_resolve_references(resource, names), _AUTHENTIK_IGNORED_FIELDS)
+        name: flatten_json(_resolve_references(resource, names), _AUTHENTIK_IGNORED_FIELDS)
         for name, resource in objects.items()
     }
 
@@ -206,7 +206,7 @@ def _resolve_references(item: JsonObject, names: dict[str, str]) -> JsonObject:
     return {key.replace("signing_key", "signing_key_pair"): named(value) for key, value in fields.items()}
 
 
-def list_authentik_expiries(listed: Listed) -> Iterator[Expiry]:
+def list_authentik_expiries(listed: AuthentikLister) -> Iterator[Expiry]:
     """Yield the expiry of API tokens and app passwords, and of the certificates by which providers sign."""
     for resource in listed("/core/tokens/"):
         if (

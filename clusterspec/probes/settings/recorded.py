@@ -1,7 +1,7 @@
 """Flatten and compare settings, omitting secrets and values that change with every rebuild.
 
 Drift detection compares the current settings with the "accepted" settings, which the operator recorded with
-`clusterspec drift --accept`. Names that match `SCRATCH` belong to temporary test objects and are ignored.
+`clusterspec drift --accept`. Names that match `SCRATCH_NAME_PATTERN` belong to temporary test objects and are ignored.
 """
 
 from __future__ import annotations
@@ -13,15 +13,15 @@ from typing import Any, cast
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.kube.fields import SCRATCH
+from clusterspec.kube.fields import SCRATCH_NAME_PATTERN
 
 Settings = Mapping[str, Mapping[str, str]]
 """Setting values by object name, then by key. Nested keys are joined with dots."""
 CANARY_PREFIX = "canary-clusterspec-"
 """Begins the name of the data of each built-in canary."""
-DECLARED = "declared by"
+DECLARED_BY_KEY = "declared by"
 """Marks an object written only by GitOps or the product itself. Its changes are not drift."""
-HIDDEN = "(a secret)"
+SECRET_PLACEHOLDER = "(a secret)"  # noqa: S105 - not a secret
 _SECRET_KEY_NAME = re.compile(
     r"(secret|passw(or)?d|pass|credentials?|token|jwt|private_?key|api_?key|[_.]key|authorization(_header)?|dsn)$",
     re.IGNORECASE,
@@ -59,32 +59,35 @@ SETTING_CHANGED = Rule(
 )
 
 
-def flat(value: object, without: Collection[str] = (), prefix: str = "") -> dict[str, str]:
+def flatten_json(value: object, without: Collection[str] = (), prefix: str = "") -> dict[str, str]:
     """Flatten a JSON value into a mapping from dotted keys to strings.
 
     Empty values are omitted, as are the keys listed in `without`, at any depth. Lists are sorted and joined. If a
-    key's name suggests a secret, its value is replaced by `HIDDEN`.
+    key's name suggests a secret, its value is replaced by `SECRET_PLACEHOLDER`.
     """
     if isinstance(value, list):
         items = cast("list[Any]", value)
         if any(isinstance(child, dict | list) for child in items):
             texts = (
-                "; ".join(f"{key}={text}" for key, text in flat(child, without).items()) for child in items
+                "; ".join(f"{key}={text}" for key, text in flatten_json(child, without).items())
+                for child in items
             )
-            return flat(sorted(f"({child})" for child in texts), (), prefix)
-        value = ", ".join(sorted(str(child) for child in items if not SCRATCH.search(str(child))))
+            return flatten_json(sorted(f"({child})" for child in texts), (), prefix)
+        value = ", ".join(
+            sorted(str(child) for child in items if not SCRATCH_NAME_PATTERN.search(str(child)))
+        )
     if isinstance(value, dict):
         return {
             key: text
             for name, child in sorted(cast("dict[str, Any]", value).items())
             if name not in without
-            for key, text in flat(child, without, f"{prefix}.{name}" if prefix else name).items()
+            for key, text in flatten_json(child, without, f"{prefix}.{name}" if prefix else name).items()
         }
     if value is None or value == "":
         return {}
     text = str(value).lower() if isinstance(value, bool) else str(value)
     if isinstance(value, str) and _SECRET_KEY_NAME.search(prefix) and text.lower() not in {"true", "false"}:
-        return {prefix: HIDDEN}
+        return {prefix: SECRET_PLACEHOLDER}
     text = _USERINFO.sub("…@", _GENERATED_ID.sub("(an id)", _strip_signature(text)))
     return {prefix: _PEM.sub(r"(\1)", text)}
 
@@ -98,16 +101,16 @@ def exclude_scenario_objects(settings: Settings) -> dict[str, Mapping[str, str]]
     return {
         name: values
         for name, values in sorted(settings.items())
-        if not SCRATCH.search(name) and CANARY_PREFIX not in name
+        if not SCRATCH_NAME_PATTERN.search(name) and CANARY_PREFIX not in name
     }
 
 
-def differences(accepted: Settings, present: Settings) -> list[Finding]:
+def find_drift(accepted: Settings, present: Settings) -> list[Finding]:
     """Return one finding for each object that was added, removed or changed."""
     findings: list[Finding] = []
     for name in sorted({*accepted, *present}):
         old, new = accepted.get(name), present.get(name)
-        if DECLARED in ((old or {}) if new is None else new):
+        if DECLARED_BY_KEY in ((old or {}) if new is None else new):
             continue
         if (lines := tuple(_describe_changes(old or {}, new or {}))) or None in (old, new):
             summary = "; ".join(map(_truncate, lines[:3])) + (
@@ -125,7 +128,7 @@ def differences(accepted: Settings, present: Settings) -> list[Finding]:
 
 
 def _describe_changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
-    for key in sorted({*old, *new} - {DECLARED}):
+    for key in sorted({*old, *new} - {DECLARED_BY_KEY}):
         # A stored file of accepted settings may still contain the signature of a signed URL.
         before, after = _strip_signature(old.get(key, "")), new.get(key, "")
         if before != after:

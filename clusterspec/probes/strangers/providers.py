@@ -18,7 +18,7 @@ _CHALLENGE = "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM"
 """The example PKCE challenge from RFC 7636. The client requires one, but no code is ever exchanged."""
 
 
-def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
+def check_keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
     """Yield findings for realms with open registration and for a default admin password."""
     for name in dict.fromkeys((realm, "master")):
         base = f"/realms/{quote(name, safe='')}"
@@ -49,7 +49,7 @@ def keycloak(visitor: Visitor, realm: str) -> Iterator[Finding]:
         yield visitor.may(DEFAULT_PASSWORD, action, path)
 
 
-def authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]:
+def check_authentik(visitor: Visitor, enrollments: Iterable[str]) -> Iterator[Finding]:
     """Yield findings for authentik flows that let anyone sign up or set the first administrator's password.
 
     `enrollments` lists the slugs of the enrollment flows. A flow that requires an invitation or an external

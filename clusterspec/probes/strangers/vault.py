@@ -9,7 +9,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject
-from clusterspec.probes.secret_stores.vault_reader import Reader
+from clusterspec.probes.secret_stores.vault_reader import VaultReader
 
 BOUND_TO_EVERY_ACCOUNT = Rule(
     "BoundToEveryAccount",
@@ -37,7 +37,7 @@ _DEFAULT_POLICY_PATHS = re.compile(
 _JWT_RESTRICTION_FIELDS = ("bound_claims", "bound_subject")
 
 
-def find_open_access(vault: Reader) -> list[Finding]:
+def find_open_access(vault: VaultReader) -> list[Finding]:
     """Return findings for unrestricted roles and for excessive permissions in the default policy.
 
     Raises CannotObserve.

@@ -18,7 +18,7 @@ from requests.cookies import RequestsCookieJar
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import ANY, Shape, require_shape
+from clusterspec.jsonobjects import ANY_SHAPE, JsonShape, require_shape
 from clusterspec.probes import refusals
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
@@ -148,7 +148,12 @@ class Visitor:
         return http.Response(HTTPStatus.FOUND) if isinstance(last_hop, NetworkFailure) else last_hop.answer
 
     def data(
-        self, path: str, body: object = None, *, login: tuple[str, str] | None = None, shape: Shape = ANY
+        self,
+        path: str,
+        body: object = None,
+        *,
+        login: tuple[str, str] | None = None,
+        shape: JsonShape = ANY_SHAPE,
     ) -> Any:
         """Send a request and return its JSON, or None for a status other than 200 or a body such as a login page.
 
@@ -163,7 +168,7 @@ class Visitor:
             return None
         return self.validate_shape(path, document, shape)
 
-    def validate_shape(self, path: str, found: object, shape: Shape) -> Any:
+    def validate_shape(self, path: str, found: object, shape: JsonShape) -> Any:
         """Return `found`, the JSON received from `path`. Raises CannotObserve if it does not match `shape`."""
         try:
             return require_shape(found, shape)

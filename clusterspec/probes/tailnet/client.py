@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part
+from clusterspec.jsonobjects import JsonObject, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 
@@ -73,7 +73,7 @@ class Client:
                 tuple(peer.get("TailscaleIPs") or ()),
                 tuple(peer.get("PrimaryRoutes") or ()),
             )
-            for peer in part(document, "Peer").values()
+            for peer in get_mapping(document, "Peer").values()
         )
         return Status(
             state=document["BackendState"],

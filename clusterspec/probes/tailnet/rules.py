@@ -193,7 +193,7 @@ OWN_NETWORK_THROUGH_TUNNEL = Rule(
 )
 
 
-VPS, CONTROL = "vps", Ref("Tailnet", "", "control server")
+VPS, CONTROL_SERVER = "vps", Ref("Tailnet", "", "control server")
 Members = Sequence[Member]
 
 
@@ -238,21 +238,21 @@ class Plan:
         return next((member for member in members if self.route in member.served), None)
 
 
-def node(name: str) -> Ref:
+def node_ref(name: str) -> Ref:
     """Return the reference by which findings identify a machine's tailnet node."""
     return Ref("Tailnet", "", f"node {name}")
 
 
-def unreachable(failure: NetworkFailure) -> Finding:
+def report_unreachable(failure: NetworkFailure) -> Finding:
     """Return the finding for a control server that does not answer."""
     if isinstance(failure, Untrusted):
-        return Finding.of(CERTIFICATE_NOT_TRUSTED, CONTROL, failure.reason)
-    return Finding.of(CONTROL_UNREACHABLE, CONTROL, str(failure))
+        return Finding.of(CERTIFICATE_NOT_TRUSTED, CONTROL_SERVER, failure.reason)
+    return Finding.of(CONTROL_UNREACHABLE, CONTROL_SERVER, str(failure))
 
 
 def _report_not_joined(plan: Plan, machine: str) -> Finding:
     what = f"the address {plan.vps}" if machine == VPS else "this name"
-    return Finding.of(NOT_JOINED, node(machine), f"no node of the tailnet has {what}")
+    return Finding.of(NOT_JOINED, node_ref(machine), f"no node of the tailnet has {what}")
 
 
 def check_membership(plan: Plan, members: Members) -> Iterator[Finding]:
@@ -264,7 +264,7 @@ def check_membership(plan: Plan, members: Members) -> Iterator[Finding]:
             message = f"{len(nodes)} nodes have the host name {nodes[0].name}"
             yield Finding.of(
                 DUPLICATE_NODE,
-                node(machine),
+                node_ref(machine),
                 message,
                 *map(str, nodes),
                 remediation=_advise_on_duplicates(plan, nodes),
@@ -285,14 +285,14 @@ def check_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Fin
     """Yield the machines that are not connected to the control server; or that server, if no node is."""
     if members and not any(member.online for member in members) and vps.state == RUNNING:
         message = "the Headscale API responds and Tailscale is running on the VPS, but no node is connected"
-        yield Finding.of(NO_NODE_CONNECTED, CONTROL, message, *vps.health)
+        yield Finding.of(NO_NODE_CONNECTED, CONTROL_SERVER, message, *vps.health)
         return
     current = plan.current(members)
     for machine in plan.entries(members):
         if machine not in current:
             yield _report_not_joined(plan, machine)
         elif not current[machine].online:
-            yield Finding.of(OFFLINE, node(machine), str(current[machine]))
+            yield Finding.of(OFFLINE, node_ref(machine), str(current[machine]))
 
 
 def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
@@ -304,7 +304,10 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
         elif plan.route not in member.advertised:
             message = f"the router advertises {', '.join(member.advertised) or 'nothing'}, not {plan.route}"
             yield Finding.of(
-                ROUTE_NOT_ADVERTISED, node(name), message, remediation=f"Set --advertise-routes={plan.route}."
+                ROUTE_NOT_ADVERTISED,
+                node_ref(name),
+                message,
+                remediation=f"Set --advertise-routes={plan.route}.",
             )
         elif plan.route not in member.approved:
             message = (
@@ -317,7 +320,7 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
                 f"Run `headscale nodes approve-routes --identifier {member.id} --routes {routes}`. For the next"
                 " rebuild, give the router's pre-auth key a tag listed in the policy's autoApprovers."
             )
-            yield Finding.of(ROUTE_NOT_APPROVED, node(name), message, remediation=advice)
+            yield Finding.of(ROUTE_NOT_APPROVED, node_ref(name), message, remediation=advice)
     for member in (member for member in members if member.name not in plan.routers):
         # The longest prefix wins, so a wider route, such as an exit node's, takes nothing.
         routes = map(ip_network, sorted({*member.advertised} & {*member.approved}))
@@ -327,7 +330,7 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
             if network.overlaps(route) and network.prefixlen >= route.prefixlen
         ]:
             message = f"the node is not a control-plane node but is approved to route {', '.join(overlapping_routes)}"
-            yield Finding.of(FOREIGN_ROUTER, node(member.name), message)
+            yield Finding.of(FOREIGN_ROUTER, node_ref(member.name), message)
 
 
 def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterator[Finding]:
@@ -359,7 +362,7 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
         message = f"the node serves {plan.route} with an expired key, so its peers drop its packets"
         yield Finding.of(
             KEY_EXPIRED,
-            node(active_router.name),
+            node_ref(active_router.name),
             message,
             remediation="Log the node in again: `tailscale up --force-reauth`.",
         )
@@ -367,7 +370,7 @@ def check_primary_router(plan: Plan, members: Members, now: datetime) -> Iterato
         message = f"the node serves {plan.route} but is offline"
         yield Finding.of(
             OFFLINE,
-            node(active_router.name),
+            node_ref(active_router.name),
             message,
             remediation="Start its tailscaled, or restart Headscale, which then chooses another router.",
         )
@@ -382,36 +385,39 @@ def check_failover(plan: Plan, members: Members, lost: str, now: datetime) -> It
             f"{'online' if active_router.online else 'offline'} with "
             "the route"
         )
-        yield Finding.of(LOSS_UNNOTICED, CONTROL, message)
+        yield Finding.of(LOSS_UNNOTICED, CONTROL_SERVER, message)
     elif unserved := list(check_primary_router(plan, members, now)):
         yield from [
-            finding for finding in check_routers(plan, members) if finding.object != node(lost)
+            finding for finding in check_routers(plan, members) if finding.object != node_ref(lost)
         ] or unserved
 
 
-def needs_control(found: Finding) -> Finding:
+def attribute_to_control_outage(found: Finding) -> Finding:
     """Reinterpret a finding from a control server outage: a router that stopped answering needed its relay."""
     if found.reason != ROUTER_SILENT.reason:
         return found
     message = f"without the control server and its relay, the VPS does not reach {found.object}"
-    return Finding.of(RELAYED, node(VPS), message, found.message)
+    return Finding.of(RELAYED, node_ref(VPS), message, found.message)
 
 
 def check_vps(plan: Plan, vps: Status, lost: str = "") -> Iterator[Finding]:
     """Yield findings if the VPS does not use the route, or still uses the failed router named `lost`."""
     if vps.state != RUNNING:
-        yield Finding.of(CLIENT_NOT_RUNNING, node(VPS), f"its state is {vps.state}", *vps.health)
+        yield Finding.of(CLIENT_NOT_RUNNING, node_ref(VPS), f"its state is {vps.state}", *vps.health)
     elif not vps.accepts_routes:
-        yield Finding.of(ROUTES_NOT_ACCEPTED, node(VPS), "the VPS ignores advertised routes", *vps.health)
+        yield Finding.of(ROUTES_NOT_ACCEPTED, node_ref(VPS), "the VPS ignores advertised routes", *vps.health)
     elif (router := vps.router(plan.route)) is None:
         message = f"none of the VPS' {len(vps.peers)} tailnet peers offers the route {plan.route}"
         advice = (
             f"Check that a node serves {plan.route}, and that the tailnet's policy lets the VPS reach it."
         )
-        yield Finding.of(ROUTE_NOT_RECEIVED, node(VPS), message, *vps.health, remediation=advice)
+        yield Finding.of(ROUTE_NOT_RECEIVED, node_ref(VPS), message, *vps.health, remediation=advice)
     elif router.name == lost:
         yield Finding.of(
-            ROUTE_OUTDATED, node(VPS), f"the VPS still sends traffic to {lost}, which is down", *vps.health
+            ROUTE_OUTDATED,
+            node_ref(VPS),
+            f"the VPS still sends traffic to {lost}, which is down",
+            *vps.health,
         )
 
 
@@ -432,14 +438,14 @@ def check_forwarding(
         )
         yield Finding.of(
             ROUTER_SILENT,
-            node(router),
+            node_ref(router),
             f"the router has the route but does not answer pings; {failures}",
             remediation=advice,
         )
     else:
         yield Finding.of(
             ROUTER_NOT_FORWARDING,
-            node(router),
+            node_ref(router),
             f"the router answers pings, but connections through it fail: {failures}",
         )
 
@@ -448,13 +454,13 @@ def check_direct_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
     """Yield the routers to which the VPS has no direct path; or the VPS, if all are relayed."""
     relayed = {name: pong.via for name, pong in pongs.items() if pong and not pong.direct}
     if relayed and len(relayed) == len(pongs):
-        yield Finding.of(RELAYED, node(VPS), f"the VPS reaches {', '.join(relayed)} only by a relay")
+        yield Finding.of(RELAYED, node_ref(VPS), f"the VPS reaches {', '.join(relayed)} only by a relay")
         return
     for name, pong in pongs.items():
         if pong is None:
-            yield Finding.of(ROUTER_SILENT, node(name), "the router does not answer pings from the VPS")
+            yield Finding.of(ROUTER_SILENT, node_ref(name), "the router does not answer pings from the VPS")
         elif name in relayed:
-            yield Finding.of(RELAYED, node(name), f"the VPS reaches this router only through {pong.via}")
+            yield Finding.of(RELAYED, node_ref(name), f"the VPS reaches this router only through {pong.via}")
 
 
 def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator[Finding]:
@@ -468,13 +474,15 @@ def check_local_routes(name: str, hops: Mapping[str, Hop | NoRoute]) -> Iterator
             f"the node sends traffic to {', '.join(tunnelled_addresses)} through the tailnet, although they are on "
             "its own network"
         )
-        yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node(name), message)
+        yield Finding.of(OWN_NETWORK_THROUGH_TUNNEL, node_ref(name), message)
 
 
 def check_key_expiry(plan: Plan, members: Members, key: ApiKey, now: datetime) -> Iterator[Finding]:
     """Yield findings for node keys and clusterspec's API key if they have expired or expire soon."""
     login_advice = "Reauthenticate the node with a pre-auth key, so that its node key never expires."
-    expiries = [(node(name), member.expires, login_advice) for name, member in plan.current(members).items()]
+    expiries = [
+        (node_ref(name), member.expires, login_advice) for name, member in plan.current(members).items()
+    ]
     expiries.append(
         (
             Ref("Tailnet", "", f"API key {key.id}"),
@@ -493,10 +501,10 @@ def check_key_expiry(plan: Plan, members: Members, key: ApiKey, now: datetime) -
 def check_certificate(plan: Plan, shown: Handshake | NetworkFailure, now: datetime) -> Iterator[Finding]:
     """Yield findings if the control server's certificate is untrusted or expires soon."""
     if isinstance(shown, NetworkFailure):
-        yield unreachable(shown)
+        yield report_unreachable(shown)
         return
     until = f"the certificate is valid until {shown.not_after:%Y-%m-%d %H:%M} UTC"
     if not shown.verified:
-        yield unreachable(Untrusted(f"{shown.why_not}; {until}"))
+        yield report_unreachable(Untrusted(f"{shown.why_not}; {until}"))
     elif shown.not_after < now + timedelta(days=plan.days_left):
-        yield Finding.of(CERTIFICATE_EXPIRES_SOON, CONTROL, until)
+        yield Finding.of(CERTIFICATE_EXPIRES_SOON, CONTROL_SERVER, until)

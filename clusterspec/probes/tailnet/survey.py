@@ -1,7 +1,7 @@
 """Check the Tailscale network (tailnet) through which the public-facing VPS reaches the cluster.
 
 This module collects the observations, and `rules` turns them into findings. "The route" is the subnet route to the
-cluster, and the "routers" are the machines that advertise it. A `Place` is a TCP endpoint behind that route.
+cluster, and the "routers" are the machines that advertise it. A `TcpEndpoint` is a TCP endpoint behind that route.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from clusterspec.probes.tailnet.rules import Plan
 from clusterspec.probes.vantage import Vantage
 
 Findings = tuple[Finding, ...]
-Place = tuple[str, int]
+TcpEndpoint = tuple[str, int]
 """An address and a TCP port."""
 _CONNECT_TIMEOUT = 2.0
 _RETRY_PINGS = 12
@@ -66,7 +66,7 @@ class Survey:
         """Check that no key expires soon."""
         key = self.control.own_key()
         if isinstance(key, NetworkFailure):
-            return (rules.unreachable(key),)
+            return (rules.report_unreachable(key),)
         return self._check_members(
             lambda members: rules.check_key_expiry(self.plan, members, key, datetime.now(UTC))
         )
@@ -83,7 +83,7 @@ class Survey:
         """Check that the VPS has a direct path to each router."""
         return self._check_members(self._paths)
 
-    def forwarding(self, places: Iterable[Place], *, all_of_them: bool = True) -> Findings:
+    def forwarding(self, places: Iterable[TcpEndpoint], *, all_of_them: bool = True) -> Findings:
         """Check that the VPS can connect to all endpoints, or to one. This does not need the control server."""
         places = tuple(places)
         failed = _find_unreachable(self.vps.vantage, places)
@@ -95,7 +95,7 @@ class Survey:
             return vps_findings
         return tuple(rules.check_forwarding(router.name, self.vps.ping(router.addresses[0]), failed))
 
-    def failover(self, lost: str, places: Iterable[Place]) -> Findings:
+    def failover(self, lost: str, places: Iterable[TcpEndpoint]) -> Findings:
         """Check that another router took over from `lost`, and that the VPS reaches an endpoint through it."""
         return (
             self._check_members(
@@ -106,9 +106,9 @@ class Survey:
             or self.forwarding(places, all_of_them=False)
         )
 
-    def without_control(self, places: Iterable[Place]) -> Findings:
+    def without_control(self, places: Iterable[TcpEndpoint]) -> Findings:
         """Run `forwarding` while the control server is down, to find routers that depend on its relay."""
-        return tuple(map(rules.needs_control, self.forwarding(places)))
+        return tuple(map(rules.attribute_to_control_outage, self.forwarding(places)))
 
     def whole(self) -> Findings:
         """Check connections, routers and the route; return the findings of the first check that fails."""
@@ -130,10 +130,14 @@ class Survey:
 
     def _check_members(self, rule: Callable[[tuple[Member, ...]], Iterable[Finding]]) -> Findings:
         members = self.control.members()
-        return (rules.unreachable(members),) if isinstance(members, NetworkFailure) else tuple(rule(members))
+        return (
+            (rules.report_unreachable(members),)
+            if isinstance(members, NetworkFailure)
+            else tuple(rule(members))
+        )
 
 
-def filter_reachable(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...]:
+def filter_reachable(home: Vantage, places: Iterable[TcpEndpoint]) -> tuple[TcpEndpoint, ...]:
     """Return the endpoints reachable from `home`, a machine on the nodes' LAN. Raises CannotObserve if none is."""
     places = tuple(places)
     failed = _find_unreachable(home, places)
@@ -145,7 +149,7 @@ def filter_reachable(home: Vantage, places: Iterable[Place]) -> tuple[Place, ...
     )
 
 
-def _find_unreachable(vantage: Vantage, endpoints: Iterable[Place]) -> Mapping[str, NetworkFailure]:
+def _find_unreachable(vantage: Vantage, endpoints: Iterable[TcpEndpoint]) -> Mapping[str, NetworkFailure]:
     outcomes = {
         _format_endpoint(endpoint): tcp.connect(vantage, *endpoint, _CONNECT_TIMEOUT)
         for endpoint in endpoints
@@ -153,5 +157,5 @@ def _find_unreachable(vantage: Vantage, endpoints: Iterable[Place]) -> Mapping[s
     return {name: outcome for name, outcome in outcomes.items() if isinstance(outcome, NetworkFailure)}
 
 
-def _format_endpoint(endpoint: Place) -> str:
+def _format_endpoint(endpoint: TcpEndpoint) -> str:
     return f"{endpoint[0]}:{endpoint[1]}"

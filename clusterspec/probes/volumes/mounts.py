@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, part, parts, table
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.probes.cluster import snapshots
@@ -101,22 +101,23 @@ class Mounted:
     statfs: str
 
 
-def declared(api: Api) -> dict[str, list[Mount]]:
+def list_pvc_mounts(api: Api) -> dict[str, list[Mount]]:
     """Return the PVC mounts in all running containers, by node."""
-    objects = snapshots.take(api, "Pod", "PersistentVolumeClaim", "PersistentVolume")
+    objects = snapshots.take_snapshot(api, "Pod", "PersistentVolumeClaim", "PersistentVolume")
     mounts_by_node = defaultdict[str, list[Mount]](list)
     for pod in running_pods(objects):
         claims = {
-            volume["name"]: part(volume, "persistentVolumeClaim") for volume in parts(pod, "spec", "volumes")
+            volume["name"]: get_mapping(volume, "persistentVolumeClaim")
+            for volume in get_list(pod, "spec", "volumes")
         }
-        statuses = parts(pod, "status", "containerStatuses")
+        statuses = get_list(pod, "status", "containerStatuses")
         running = {
             status["name"]: status.get("containerID", "")
             for status in statuses
-            if part(status, "state", "running")
+            if get_mapping(status, "state", "running")
         }
-        for container in parts(pod, "spec", "containers"):
-            for mount in parts(container, "volumeMounts") if running.get(container["name"]) else ():
+        for container in get_list(pod, "spec", "containers"):
+            for mount in get_list(container, "volumeMounts") if running.get(container["name"]) else ():
                 if source := claims.get(mount["name"]):
                     claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]))
                     read_only = (
@@ -137,11 +138,13 @@ def declared(api: Api) -> dict[str, list[Mount]]:
 
 def _is_read_only(objects: Objects, claim: JsonObject) -> bool:
     """Whether a PVC, or its volume, is meant only to be read."""
-    volume = part(objects.get(Ref("PersistentVolume", "", part(claim, "spec").get("volumeName", ""))), "spec")
+    volume = get_mapping(
+        objects.get(Ref("PersistentVolume", "", get_mapping(claim, "spec").get("volumeName", ""))), "spec"
+    )
     return (
-        part(claim, "spec").get("accessModes") == ["ReadOnlyMany"]
+        get_mapping(claim, "spec").get("accessModes") == ["ReadOnlyMany"]
         or "ro" in (volume.get("mountOptions") or ())
-        or any(table(source).get("readOnly") for source in volume.values())
+        or any(mapping_or_empty(source).get("readOnly") for source in volume.values())
     )
 
 
@@ -183,7 +186,7 @@ def _unescape(field: str) -> str:
     return _ESCAPED.sub(lambda octal: chr(int(octal[1], 8)), field)
 
 
-def findings(mounted: Sequence[Mounted]) -> Iterator[Finding]:
+def check_mounts(mounted: Sequence[Mounted]) -> Iterator[Finding]:
     """Yield findings for PVC mounts that are missing, deleted, unresponsive or unexpectedly read-only."""
     for actual in mounted:
         mount = actual.mount

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, table
-from clusterspec.probes.capacity.levels import BYTES, Level
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 
@@ -66,7 +66,7 @@ def parse_dmsetup_status(node: str, status: str) -> Iterator[Level]:
             size,
             STORAGE_POOL_NEARLY_FULL,
             advice,
-            BYTES,
+            BYTES_UNIT,
         )
         advice = "Extend the pool's metadata with `lvextend --poolmetadatasize`."
         yield Level(
@@ -81,8 +81,8 @@ def parse_dmsetup_status(node: str, status: str) -> Iterator[Level]:
 
 def measure_longhorn_disks(node: JsonObject) -> Iterator[Level]:
     """Yield the usage of each disk of a Longhorn Node resource. Replicas are sparse files that grow on them."""
-    for name, disk in table(node, "status", "diskStatus").items():
-        if size := table(disk).get("storageMaximum"):
+    for name, disk in mapping_or_empty(node, "status", "diskStatus").items():
+        if size := mapping_or_empty(disk).get("storageMaximum"):
             used, advice = size - disk.get("storageAvailable", 0), "Add a disk, or delete snapshots."
             yield Level(
                 Ref("Node", "", node["metadata"]["name"]),
@@ -91,5 +91,5 @@ def measure_longhorn_disks(node: JsonObject) -> Iterator[Level]:
                 size,
                 STORAGE_POOL_NEARLY_FULL,
                 advice,
-                BYTES,
+                BYTES_UNIT,
             )

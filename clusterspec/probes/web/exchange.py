@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from clusterspec.probes import contacts
-from clusterspec.probes.network.pools import Bounded
+from clusterspec.probes.network.pools import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web.http import Response
 
@@ -80,7 +80,7 @@ def send_request(
     """
     if body is not None:
         headers = {**headers, "Content-Type": "application/octet-stream", "Content-Length": str(len(body))}
-    with Bounded(endpoint.vantage, timeout) as bounded:
+    with TimeLimitedVantage(endpoint.vantage, timeout) as bounded:
         try:
             with _open_connection(bounded, endpoint) as connection:
                 connection.sendall(
@@ -94,10 +94,10 @@ def send_request(
             return _classify_error(error, bounded)
 
 
-def announce(endpoint: Endpoint, path: str, size: int, timeout: float) -> Response | NetworkFailure:
+def probe_body_size(endpoint: Endpoint, path: str, size: int, timeout: float) -> Response | NetworkFailure:
     """Send only the headers of a GET with a `size`-byte body, and return the first status, which may be 100."""
     headers = {"Content-Length": str(size), "Expect": "100-continue"}
-    with Bounded(endpoint.vantage, timeout) as bounded:
+    with TimeLimitedVantage(endpoint.vantage, timeout) as bounded:
         try:
             with _open_connection(bounded, endpoint) as connection, connection.makefile("rb") as reader:
                 connection.sendall(_build_request_head("GET", endpoint, path, headers))
@@ -117,7 +117,7 @@ def _get_unverified_context() -> ssl.SSLContext:
     return context
 
 
-def _open_connection(bounded: Bounded, endpoint: Endpoint) -> socket.socket:
+def _open_connection(bounded: TimeLimitedVantage, endpoint: Endpoint) -> socket.socket:
     contacts.record_request(endpoint.name)
     plain = bounded.dial(endpoint.address, endpoint.port, timeout=bounded.seconds)
     if not endpoint.tls:
@@ -146,7 +146,7 @@ def _read_response(connection: socket.socket, endpoint: Endpoint) -> Response:
         return Response(reply.status, headers, body, peer=str(endpoint))
 
 
-def _classify_error(error: Exception, bounded: Bounded) -> NetworkFailure:
+def _classify_error(error: Exception, bounded: TimeLimitedVantage) -> NetworkFailure:
     if bounded.expired:
         return TimedOut(bounded.seconds)
     return classify(error, after=bounded.seconds) or Malformed(str(error))

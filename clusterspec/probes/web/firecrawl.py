@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import parse_json_object, part
+from clusterspec.jsonobjects import get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 
@@ -76,8 +76,8 @@ def check_scrape(
         return (Finding.of(SCRAPE_FAILED, _FIRECRAWL, str(document.get("error") or reply)[:300]),)
     # Firecrawl also reports success for an error page.
     status, markdown = (
-        part(document, "data", "metadata").get("statusCode"),
-        part(document, "data").get("markdown"),
+        get_mapping(document, "data", "metadata").get("statusCode"),
+        get_mapping(document, "data").get("markdown"),
     )
     # Markdown escapes punctuation.
     if status == HTTPStatus.OK and _strip_punctuation(text) in _strip_punctuation(str(markdown)):

@@ -15,7 +15,7 @@ from requests.adapters import HTTPAdapter
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.describe import describe
-from clusterspec.probes.network.pools import Bounded, dial_from
+from clusterspec.probes.network.pools import TimeLimitedVantage, dial_from
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.web import logins
@@ -117,7 +117,7 @@ def session(
     http_session = requests.Session()
     http_session.trust_env = False
     http_session.verify = (
-        False if verify is False else str(authorities.trusted(None if verify is True else verify))
+        False if verify is False else str(authorities.trusted_ca_file(None if verify is True else verify))
     )
     if cert is not None:
         http_session.cert = (str(cert[0]), str(cert[1]))
@@ -159,7 +159,7 @@ def request(
     """
     started_at = time.monotonic()
     with (
-        Bounded(vantage, timeout) as bounded,
+        TimeLimitedVantage(vantage, timeout) as bounded,
         session(bounded, verify=verify, cert=cert, timeout=timeout, server=server) as http_session,
     ):
         if jar is not None:

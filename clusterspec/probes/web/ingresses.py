@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube import routes
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ class Ingress:
 
     def covers(self, host: str) -> bool:
         """Return whether the Ingress has TLS for a host, perhaps by a wildcard for its first label."""
-        return any(routes.covers(name, host) for name in self.tls)
+        return any(routes.matches_hostname(name, host) for name in self.tls)
 
     def routes(self, host: str, path: str) -> bool:
         """Return whether one of its rules has this path of a host, or a path above it."""
@@ -83,7 +83,7 @@ class IngressClass:
         return f"{self.name} by {self.controller}" + (", the default" if self.default else "")
 
 
-def ingresses(api: Api, namespace: str = "", selector: str = "") -> tuple[Ingress, ...]:
+def list_ingresses(api: Api, namespace: str = "", selector: str = "") -> tuple[Ingress, ...]:
     """Return the sorted Ingresses that match a label selector in a namespace ("" for all namespaces)."""
     path = f"{_GROUP}/namespaces/{namespace}/ingresses" if namespace else f"{_GROUP}/ingresses"
     manifests = api.list(f"the ingresses of {namespace or 'all namespaces'}", path, labelSelector=selector)
@@ -92,10 +92,10 @@ def ingresses(api: Api, namespace: str = "", selector: str = "") -> tuple[Ingres
     )
 
 
-def classes(api: Api) -> tuple[IngressClass, ...]:
+def list_classes(api: Api) -> tuple[IngressClass, ...]:
     """Return the IngressClasses, sorted by name."""
     manifests = api.list("the ingress classes", f"{_GROUP}/ingressclasses")
-    return tuple(sorted(map(ingress_class, manifests), key=lambda entry: entry.name))
+    return tuple(sorted(map(parse_ingress_class, manifests), key=lambda entry: entry.name))
 
 
 def find_missing_tls_secrets(api: Api, among: Iterable[Ingress]) -> Mapping[str, str]:
@@ -118,15 +118,15 @@ def find_missing_tls_secrets(api: Api, among: Iterable[Ingress]) -> Mapping[str,
 
 
 def _parse_ingress(item: JsonObject) -> Ingress:
-    metadata, annotations = part(item, "metadata"), part(item, "metadata", "annotations")
-    hosts, paths = routes.hosts(item), [*routes.ingress_paths(item)]
+    metadata, annotations = get_mapping(item, "metadata"), get_mapping(item, "metadata", "annotations")
+    hosts, paths = routes.list_hostnames(item), [*routes.ingress_paths(item)]
     return Ingress(
         namespace=metadata["namespace"],
         name=metadata["name"],
         hosts=tuple(hosts),
-        class_name=routes.class_name(item),
+        class_name=routes.get_ingress_class(item),
         tls=routes.tls_secrets(item),
-        issuer=routes.issuer(item),
+        issuer=routes.get_issuer_name(item),
         addresses=tuple(sorted(routes.list_status_addresses(item))),
         rootless=tuple(
             host for host in hosts if _is_rootless([entry.path for entry in paths if entry.host == host])
@@ -150,7 +150,7 @@ def _is_rootless(paths: Sequence[str]) -> bool:
     return bool(paths) and not any(path == "/" or path.startswith("/(") for path in paths)
 
 
-def ingress_class(item: JsonObject) -> IngressClass:
+def parse_ingress_class(item: JsonObject) -> IngressClass:
     """Return the IngressClass of an API object."""
-    controller = part(item, "spec").get("controller", "")
+    controller = get_mapping(item, "spec").get("controller", "")
     return IngressClass(item["metadata"]["name"], controller, routes.is_default_class(item))

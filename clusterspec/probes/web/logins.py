@@ -56,7 +56,7 @@ def send_once(
     credential = _extract_credential(request, form, server)
     if credential is None:
         return send()
-    with refusals.attempt(credential) as attempt:
+    with refusals.track_attempt(credential) as attempt:
         if attempt.earlier:
             return _replay_refusal(request, attempt.earlier)
         reply = send()

@@ -23,7 +23,7 @@ class _Answer(Protocol):
 
 
 A = TypeVar("A", bound=_Answer)
-NO_URL = Malformed("it redirects to an invalid URL")
+INVALID_REDIRECT = Malformed("it redirects to an invalid URL")
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class Hop(Generic[A]):
     first_url: str = field(default="", repr=False)
 
 
-def location(url: str, answer: _Answer) -> str:
+def resolve_location(url: str, answer: _Answer) -> str:
     """Return the absolute URL to which the answer for a URL redirects; "" if it does not. Raises ValueError."""
     is_redirect = answer.status in REDIRECTS and "location" in answer.headers
     return urljoin(url, answer.headers["location"]) if is_redirect else ""
@@ -60,7 +60,7 @@ def last_hop(
     may_follow: Callable[[Hop[A]], bool],
     *,
     requests: int,
-    target: Callable[[str, A], str] = location,
+    target: Callable[[str, A], str] = resolve_location,
 ) -> Hop[A] | NetworkFailure:
     """Request a URL, follow its redirects, and return the last hop.
 
@@ -82,7 +82,7 @@ def last_hop(
             next_url = target(url, answer)
             _ = urlsplit(next_url).port
         except ValueError:
-            return NO_URL
+            return INVALID_REDIRECT
         if not next_url:
             return Hop(url, answer, "", locations, first_url=first_url)
         locations = (*locations, next_url)
@@ -100,7 +100,7 @@ def follow(
     may_follow: Callable[[Hop[A]], bool],
     *,
     requests: int,
-    target: Callable[[str, A], str] = location,
+    target: Callable[[str, A], str] = resolve_location,
 ) -> Hop[A] | NetworkFailure:
     """Like `last_hop`, but return a failure if the redirects exceed the request limit."""
     hop = last_hop(url, ask, may_follow, requests=requests, target=target)

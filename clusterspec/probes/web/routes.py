@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import rights
-from clusterspec.probes.cluster.kubeapi import NOT_OURS, is_forbidden
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -50,10 +50,10 @@ def record_list_permissions(groups: Mapping[str, Mapping[str, str]] = PLURALS) -
     RBAC roles are generated from the recorded permissions, and must also work on clusters with more CRDs.
     """
     names = (f"{plural}.{group}" for group, plurals in groups.items() for plural in plurals.values())
-    rights.need(*(rights.Right("list", name) for name in names))
+    rights.record_permissions(*(rights.Right("list", name) for name in names))
 
 
-def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Routing:
+def read_routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Routing:
     """List the objects of every kind in `groups` that the cluster serves. May raise CannotObserve."""
     record_list_permissions(groups)
     items: list[JsonObject] = []
@@ -62,7 +62,7 @@ def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Rout
         for kind, version in _find_served_versions(api, group, plurals).items():
             path = f"/apis/{version}/{plurals[kind]}"
             try:
-                manifests = api.list(f"the {plurals[kind]}", path, labelSelector=NOT_OURS)
+                manifests = api.list(f"the {plurals[kind]}", path, labelSelector=NON_TEST_SELECTOR)
             except CannotObserve as error:
                 if kind == "Ingress" or not is_forbidden(error):
                     raise
@@ -73,8 +73,8 @@ def routing(api: Api, groups: Mapping[str, Mapping[str, str]] = PLURALS) -> Rout
 
 
 def list_routing_objects(api: Api) -> list[JsonObject]:
-    """Return the objects of `routing`."""
-    return list(routing(api).items)
+    """Return the objects of `read_routing`."""
+    return list(read_routing(api).items)
 
 
 def _find_served_versions(api: Api, group: str, plurals: Mapping[str, str]) -> dict[str, str]:
@@ -83,10 +83,12 @@ def _find_served_versions(api: Api, group: str, plurals: Mapping[str, str]) -> d
     This uses API discovery, because RBAC can reject a list request with 403 even if the kind does not exist.
     """
     api_group = api.get(f"the API group {group}", f"/apis/{group}", optional=True) or {}
-    entries = [part(api_group, "preferredVersion"), *parts(api_group, "versions")] if api_group else []
+    entries = (
+        [get_mapping(api_group, "preferredVersion"), *get_list(api_group, "versions")] if api_group else []
+    )
     served: dict[str, str] = {}
     for version in dict.fromkeys(entry["groupVersion"] for entry in entries):
-        for resource in parts(api.get(f"the kinds of {version}", f"/apis/{version}") or {}, "resources"):
+        for resource in get_list(api.get(f"the kinds of {version}", f"/apis/{version}") or {}, "resources"):
             if plurals.get(resource.get("kind", "")) == resource["name"]:
                 served.setdefault(resource["kind"], version)
     # The server lists custom kinds in no fixed order.

@@ -101,7 +101,7 @@ class Session:
 
 
 @contextmanager
-def session(
+def open_session(
     vantage: Vantage, host: str, roots: Path | None
 ) -> Generator[Session | NetworkFailure, None, None]:
     """Open a TLS connection to a website from `vantage`, a machine or pod.
@@ -119,9 +119,9 @@ def session(
             yield Session(host, tls_socket)
 
 
-def announce(vantage: Vantage, host: str, size: int, roots: Path | None) -> Announced | NetworkFailure:
+def probe_body_size(vantage: Vantage, host: str, size: int, roots: Path | None) -> Announced | NetworkFailure:
     """Announce a POST of `size` bytes to a website, as `Session.announce`."""
-    with session(vantage, host, roots) as connection:
+    with open_session(vantage, host, roots) as connection:
         return connection if isinstance(connection, NetworkFailure) else connection.announce(size)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube.rollouts import RolloutStatus
 
 Kind = Literal["crash", "image", "configuration", "scheduling", "other"]
@@ -101,5 +101,5 @@ def classify_reason(reason: str) -> Kind:
 def count_pods(key: Key, item: JsonObject) -> Unhealthy:
     """Build an `Unhealthy` record with a workload's pod counts. Its `troubles` are left empty."""
     status = RolloutStatus(key[0], item)
-    ready = max(status.ready, part(item, "status").get("availableReplicas", 0))
+    ready = max(status.ready, get_mapping(item, "status").get("availableReplicas", 0))
     return Unhealthy(*key, ready, status.desired, rolling=0 < status.updated < status.existing)

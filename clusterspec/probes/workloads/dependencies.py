@@ -18,8 +18,8 @@ from graphlib import CycleError, TopologicalSorter
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlsplit
 
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.recovery.templates import secrets_of
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.probes.recovery.templates import list_secret_names
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -76,7 +76,7 @@ class Needs:
         return f"{sum(map(len, self.of.values()))} dependencies of {len(self.of)} objects: {cycle}"
 
 
-def needs(api: Api, namespaces: Mapping[str, str]) -> Needs:
+def build_graph(api: Api, namespaces: Mapping[str, str]) -> Needs:
     """Build the cluster's dependency graph. `namespaces` maps each operator's inventory name to its namespace."""
     workloads = [
         (kind, item)
@@ -98,15 +98,20 @@ def needs(api: Api, namespaces: Mapping[str, str]) -> Needs:
 
 def _list_workload_edges(workloads: list[tuple[str, JsonObject]]) -> Edges:
     for kind, item in workloads:
-        for secret in sorted(secrets_of(part(item, "spec", "template", "spec"), optional=False)):
-            yield _format_name(kind, item), f"Secret {part(item, 'metadata')['namespace']}/{secret}"
+        for secret in sorted(
+            list_secret_names(get_mapping(item, "spec", "template", "spec"), optional=False)
+        ):
+            yield _format_name(kind, item), f"Secret {get_mapping(item, 'metadata')['namespace']}/{secret}"
 
 
 def _list_flux_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
     for kind, (group, plural, field) in _FLUX_KINDS.items():
         for item in _list_custom_resources(api, group, plural):
-            namespace, name = part(item, "metadata")["namespace"], part(item, "metadata")["name"]
-            references = parts(item, "spec", *field)
+            namespace, name = (
+                get_mapping(item, "metadata")["namespace"],
+                get_mapping(item, "metadata")["name"],
+            )
+            references = get_list(item, "spec", *field)
             secrets = [
                 reference["name"]
                 for reference in references
@@ -115,7 +120,7 @@ def _list_flux_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges
             yield from ((_format_name(kind, item), f"Secret {namespace}/{secret}") for secret in secrets)
             labels = {f"{group}/namespace": namespace, f"{group}/name": name}.items()
             for workload_kind, workload in workloads if secrets else ():
-                if labels <= part(workload, "metadata", "labels").items():
+                if labels <= get_mapping(workload, "metadata", "labels").items():
                     yield _format_name(workload_kind, workload), _format_name(kind, item)
 
 
@@ -126,28 +131,30 @@ def _list_creator_edges(
         operators = [
             _format_name(workload_kind, item)
             for workload_kind, item in workloads
-            if part(item, "metadata")["namespace"] == namespaces.get(service)
-            and re.fullmatch(_OPERATOR.format(service), part(item, "metadata")["name"])
+            if get_mapping(item, "metadata")["namespace"] == namespaces.get(service)
+            and re.fullmatch(_OPERATOR.format(service), get_mapping(item, "metadata")["name"])
         ]
         for item in _list_custom_resources(api, group, plural):
-            creator, namespace = _format_name(kind, item), part(item, "metadata")["namespace"]
+            creator, namespace = _format_name(kind, item), get_mapping(item, "metadata")["namespace"]
             yield f"Secret {namespace}/{_get_target_secret(kind, item)}", creator
             yield from ((creator, operator) for operator in operators)
             yield from ((creator, source) for source in _get_issuer_or_store(kind, item))
 
 
 def _get_target_secret(kind: str, item: JsonObject) -> str:
-    name = str(part(item, "metadata")["name"])
+    name = str(get_mapping(item, "metadata")["name"])
     names = {
-        "Certificate": part(item, "spec").get("secretName"),
-        "ExternalSecret": part(item, "spec", "target").get("name"),
+        "Certificate": get_mapping(item, "spec").get("secretName"),
+        "ExternalSecret": get_mapping(item, "spec", "target").get("name"),
     }
     return str(names.get(kind) or name)
 
 
 def _get_issuer_or_store(kind: str, item: JsonObject) -> Iterator[str]:
-    namespace, spec = part(item, "metadata")["namespace"], part(item, "spec")
-    reference = part(spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, ""))
+    namespace, spec = get_mapping(item, "metadata")["namespace"], get_mapping(item, "spec")
+    reference = get_mapping(
+        spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, "")
+    )
     if reference.get("name"):
         source_kind = reference.get("kind") or {"Certificate": "Issuer"}.get(kind, "SecretStore")
         prefix = "" if source_kind.startswith("Cluster") else f"{namespace}/"
@@ -156,12 +163,12 @@ def _get_issuer_or_store(kind: str, item: JsonObject) -> Iterator[str]:
 
 def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
     services = {
-        (part(service, "metadata")["namespace"], part(service, "metadata")["name"]): service
+        (get_mapping(service, "metadata")["namespace"], get_mapping(service, "metadata")["name"]): service
         for service in api.list("the services", "/api/v1/services")
     }
     for kind, plural in (("ClusterSecretStore", "clustersecretstores"), ("SecretStore", "secretstores")):
         for item in _list_custom_resources(api, "external-secrets.io", plural):
-            vault = part(item, "spec", "provider", "vault")
+            vault = get_mapping(item, "spec", "provider", "vault")
             name, _, rest = (urlsplit(str(vault.get("server") or "")).hostname or "").partition(".")
             service = services.get((rest.partition(".")[0], name))
             yield from (
@@ -174,10 +181,13 @@ def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edge
 
 def _list_backends(service: JsonObject, workloads: list[tuple[str, JsonObject]]) -> Iterator[str]:
     """Yield the workloads that a Service selects."""
-    selector, namespace = part(service, "spec", "selector").items(), part(service, "metadata")["namespace"]
+    selector, namespace = (
+        get_mapping(service, "spec", "selector").items(),
+        get_mapping(service, "metadata")["namespace"],
+    )
     for kind, item in workloads:
-        labels = part(item, "spec", "template", "metadata", "labels").items()
-        if selector and part(item, "metadata")["namespace"] == namespace and selector <= labels:
+        labels = get_mapping(item, "spec", "template", "metadata", "labels").items()
+        if selector and get_mapping(item, "metadata")["namespace"] == namespace and selector <= labels:
             yield _format_name(kind, item)
 
 
@@ -198,11 +208,14 @@ def _find_secret_references(value: Any) -> Iterator[str]:
 
 def _list_issuer_edges(api: Api) -> Edges:
     certificate_secrets = [
-        (part(certificate, "metadata")["namespace"], part(certificate, "spec").get("secretName"))
+        (
+            get_mapping(certificate, "metadata")["namespace"],
+            get_mapping(certificate, "spec").get("secretName"),
+        )
         for certificate in _certificates(api)
     ]
     for item in _list_custom_resources(api, "cert-manager.io", "clusterissuers"):
-        secret = part(item, "spec", "ca").get("secretName")
+        secret = get_mapping(item, "spec", "ca").get("secretName")
         # A ClusterIssuer's Secret is in a namespace that a cert-manager flag sets. Infer that namespace from the
         # Certificate that writes the Secret.
         for namespace in (namespace for namespace, name in certificate_secrets if secret and name == secret):
@@ -216,12 +229,12 @@ def _certificates(api: Api) -> list[JsonObject]:
 def _list_custom_resources(api: Api, group: str, plural: str) -> list[JsonObject]:
     """Return all objects of a kind; none without its CRD."""
     served = api.get(f"the group {group}", f"/apis/{group}", optional=True)
-    version = part(served or {}, "preferredVersion").get("groupVersion")
+    version = get_mapping(served or {}, "preferredVersion").get("groupVersion")
     return api.list(f"the {plural}", f"/apis/{version}/{plural}") if version else []
 
 
 def _format_name(kind: str, item: JsonObject) -> str:
-    metadata = part(item, "metadata")
+    metadata = get_mapping(item, "metadata")
     return (
         f"{kind} {metadata['namespace']}/{metadata['name']}"
         if metadata.get("namespace")

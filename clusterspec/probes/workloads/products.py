@@ -6,8 +6,8 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.probes.cluster.kubeapi import NOT_OURS
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -92,11 +92,11 @@ class Running:
 def ready_pods(api: Api, product: str) -> tuple[Running, ...]:
     """Return the ready pods of a product in `IMAGES`, using two list requests. Raises CannotObserve."""
     nfs_export_by_pvc = {
-        f"claim {claim.get('namespace')}/{claim.get('name')}": _format_nfs_export(part(volume, "spec"))
+        f"claim {claim.get('namespace')}/{claim.get('name')}": _format_nfs_export(get_mapping(volume, "spec"))
         for volume in api.list("the PersistentVolumes", "/api/v1/persistentvolumes")
-        if (claim := part(volume, "spec", "claimRef"))
+        if (claim := get_mapping(volume, "spec", "claimRef"))
     }
-    pods = api.list("the pods", "/api/v1/pods", labelSelector=NOT_OURS)
+    pods = api.list("the pods", "/api/v1/pods", labelSelector=NON_TEST_SELECTOR)
     running_pods = (_parse_pod(pod, nfs_export_by_pvc) for pod in pods if _is_ready(pod))
     return tuple(pod for pod in running_pods if pod.runs(product))
 
@@ -113,41 +113,43 @@ def _is_product_image(image: str, product: str) -> bool:
 
 
 def _is_ready(pod: JsonObject) -> bool:
-    conditions = parts(pod, "status", "conditions")
+    conditions = get_list(pod, "status", "conditions")
     is_ready = any(
         (condition.get("type"), condition.get("status")) == ("Ready", "True") for condition in conditions
     )
-    return is_ready and not part(pod, "metadata").get("deletionTimestamp")
+    return is_ready and not get_mapping(pod, "metadata").get("deletionTimestamp")
 
 
 def _parse_container(spec: JsonObject) -> Container:
     ports = (
-        int(port["containerPort"]) for port in parts(spec, "ports") if port.get("name") in _WEB_PORT_NAMES
+        int(port["containerPort"]) for port in get_list(spec, "ports") if port.get("name") in _WEB_PORT_NAMES
     )
-    context = part(spec, "securityContext")
+    context = get_mapping(spec, "securityContext")
     can_change_routes = bool(context.get("privileged")) or "NET_ADMIN" in (
-        part(context, "capabilities").get("add") or ()
+        get_mapping(context, "capabilities").get("add") or ()
     )
     return Container(str(spec.get("name")), str(spec.get("image")), next(ports, None), can_change_routes)
 
 
 def _format_nfs_export(source: JsonObject) -> str:
-    nfs = part(source, "nfs")
+    nfs = get_mapping(source, "nfs")
     return f"nfs {nfs.get('server')}:{nfs.get('path')}" if nfs else ""
 
 
 def _parse_pod(pod: JsonObject, nfs_export_by_pvc: dict[str, str]) -> Running:
-    namespace, spec = pod["metadata"]["namespace"], part(pod, "spec")
+    namespace, spec = pod["metadata"]["namespace"], get_mapping(pod, "spec")
     sidecars = [
-        container for container in parts(spec, "initContainers") if container.get("restartPolicy") == "Always"
+        container
+        for container in get_list(spec, "initContainers")
+        if container.get("restartPolicy") == "Always"
     ]
-    containers, volumes = [*parts(spec, "containers"), *sidecars], parts(spec, "volumes")
-    devices = [name for container in containers for name in part(container, "resources", "limits")]
-    devices += [part(volume, "hostPath").get("path", "") for volume in volumes]
+    containers, volumes = [*get_list(spec, "containers"), *sidecars], get_list(spec, "volumes")
+    devices = [name for container in containers for name in get_mapping(container, "resources", "limits")]
+    devices += [get_mapping(volume, "hostPath").get("path", "") for volume in volumes]
     claims = [
         f"claim {namespace}/{name}"
         for volume in volumes
-        if (name := part(volume, "persistentVolumeClaim").get("claimName"))
+        if (name := get_mapping(volume, "persistentVolumeClaim").get("claimName"))
     ]
     # PVCs in two namespaces share files if their volumes are the same export.
     persistent = {

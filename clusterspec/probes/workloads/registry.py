@@ -25,7 +25,7 @@ _PAGE_SIZE, _MAX_PAGES = 100, 1000
 """Harbor's maximum page size, and the maximum number of pages to read."""
 
 
-def images(
+def list_repositories(
     vantage: Vantage, endpoint: str, roots: Path | None = None, *, timeout: float = 10.0
 ) -> frozenset[str] | NetworkFailure:
     """Return the names of the image repositories in a registry.

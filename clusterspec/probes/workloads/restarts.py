@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Literal
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -101,7 +101,7 @@ class Container:
         return f"{self.namespace}/{self.pod} {self.name}: {self.restarts} restarts{last}"
 
 
-def containers(api: Api) -> tuple[Container, ...]:
+def list_containers(api: Api) -> tuple[Container, ...]:
     """Return the containers and init containers of all pods, sorted."""
     all_containers = [
         container
@@ -128,7 +128,7 @@ def list_startup_waits(api: Api, namespace: str = "") -> tuple[WaitedFor, ...]:
     return tuple(sorted(waits, key=str))
 
 
-def waiting(api: Api) -> tuple[Waiting, ...]:
+def list_waiting(api: Api) -> tuple[Waiting, ...]:
     """Return the containers that cannot start, and the pods that cannot be scheduled, sorted."""
     blocked = [
         container
@@ -165,27 +165,27 @@ def _parse_missing(message: str) -> Missing | None:
 
 
 def _find_waiting(item: JsonObject) -> Iterator[Waiting]:
-    metadata, status = part(item, "metadata"), part(item, "status")
+    metadata, status = get_mapping(item, "metadata"), get_mapping(item, "status")
     namespace, pod = metadata["namespace"], metadata["name"]
     for entry in _statuses(item):
-        state = part(entry, "state", "waiting")
+        state = get_mapping(entry, "state", "waiting")
         if state and state.get("reason") not in _STARTING_REASONS:
             message = state.get("message") or ""
             yield Waiting(
                 namespace, pod, entry["name"], str(state.get("reason", "")), _parse_missing(message), message
             )
-    for entry in parts(status, "conditions"):
+    for entry in get_list(status, "conditions"):
         if entry.get("type") == "PodScheduled" and entry.get("status") == "False":
             yield Waiting(namespace, pod, "", entry.get("reason") or "", message=entry.get("message") or "")
 
 
 def _statuses(item: JsonObject) -> list[JsonObject]:
-    status = part(item, "status")
-    return [*parts(status, "initContainerStatuses"), *parts(status, "containerStatuses")]
+    status = get_mapping(item, "status")
+    return [*get_list(status, "initContainerStatuses"), *get_list(status, "containerStatuses")]
 
 
 def _parse_containers(item: JsonObject) -> list[Container]:
-    metadata = part(item, "metadata")
+    metadata = get_mapping(item, "metadata")
     return [
         Container(
             metadata["namespace"],
@@ -199,5 +199,5 @@ def _parse_containers(item: JsonObject) -> list[Container]:
 
 
 def _describe_last_exit(container: JsonObject) -> str:
-    termination = part(container, "lastState", "terminated")
+    termination = get_mapping(container, "lastState", "terminated")
     return f"{termination.get('reason', 'ended')} ({termination.get('exitCode', '?')})" if termination else ""

@@ -6,9 +6,9 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -115,13 +115,13 @@ class ApiService:
         return f"{self.name} by {self.service}: {state}"
 
 
-def rollouts(api: Api, selector: str = "") -> tuple[Rollout, ...]:
+def list_rollouts(api: Api, selector: str = "") -> tuple[Rollout, ...]:
     """Return the sorted Deployments, DaemonSets and StatefulSets that match a label selector."""
     workloads = [parse_rollout(kind, item) for kind, item in _list_workloads(api, selector)]
     return tuple(sorted(workloads, key=lambda rollout: (rollout.namespace, rollout.kind, rollout.name)))
 
 
-def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
+def dry_run_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
     """Dry-run the creation of a pod for every workload and active CronJob that matches a label selector.
 
     Raises:
@@ -130,16 +130,16 @@ def next_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
     """
     jobs = api.list("the cronjobs", "/apis/batch/v1/cronjobs", labelSelector=selector)
     active_cronjobs = (
-        ("CronJob", {**cronjob, "spec": part(cronjob, "spec", "jobTemplate", "spec")})
+        ("CronJob", {**cronjob, "spec": get_mapping(cronjob, "spec", "jobTemplate", "spec")})
         for cronjob in jobs
-        if not part(cronjob, "spec").get("suspend")
+        if not get_mapping(cronjob, "spec").get("suspend")
     )
     return tuple(
         _dry_run_pod(api, kind, item) for kind, item in (*_list_workloads(api, selector), *active_cronjobs)
     )
 
 
-def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
+def list_pdbs(api: Api, selector: str = "") -> tuple[Budget, ...]:
     """Return the PodDisruptionBudgets that match a label selector."""
     resources = api.list(
         "the PodDisruptionBudgets", "/apis/policy/v1/poddisruptionbudgets", labelSelector=selector
@@ -149,7 +149,7 @@ def budgets(api: Api, selector: str = "") -> tuple[Budget, ...]:
 
 def parse_budget(item: JsonObject) -> Budget:
     """Parse a PodDisruptionBudget."""
-    metadata, status = part(item, "metadata"), part(item, "status")
+    metadata, status = get_mapping(item, "metadata"), get_mapping(item, "status")
     return Budget(
         metadata["namespace"],
         metadata["name"],
@@ -158,10 +158,10 @@ def parse_budget(item: JsonObject) -> Budget:
     )
 
 
-def api_services(api: Api) -> tuple[ApiService, ...]:
+def list_api_services(api: Api) -> tuple[ApiService, ...]:
     """Return the aggregated APIs, without those of the API server itself."""
     resources = api.list("the APIServices", "/apis/apiregistration.k8s.io/v1/apiservices")
-    return tuple(_parse_api_service(item) for item in resources if part(item, "spec", "service"))
+    return tuple(_parse_api_service(item) for item in resources if get_mapping(item, "spec", "service"))
 
 
 def _list_workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]:
@@ -172,26 +172,26 @@ def _list_workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]
 
 def parse_rollout(kind: str, item: JsonObject) -> Rollout:
     """Parse a Deployment, a DaemonSet or a StatefulSet."""
-    metadata, status = part(item, "metadata"), RolloutStatus(kind, item)
+    metadata, status = get_mapping(item, "metadata"), RolloutStatus(kind, item)
     return Rollout(
         kind, metadata["namespace"], metadata["name"], status.desired, status.old, status.is_paused
     )
 
 
 def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
-    metadata, template = part(item, "metadata"), part(item, "spec", "template")
+    metadata, template = get_mapping(item, "metadata"), get_mapping(item, "spec", "template")
     what = f"{kind} {metadata['namespace']}/{metadata['name']}"
     pvc_template_names = [
-        part(claim, "metadata")["name"] for claim in parts(item, "spec", "volumeClaimTemplates")
+        get_mapping(claim, "metadata")["name"] for claim in get_list(item, "spec", "volumeClaimTemplates")
     ]
     # The controller lets a PVC replace the template's volume of the same name.
     other_volumes = (
         volume
-        for volume in parts(template, "spec", "volumes")
+        for volume in get_list(template, "spec", "volumes")
         if volume.get("name") not in pvc_template_names
     )
     # Use PVC volumes, because only they can back a raw block device. Admission does not check that the PVC exists.
-    ordinal = part(item, "spec", "ordinals").get("start", 0)
+    ordinal = get_mapping(item, "spec", "ordinals").get("start", 0)
     pvc_volumes = (
         {"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{metadata['name']}-{ordinal}"}}
         for name in pvc_template_names
@@ -200,8 +200,8 @@ def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     pod: JsonObject = {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": {**part(template, "metadata"), "generateName": f"{metadata['name']}-"},
-        "spec": {**part(template, "spec"), "volumes": volumes},
+        "metadata": {**get_mapping(template, "metadata"), "generateName": f"{metadata['name']}-"},
+        "spec": {**get_mapping(template, "spec"), "volumes": volumes},
     }
     path = f"/api/v1/namespaces/{metadata['namespace']}/pods?dryRun=All"
     reply = api.request("POST", path, what=f"a replacement pod for {what}", body=pod, kind="application/json")
@@ -212,10 +212,10 @@ def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
     message = str((parse_json_object(reply.data) or {}).get("message") or "")
     # A webhook can deny a request with any HTTP status, so its denial is recognised by the message.
     if not (reply.status in _REFUSED or _WEBHOOK.search(message)) or "cannot create resource" in message:
-        raise CannotObserve(f"a replacement pod for {what}", api.vantage.name, refusal(reply))
+        raise CannotObserve(f"a replacement pod for {what}", api.vantage.name, format_api_error(reply))
     return NextPod(
         what,
-        message or refusal(reply),
+        message or format_api_error(reply),
         _find_first_group(_QUOTA, message),
         _find_first_group(_WEBHOOK, message),
     )
@@ -227,11 +227,11 @@ def _find_first_group(pattern: re.Pattern[str], text: str) -> str:
 
 
 def _parse_api_service(item: JsonObject) -> ApiService:
-    service = part(item, "spec", "service")
-    conditions = {condition["type"]: condition for condition in parts(item, "status", "conditions")}
-    state = part(conditions, "Available")
+    service = get_mapping(item, "spec", "service")
+    conditions = {condition["type"]: condition for condition in get_list(item, "status", "conditions")}
+    state = get_mapping(conditions, "Available")
     return ApiService(
-        part(item, "metadata")["name"],
+        get_mapping(item, "metadata")["name"],
         f"{service.get('namespace', '')}/{service.get('name', '')}",
         state.get("status") == "True",
         str(state.get("reason") or "no Available condition"),

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import parts
+from clusterspec.jsonobjects import get_list
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -22,7 +22,7 @@ def image_of(api: Api, namespace: str, daemonset: str) -> str:
     """Return the image of a DaemonSet's first container. Raises CannotObserve if the DaemonSet cannot be read."""
     what = f"the image of DaemonSet {namespace}/{daemonset}"
     resource = api.get(what, f"/apis/apps/v1/namespaces/{namespace}/daemonsets/{daemonset}") or {}
-    containers = parts(resource, "spec", "template", "spec", "containers")
+    containers = get_list(resource, "spec", "template", "spec", "containers")
     if not containers:
         raise CannotObserve(what, api.vantage.name, "it has no container")
     return str(containers[0]["image"])
@@ -34,7 +34,7 @@ def list_node_images(api: Api) -> frozenset[str]:
     return frozenset(
         name
         for node in nodes
-        for image in parts(node, "status", "images")
+        for image in get_list(node, "status", "images")
         for name in image.get("names") or ()
     )
 
@@ -48,9 +48,9 @@ def list_running_images(api: Api) -> Mapping[str, str]:
     for pod in api.list("the pods of all namespaces", "/api/v1/pods"):
         images = {
             container["name"]: _IMAGE.match(container["image"])
-            for container in parts(pod, "spec", "containers")
+            for container in get_list(pod, "spec", "containers")
         }
-        for status in parts(pod, "status", "containerStatuses"):
+        for status in get_list(pod, "status", "containerStatuses"):
             image, digest = images.get(status["name"]), status.get("imageID", "").rpartition("sha256:")[2]
             if image and digest:
                 by_repository.setdefault(image[1], set()).add(

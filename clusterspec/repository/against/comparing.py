@@ -35,10 +35,10 @@ def audit_change(terms: AuditConfig, repository: Repository, before: Repository)
     Both are checked with the current rules, so a rule that the change enables reports no old findings.
     """
     old_audit = replace(terms, waivers=Waivers()).run_audit(before)
-    old_findings = Counter(baseline.identity(waivers.UNREAD, unread) for unread in old_audit.unread)
+    old_findings = Counter(baseline.make_entry(waivers.UNREAD_RULE, unread) for unread in old_audit.unread)
     for slug, rule_result in old_audit.judgements.items():
         results = (*rule_result.findings, *rule_result.unsure, *rule_result.outside)
-        old_findings.update(baseline.identity(slug, finding) for finding in results if not rule_result.why)
+        old_findings.update(baseline.make_entry(slug, finding) for finding in results if not rule_result.why)
     terms = replace(terms, rules=(*terms.rules, *RULES), waivers=replace(terms.waivers, earlier=old_findings))
     new_audit = terms.run_audit(replace(repository, earlier=before, _once={}))
     # A waiver that has expired in the meantime is not caused by the change.

@@ -10,11 +10,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.repository.against import owners, pruning
-from clusterspec.repository.against.owners import CLAIM_OF_VALUES, OwnedObject, Ownership
+from clusterspec.repository.against.owners import INFERRED_PVC_KIND, OwnedObject, Ownership
 from clusterspec.repository.against.pruning import Deletion
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object, get, walk
+from clusterspec.repository.values import RenderedObject, get, walk_values
 
 _DATA_KINDS = frozenset(
     """
@@ -40,7 +40,7 @@ _PROTECTION_BY_OWNER_KIND = {
 }
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report objects with data that are pruned, deleted with their owner, or moved to another owner."""
     before, after = owners.index_before_and_after(repo)
     kinds_with_data = {key[:3] for key, (owned, *_) in before.held.items() if _holds_data(owned.object)}
@@ -64,8 +64,8 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 yield _build_finding(owned, deletion, after)
 
 
-def _holds_data(obj: Object) -> bool:
-    if f"{obj.group}/{obj.kind}" in _DATA_KINDS or obj.kind == CLAIM_OF_VALUES:
+def _holds_data(obj: RenderedObject) -> bool:
+    if f"{obj.group}/{obj.kind}" in _DATA_KINDS or obj.kind == INFERRED_PVC_KIND:
         return True
     if obj.kind == "PersistentVolume":
         return obj.get("spec", "persistentVolumeReclaimPolicy") == "Delete"
@@ -79,12 +79,12 @@ def _holds_data(obj: Object) -> bool:
         return False
     return any(
         path[-1] in _VOLUME_REQUEST_FIELDS or (path[-1] in ("storage", "persistence") and get(value, "size"))
-        for path, value in walk(obj.get("spec"))
+        for path, value in walk_values(obj.get("spec"))
         if path
     )
 
 
-def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> Violation | Unsure:
+def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> Violation | Undetermined:
     pruned, owner = deletion.dropped, deletion.dropped.owner
     deleted_text = "it" if pruned is owned else f"{pruned.key}, and this object with it"
     new_owner = deletion.heir or min(filter(None, after.owners(owned.key) - {owned.owner}), default=None)
@@ -100,8 +100,8 @@ def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> 
     if owned.key.kind in ("CustomResourceDefinition", "Namespace"):
         message += ", with all its objects"
     place, cause = pruned.object.at("metadata", "name"), f"{pruned.key.cluster} {pruned.key}"
-    if owned.key.kind == CLAIM_OF_VALUES and owned.object.get("chart") not in _CHARTS_DELETING_PVCS:
-        return Unsure(
+    if owned.key.kind == INFERRED_PVC_KIND and owned.object.get("chart") not in _CHARTS_DELETING_PVCS:
+        return Undetermined(
             place,
             str(owned.key),
             f"cannot determine whether the chart {owned.object.get('chart')} keeps its data: {message}",

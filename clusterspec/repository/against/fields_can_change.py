@@ -11,14 +11,14 @@ from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any
 
-from clusterspec.kube.flux import exemption
+from clusterspec.kube.flux import find_exemption
 from clusterspec.repository.against import owners, pruning
 from clusterspec.repository.against.owners import OwnedObject, Ownership
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading import flux
-from clusterspec.repository.reading.clusters import ENCRYPTED, data
+from clusterspec.repository.reading.clusters import SOPS_PREFIX, decode_data
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object, get
+from clusterspec.repository.values import RenderedObject, get
 
 _ASSIGNED_BY_CLUSTER = object()
 """Marks a default that the cluster assigns. Only a change between two explicit values is then certain."""
@@ -37,7 +37,7 @@ _IMMUTABLE: Mapping[str, Mapping[str, object]] = {
         "spec.volumeMode": "Filesystem",
         "spec.volumeName": _ASSIGNED_BY_CLUSTER,
     },
-    f"/{owners.CLAIM_OF_VALUES}": dict.fromkeys(
+    f"/{owners.INFERRED_PVC_KIND}": dict.fromkeys(
         ("spec.accessMode", "spec.storageClass", "spec.storageClassName"), _ASSIGNED_BY_CLUSTER
     ),
     "/Secret": {"type": "Opaque"},
@@ -79,7 +79,9 @@ def check(repo: Repository) -> Iterator[Violation]:
         if earlier is None or other_owners or len(before.held[key]) > 1 or _is_short_lived(earlier.object):
             continue
         obj = owned.object
-        if not (fields := list(_find_changed_fields(earlier.object, obj))) or exemption(obj.body, "update"):
+        if not (fields := list(_find_changed_fields(earlier.object, obj))) or find_exemption(
+            obj.body, "update"
+        ):
             continue
         message = f"{', '.join(fields)} cannot be changed"
         if not _is_forced(owned, after):
@@ -92,7 +94,7 @@ def check(repo: Repository) -> Iterator[Violation]:
         yield Violation(obj.at(*fields[0].split(".")), str(obj), message, remedy)
 
 
-def _find_changed_fields(old: Object, new: Object) -> Iterator[str]:
+def _find_changed_fields(old: RenderedObject, new: RenderedObject) -> Iterator[str]:
     for field, default in _IMMUTABLE.get(f"{new.group}/{new.kind}", {}).items():
         old_value, new_value = (obj.get(*field.split("."), default=default) for obj in (old, new))
         if old_value is _ASSIGNED_BY_CLUSTER or new_value is _ASSIGNED_BY_CLUSTER:
@@ -109,14 +111,18 @@ def _find_changed_fields(old: Object, new: Object) -> Iterator[str]:
     )
     if new.kind == "PersistentVolumeClaim" and old_value and new_value and new_value < old_value:
         yield ".".join(_PVC_SIZE_PATH)
-    if old.get("immutable") is True and new.kind in ("ConfigMap", "Secret") and data(old) != data(new):
+    if (
+        old.get("immutable") is True
+        and new.kind in ("ConfigMap", "Secret")
+        and decode_data(old) != decode_data(new)
+    ):
         yield "data"
 
 
 def _is_indeterminate(old_value: object, new_value: object) -> bool:
     """Whether a variable or ciphertext makes it impossible to tell if two values differ."""
     texts = str(old_value), str(new_value)
-    return ENCRYPTED in "".join(texts) or texts[0].count("${") != texts[1].count("${")
+    return SOPS_PREFIX in "".join(texts) or texts[0].count("${") != texts[1].count("${")
 
 
 def _normalize_value(value: Any) -> Any:
@@ -146,7 +152,7 @@ def _parse_quantity(quantity: object) -> Decimal | None:
         return None
 
 
-def _is_short_lived(obj: Object) -> bool:
+def _is_short_lived(obj: RenderedObject) -> bool:
     annotations = obj.get("metadata", "annotations", default={})
     has_ttl = obj.get("spec", "ttlSecondsAfterFinished") is not None
     return (

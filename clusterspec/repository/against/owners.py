@@ -19,14 +19,14 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import Map, Object, Unread, get, walk
+from clusterspec.repository.values import Map, RenderedObject, UnreadFile, get, walk_values
 
-CLAIM_OF_VALUES = "Volume"
+INFERRED_PVC_KIND = "Volume"
 """Pseudo-kind for a PVC that is inferred from the values of a remote chart."""
 _OWN_CLUSTER = ("", "https://kubernetes.default.svc", "in-cluster")
 
 
-class Key(NamedTuple):
+class ObjectKey(NamedTuple):
     """Identifies an object within a cluster."""
 
     cluster: str
@@ -43,19 +43,23 @@ class Key(NamedTuple):
 class OwnedObject:
     """An object with its owner and the Helm release that it belongs to, if any."""
 
-    key: Key
-    object: Object
-    owner: Key | None = None
+    key: ObjectKey
+    object: RenderedObject
+    owner: ObjectKey | None = None
     release: HelmRelease | None = None
 
 
-def _object_key(cluster: str, obj: Object) -> Key:
+def _object_key(cluster: str, obj: RenderedObject) -> ObjectKey:
     """Return an object's key.
 
     Applications get no cluster or namespace: all live in Argo CD's own cluster, and manifests often omit its
     namespace.
     """
-    return Key("", obj.group, obj.kind, "", obj.name) if argo.is_application(obj) else Key(cluster, *obj.key)
+    return (
+        ObjectKey("", obj.group, obj.kind, "", obj.name)
+        if argo.is_application(obj)
+        else ObjectKey(cluster, *obj.key)
+    )
 
 
 class Ownership:
@@ -69,8 +73,8 @@ class Ownership:
 
     def __init__(self, repo: Repository, names: Mapping[str, str]) -> None:
         """Build the index. ``names`` maps the root folder of a Flux cluster to the name to use in keys."""
-        self.held: dict[Key, list[OwnedObject]] = defaultdict(list)
-        self.partial: set[Key] = set()
+        self.held: dict[ObjectKey, list[OwnedObject]] = defaultdict(list)
+        self.partial: set[ObjectKey] = set()
         for cluster in repo.clusters:
             self._add_flux(repo, cluster, names.get(cluster.name, cluster.name))
         for source_output in repo.synced:
@@ -87,27 +91,31 @@ class Ownership:
                 self.held[key].append(OwnedObject(key, obj))
         self.held = dict(self.held)
 
-    def first(self, key: Key | None) -> OwnedObject | None:
+    def first(self, key: ObjectKey | None) -> OwnedObject | None:
         """Return the object's entry for its first owner, or None if the object is not in the index."""
         return self.held[key][0] if key is not None and key in self.held else None
 
-    def owners(self, key: Key) -> set[Key | None]:
+    def owners(self, key: ObjectKey) -> set[ObjectKey | None]:
         """All owners of an object."""
         return {owned.owner for owned in self.held.get(key, ())}
 
     def _add(
-        self, cluster: str, objects: Iterable[Object], owner: Key, release: HelmRelease | None = None
+        self,
+        cluster: str,
+        objects: Iterable[RenderedObject],
+        owner: ObjectKey,
+        release: HelmRelease | None = None,
     ) -> None:
         for obj in objects:
             if (key := _object_key(cluster, obj)) != owner:
                 self.held[key].append(OwnedObject(key, obj, owner, release))
 
     def _add_flux(self, repo: Repository, cluster: Cluster, name: str) -> None:
-        def key_of(renderer: str) -> Key:
-            return Key(name, flux.GROUP, "Kustomization", *_graph.parse_renderer_key(renderer))
+        def key_of(renderer: str) -> ObjectKey:
+            return ObjectKey(name, flux.GROUP, "Kustomization", *_graph.parse_renderer_key(renderer))
 
         root = key_of("/".join(cluster.root.key))
-        self.held[root].append(OwnedObject(root, _graph.as_applied(cluster, cluster.root)))
+        self.held[root].append(OwnedObject(root, _graph.get_applied_manifest(cluster, cluster.root)))
         for obj in cluster.objects:
             owner = key_of(obj.renderer)
             is_child = flux.is_kustomization(obj) and not obj.namespace
@@ -116,16 +124,16 @@ class Ownership:
             key_of(unread.renderer) for unread in repo.unread if unread.renderer and _may_hide_objects(unread)
         }
         for release in repo.releases_in(cluster):
-            self._add_release(name, release, Key(name, *release.object.key))
+            self._add_release(name, release, ObjectKey(name, *release.object.key))
 
-    def _add_release(self, cluster: str, release: HelmRelease, owner: Key) -> None:
+    def _add_release(self, cluster: str, release: HelmRelease, owner: ObjectKey) -> None:
         if release.local and release.rendered is None:
             self.partial.add(owner)
         self._add(cluster, release.rendered or () if release.local else _infer_pvcs(release), owner, release)
 
     def _add_argo(self, source_output: SourceOutput) -> None:
         source = source_output.source
-        owner = Key("", argo.GROUP, "Application", "", source.name)
+        owner = ObjectKey("", argo.GROUP, "Application", "", source.name)
         if source.object.kind == "ApplicationSet" and owner not in self.held:
             self.held[owner].append(
                 OwnedObject(owner, _build_application(source), _object_key("", source.object))
@@ -140,20 +148,20 @@ class Ownership:
             self._add_release(cluster, source_output.release, owner)
 
 
-def _may_hide_objects(unread: Unread) -> bool:
+def _may_hide_objects(unread: UnreadFile) -> bool:
     """Whether unreadable input may hide objects. An empty folder or a remote base does not."""
     return unread.text != "" and unread.cause not in ("address", "chart")
 
 
-def _build_application(source: Source) -> Object:
+def _build_application(source: Source) -> RenderedObject:
     body = Map()
     body.update(source.application)
     return replace(source.object, kind="Application", name=source.name, body=body)
 
 
-def _infer_pvcs(release: HelmRelease) -> Iterator[Object]:
+def _infer_pvcs(release: HelmRelease) -> Iterator[RenderedObject]:
     """Yield a placeholder object for each PVC that a release's values request."""
-    for path, value in walk(release.values):
+    for path, value in walk_values(release.values):
         requests_volume = (
             isinstance(value, dict)
             and "persistence" in path[-2:]
@@ -173,7 +181,7 @@ def _infer_pvcs(release: HelmRelease) -> Iterator[Object]:
         yield replace(
             release.object,
             api_version="",
-            kind=CLAIM_OF_VALUES,
+            kind=INFERRED_PVC_KIND,
             namespace=release.namespace,
             name=name,
             body=body,

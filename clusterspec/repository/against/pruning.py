@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from clusterspec.kube.flux import exemption
-from clusterspec.repository.against.owners import Key, OwnedObject, Ownership
+from clusterspec.kube.flux import find_exemption
+from clusterspec.repository.against.owners import ObjectKey, OwnedObject, Ownership
 from clusterspec.repository.reading import argo, flux
-from clusterspec.repository.values import Object, get
+from clusterspec.repository.values import RenderedObject, get
 
 _FINALIZER = "resources-finalizer.argocd.argoproj.io"
 _MAX_OWNER_DEPTH = 20
@@ -29,7 +29,7 @@ class Deletion:
     """
 
     dropped: OwnedObject
-    heir: Key | None
+    heir: ObjectKey | None
 
 
 def predict_deletion(
@@ -70,11 +70,13 @@ def _is_reinstalled(previous: OwnedObject, after: Ownership) -> bool:
     )
 
 
-def _prunes(owner: Object, owned: OwnedObject) -> bool:
+def _prunes(owner: RenderedObject, owned: OwnedObject) -> bool:
     """Return whether an owner deletes an object that was removed from the owner's manifests."""
     if flux.is_kustomization(owner):
         # The root Kustomization that `flux bootstrap` creates has pruning enabled.
-        return owner.get("spec", "prune", default=True) is True and not exemption(owned.object.body, "prune")
+        return owner.get("spec", "prune", default=True) is True and not find_exemption(
+            owned.object.body, "prune"
+        )
     if owner.kind == "ApplicationSet":
         return owner.get("spec", "syncPolicy", "applicationsSync") not in ("create-only", "create-update")
     if argo.is_application(owner):
@@ -106,11 +108,11 @@ def _is_deleted_with_owner(owner: OwnedObject, owned: OwnedObject, before: Owner
     if flux.is_kustomization(obj):
         policy = obj.get("spec", "deletionPolicy", default="MirrorPrune")
         deletes = obj.get("spec", "prune") is True if policy == "MirrorPrune" else policy != "Orphan"
-        return deletes and not exemption(owned.object.body, "prune")
+        return deletes and not find_exemption(owned.object.body, "prune")
     return not _helm_keeps(owned.object)
 
 
-def _helm_keeps(obj: Object) -> bool:
+def _helm_keeps(obj: RenderedObject) -> bool:
     """Whether Helm keeps an object on uninstall: by resource policy, as a hook, or as part of ``crds/``."""
     annotations = obj.get("metadata", "annotations", default={})
     is_kept = annotations.get("helm.sh/resource-policy") == "keep" or "helm.sh/hook" in annotations
@@ -119,7 +121,7 @@ def _helm_keeps(obj: Object) -> bool:
     )
 
 
-def argo_options(application: Object, obj: Object) -> dict[str, str]:
+def argo_options(application: RenderedObject, obj: RenderedObject) -> dict[str, str]:
     """Return an object's Argo CD sync options, which override the options of its Application."""
     object_options = str(
         obj.get("metadata", "annotations", "argocd.argoproj.io/sync-options", default="")
@@ -128,5 +130,5 @@ def argo_options(application: Object, obj: Object) -> dict[str, str]:
     return {name: value for name, _, value in (str(option).strip().partition("=") for option in options)}
 
 
-def _argo_option(application: Object, obj: Object, name: str) -> str:
+def _argo_option(application: RenderedObject, obj: RenderedObject, name: str) -> str:
     return argo_options(application, obj).get(name, "")

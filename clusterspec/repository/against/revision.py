@@ -77,7 +77,9 @@ def write(root: Path, revision: Revision, folder: Path) -> list[str]:
     if any(kind == "blob" and not size.isdecimal() for _, kind, _, size, _ in entries):
         raise NoRevision(f"this clone lacks files of {revision}; fetch that commit without --filter")
     blob_ids = [
-        blob for _, kind, blob, size, _ in entries if kind == "blob" and int(size) <= limits.LARGEST_MANIFEST
+        blob
+        for _, kind, blob, size, _ in entries
+        if kind == "blob" and int(size) <= limits.MAX_MANIFEST_BYTES
     ]
     contents = _read_blobs(root, revision, blob_ids)
     folder.mkdir()
@@ -119,6 +121,6 @@ def _read_git_line(root: Path, *arguments: str) -> str:
 def _run_git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
     """Return Git's output, or None if the command fails."""
     try:
-        return history.git(root, *arguments, stdin=stdin)
+        return history.run_git(root, *arguments, stdin=stdin)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise NoRevision(f"git cannot be run: {error}") from None

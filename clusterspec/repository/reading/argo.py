@@ -10,13 +10,13 @@ from functools import partial
 from typing import Any
 
 from clusterspec.repository.reading import charts
-from clusterspec.repository.reading.argo_generators import Generators
-from clusterspec.repository.reading.argo_templates import OPEN, fill_template
-from clusterspec.repository.reading.charts import ByFile
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.helm import Chart, HelmRelease, Layer
-from clusterspec.repository.reading.paths import base_of, folder_of, is_within, join
-from clusterspec.repository.values import Map, Object, Place, get, maps
+from clusterspec.repository.reading.argo_generators import GeneratorExpander
+from clusterspec.repository.reading.argo_templates import TEMPLATE_OPEN, fill_template
+from clusterspec.repository.reading.charts import DocumentsByFile
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.helm import Chart, HelmRelease, ValuesLayer
+from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, join_path
+from clusterspec.repository.values import FileLocation, Map, RenderedObject, get, iter_mappings
 
 GROUP = "argoproj.io"
 
@@ -35,7 +35,7 @@ class Source:
 
     """
 
-    object: Object
+    object: RenderedObject
     steps: tuple[str | int, ...]
     body: Mapping[str, Any]
     name: str
@@ -49,9 +49,9 @@ class Source:
     @property
     def path(self) -> str:
         """The folder within its repository."""
-        return join("", self.text("path").lstrip("/"))
+        return join_path("", self.text("path").lstrip("/"))
 
-    def at(self, *path: str | int) -> Place:
+    def at(self, *path: str | int) -> FileLocation:
         """Return the file and line of one of the source's fields."""
         return self.object.at(*self.steps, *path)
 
@@ -61,17 +61,19 @@ class SourceOutput:
     """The objects or Helm release that one source yields. ``whole`` is false if part of it was unreadable."""
 
     source: Source
-    objects: tuple[Object, ...] = field(default=(), repr=False)
+    objects: tuple[RenderedObject, ...] = field(default=(), repr=False)
     release: HelmRelease | None = None
     whole: bool = True
 
 
-def is_application(obj: Object) -> bool:
+def is_application(obj: RenderedObject) -> bool:
     """Whether an object is an Application or an ApplicationSet."""
     return obj.group == GROUP and obj.kind in ("Application", "ApplicationSet")
 
 
-def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> Iterator[Source]:
+def list_sources(
+    obj: RenderedObject, folders: Iterable[str], files: CheckoutFiles | None = None
+) -> Iterator[Source]:
     """Yield the sources of an Application or ApplicationSet. Unresolved template actions keep their ``{{``."""
     template_path = ("spec", "template") if obj.kind == "ApplicationSet" else ()
     count = len(obj.get(*template_path, "spec", "sources", default=[]))
@@ -79,14 +81,16 @@ def sources(obj: Object, folders: Iterable[str], files: Files | None = None) -> 
         (*template_path, "spec", "source")
     ]
     for parameters in (
-        Generators(folders, files).parameters(obj.get("spec", "generators")) if template_path else [{}]
+        GeneratorExpander(folders, files).parameters(obj.get("spec", "generators")) if template_path else [{}]
     ):
         application = fill_template(obj.get(*template_path, default={}), parameters)
         name = str(get(application, "metadata", "name", default=obj.name))
         namespace = str(get(application, "spec", "destination", "namespace", default=""))
         for field_path in source_paths:
             if body := get(application, *field_path[len(template_path) :], default={}):
-                yield Source(obj, field_path, body, name, "" if OPEN in namespace else namespace, application)
+                yield Source(
+                    obj, field_path, body, name, "" if TEMPLATE_OPEN in namespace else namespace, application
+                )
 
 
 def includes_file(source: Source, file: str) -> bool:
@@ -127,12 +131,12 @@ def _parse_image_override(override: str) -> dict[str, str]:
     """An override of the form ``[old=]name[:tag][@digest]``."""
     old, _, new = override.rpartition("=")
     new, _, digest = new.partition("@")
-    name, tag = new.rsplit(":", 1) if ":" in base_of(new) else (new, "")
+    name, tag = new.rsplit(":", 1) if ":" in file_name_of(new) else (new, "")
     fields = {"name": re.sub(r":[^/]*$", "", old) or name, "newName": name, "newTag": tag, "digest": digest}
     return {key: value for key, value in fields.items() if value}
 
 
-def value_files(source: Source) -> Iterator[tuple[str, Place]]:
+def value_files(source: Source) -> Iterator[tuple[str, FileLocation]]:
     """Yield the path of each Helm values file that is in Git, with the location of its ``valueFiles`` entry.
 
     A file is either relative to a chart in Git, or in another source (``$name/…``).
@@ -140,24 +144,26 @@ def value_files(source: Source) -> Iterator[tuple[str, Place]]:
     for index, entry in enumerate(get(source.body, "helm", "valueFiles", default=[])):
         path = str(entry)
         if path.startswith(("$", "/")):
-            yield join("", path.partition("/")[2]), source.at("helm", "valueFiles", index)
+            yield join_path("", path.partition("/")[2]), source.at("helm", "valueFiles", index)
         elif not source.text("chart"):
-            yield join(source.path, path), source.at("helm", "valueFiles", index)
+            yield join_path(source.path, path), source.at("helm", "valueFiles", index)
 
 
 def has_open_values(source: Source) -> bool:
     """Whether an unresolved ApplicationSet template action generates whole lines of the Helm values."""
     lines = str(get(source.body, "helm", "values", default="")).splitlines()
-    return source.object.kind == "ApplicationSet" and any(line.lstrip().startswith(OPEN) for line in lines)
+    return source.object.kind == "ApplicationSet" and any(
+        line.lstrip().startswith(TEMPLATE_OPEN) for line in lines
+    )
 
 
-def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease:
+def build_release(source: Source, local: Chart | None, by_file: DocumentsByFile) -> HelmRelease:
     """Build the Helm release of a chart source. ``local`` is the chart, if it is in this repository."""
     helm = get(source.body, "helm", default={})
     layers = [layer for name, _ in value_files(source) for layer in charts.read_values_file(by_file, name)]
     for key in ("valuesObject", "values"):
         if isinstance(helm.get(key), Map):
-            layers.append(Layer(helm[key], partial(source.at, "helm", key)))
+            layers.append(ValuesLayer(helm[key], partial(source.at, "helm", key)))
             break
         if isinstance(helm.get(key), str):
             place = source.at("helm", key)
@@ -165,10 +171,10 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
             # If generator parameters changed the number of lines, line numbers no longer match the file.
             line_numbers_match = raw_values.count("\n") == helm[key].count("\n")
             layers += (
-                layer if line_numbers_match else Layer(layer.values, partial(_fixed_place, place))
+                layer if line_numbers_match else ValuesLayer(layer.values, partial(_fixed_place, place))
                 for layer in charts.parse_values(helm[key], place)
             )
-    for index, parameter in enumerate(maps(helm.get("parameters"))):
+    for index, parameter in enumerate(iter_mappings(helm.get("parameters"))):
         value = parameter.get("value")
         if not parameter.get("forceString"):
             value = {"true": True, "false": False}.get(str(value), value)
@@ -177,7 +183,7 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
         )
     return charts.build_release(
         source.object,
-        source.path if local else source.text("chart") or base_of(source.text("repoURL")),
+        source.path if local else source.text("chart") or file_name_of(source.text("repoURL")),
         source.text("targetRevision"),
         source.at("targetRevision"),
         layers,
@@ -187,5 +193,5 @@ def release(source: Source, local: Chart | None, by_file: ByFile) -> HelmRelease
     )
 
 
-def _fixed_place(place: Place, *_: str | int) -> Place:
+def _fixed_place(place: FileLocation, *_: str | int) -> FileLocation:
     return place

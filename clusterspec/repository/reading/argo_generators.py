@@ -10,48 +10,55 @@ import fnmatch
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from clusterspec.kube.selectors import selects
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.repository.reading import limits, yamls
-from clusterspec.repository.reading.argo_templates import OPEN, PARTIAL, fill_template, normalize_name
-from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.argo_templates import (
+    PARTIAL_MARKER,
+    TEMPLATE_OPEN,
+    fill_template,
+    normalize_name,
+)
+from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.helm import merge
-from clusterspec.repository.reading.paths import base_of, folder_of, join
-from clusterspec.repository.values import get, maps, walk
+from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
+from clusterspec.repository.values import get, iter_mappings, walk_values
 
-MOST_APPLICATIONS = 2000
+MAX_APPLICATIONS = 2000
 """Maximum number of Applications per ApplicationSet."""
 Parameters = dict[str, Any]
-_UNKNOWN: Parameters = {PARTIAL: True}
+_UNKNOWN: Parameters = {PARTIAL_MARKER: True}
 
 
-class Generators:
+class GeneratorExpander:
     """Expands generators against a repository's folders. Git file generators also need ``files``."""
 
-    def __init__(self, folders: Iterable[str], files: Files | None = None) -> None:
+    def __init__(self, folders: Iterable[str], files: CheckoutFiles | None = None) -> None:
         self._folders = sorted(folders)
         self._files = files
 
     def parameters(self, generators: Any) -> list[Parameters]:
         """Return each Application's parameters. A generator that queries a server yields one partial set."""
         parameter_sets = [
-            parameters for generator in maps(generators) for parameters in self._expand_and_filter(generator)
+            parameters
+            for generator in iter_mappings(generators)
+            for parameters in self._expand_and_filter(generator)
         ]
-        return parameter_sets[:MOST_APPLICATIONS] if any(maps(generators)) else [_UNKNOWN]
+        return parameter_sets[:MAX_APPLICATIONS] if any(iter_mappings(generators)) else [_UNKNOWN]
 
     def _expand_and_filter(self, generator: dict[str, Any]) -> list[Parameters]:
         selector = get(generator, "selector", default={})
         return [
             parameters
             for parameters in self._expand_generator(generator)
-            if not selector or PARTIAL in parameters or _is_selected(selector, parameters)
+            if not selector or PARTIAL_MARKER in parameters or _is_selected(selector, parameters)
         ]
 
     def _expand_generator(self, generator: dict[str, Any]) -> list[Parameters]:
         if "list" in generator:
             open_ended = [_UNKNOWN] if get(generator, "list", "elementsYaml") else []
-            return [*maps(get(generator, "list", "elements")), *open_ended]
+            return [*iter_mappings(get(generator, "list", "elements")), *open_ended]
         if "matrix" in generator:
-            return self._expand_matrix(list(maps(get(generator, "matrix", "generators"))))
+            return self._expand_matrix(list(iter_mappings(get(generator, "matrix", "generators"))))
         if "merge" in generator:
             return self._expand_merge(get(generator, "merge", default={}))
         git = get(generator, "git", default={})
@@ -72,7 +79,7 @@ class Generators:
             parameter_sets += (
                 merge(inner, outer) for inner in self._expand_and_filter(fill_template(second, outer))
             )
-            if len(parameter_sets) >= MOST_APPLICATIONS:
+            if len(parameter_sets) >= MAX_APPLICATIONS:
                 break
         return parameter_sets
 
@@ -80,14 +87,14 @@ class Generators:
         keys = [str(key).split(".") for key in get(spec, "mergeKeys", default=[])]
         parameter_sets: list[Parameters]
         parameter_sets, *overrides = [
-            self._expand_and_filter(inner) for inner in maps(spec.get("generators"))
+            self._expand_and_filter(inner) for inner in iter_mappings(spec.get("generators"))
         ] or [[_UNKNOWN]]
 
         def identity(parameters: Parameters) -> str:
             return str([parameters.get(".".join(key), get(parameters, *key)) for key in keys])
 
         for override in overrides:
-            if any(PARTIAL in parameters for parameters in (*parameter_sets, *override)):
+            if any(PARTIAL_MARKER in parameters for parameters in (*parameter_sets, *override)):
                 return [_UNKNOWN]
             by_identity = {identity(parameters): parameters for parameters in override}
             parameter_sets = [
@@ -96,37 +103,37 @@ class Generators:
         return parameter_sets
 
     def _expand_directories(self, git: dict[str, Any]) -> Iterator[Parameters]:
-        patterns = list(maps(git.get("directories")))
+        patterns = list(iter_mappings(git.get("directories")))
         for folder in self._folders if patterns else ():
             # A wildcard does not match a slash here.
             same_depth = [entry for entry in patterns if _pattern(entry).count("/") == folder.count("/")]
-            if folder and _matches_patterns(folder, same_depth) and not base_of(folder).startswith("."):
+            if folder and _matches_patterns(folder, same_depth) and not file_name_of(folder).startswith("."):
                 yield _with_path({}, git, folder)
 
     def _expand_files(self, git: dict[str, Any]) -> Iterator[Parameters]:
-        patterns = list(maps(git.get("files")))
+        patterns = list(iter_mappings(git.get("files")))
         if self._files is None or not patterns:
             return
         # By default Argo CD runs `git ls-files`, whose wildcards match slashes.
         for name in (name for name in self._files.names if _matches_patterns(name, patterns)):
             try:
-                documents, parse_error = yamls.documents(name, self._files.text(name).expandtabs(2))
+                documents, parse_error = yamls.parse_documents(name, self._files.text(name).expandtabs(2))
             except (OSError, UnicodeDecodeError, limits.LimitExceeded):
                 documents, parse_error = (), True
             body: Any = _UNKNOWN if parse_error else documents[0].body if documents else {}
-            for content in maps(body if isinstance(body, list) else [body]):
-                yield _with_path(content, git, folder_of(name), base_of(name))
+            for content in iter_mappings(body if isinstance(body, list) else [body]):
+                yield _with_path(content, git, folder_of(name), file_name_of(name))
 
 
 def _pattern(entry: dict[str, Any]) -> str:
-    return join("", str(entry.get("path")))
+    return join_path("", str(entry.get("path")))
 
 
 def _matches_patterns(path: str, patterns: list[dict[str, Any]]) -> bool:
     matching = [
         entry
         for entry in patterns
-        if OPEN not in (pattern := _pattern(entry)) and fnmatch.fnmatchcase(path, pattern)
+        if TEMPLATE_OPEN not in (pattern := _pattern(entry)) and fnmatch.fnmatchcase(path, pattern)
     ]
     return bool(matching) and not any(entry.get("exclude") for entry in matching)
 
@@ -134,8 +141,8 @@ def _matches_patterns(path: str, patterns: list[dict[str, Any]]) -> bool:
 def _with_path(content: Parameters, git: dict[str, Any], folder: str, filename: str = "") -> Parameters:
     path = {
         "path": folder or ".",
-        "basename": base_of(folder),
-        "basenameNormalized": normalize_name(base_of(folder)),
+        "basename": file_name_of(folder),
+        "basenameNormalized": normalize_name(file_name_of(folder)),
         "segments": folder.split("/"),
     }
     if filename:
@@ -147,10 +154,10 @@ def _with_path(content: Parameters, git: dict[str, Any], folder: str, filename: 
 def _is_selected(selector: dict[str, Any], parameters: Parameters) -> bool:
     labels = {
         ".".join(map(str, path)): str(value).lower() if isinstance(value, bool) else str(value)
-        for path, value in walk(parameters)
+        for path, value in walk_values(parameters)
         if not isinstance(value, dict | list)
     }
     try:
-        return selects(selector, labels)
+        return selector_matches(selector, labels)
     except (KeyError, TypeError, AttributeError, ValueError):
         return True  # A selector of the wrong shape hides no Application from the rules.

@@ -11,11 +11,11 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from clusterspec.repository.reading import limits
-from clusterspec.repository.reading.paths import base_of, folder_of
+from clusterspec.repository.reading.paths import file_name_of, folder_of
 from clusterspec.repository.values import Map, get
 
-OPEN = "{{"
-PARTIAL = "\0partial"
+TEMPLATE_OPEN = "{{"
+PARTIAL_MARKER = "\0partial"
 """Marker key in a parameter set: a generator that could not be expanded may add more parameters."""
 Parameters = Mapping[str, Any]
 
@@ -37,13 +37,13 @@ def normalize_name(name: str) -> str:
 
 
 def _replace_text(old: str, new: str, text: str) -> str:
-    if text.count(old) * len(new) > limits.LARGEST_SOURCE:
+    if text.count(old) * len(new) > limits.MAX_SOURCE_BYTES:
         raise _Unknown
     return text.replace(old, new)
 
 
 def _as_json(value: Any) -> str:
-    if len(text := json.dumps(value, default=str)) > limits.LARGEST_SOURCE:
+    if len(text := json.dumps(value, default=str)) > limits.MAX_SOURCE_BYTES:
         raise _Unknown
     return text
 
@@ -61,7 +61,7 @@ def _indent_text(width: int, text: str) -> str:
 
 
 _FUNCTIONS: Mapping[str, Callable[..., Any]] = {
-    "base": base_of,
+    "base": file_name_of,
     "default": lambda fallback, value=None: value or fallback,
     "dig": lambda *args: get(args[-1], *args[:-2]) or args[-2],
     "dir": lambda path: folder_of(path) or ".",
@@ -92,7 +92,7 @@ def fill_template(value: Any, parameters: Parameters) -> Any:
         return mapping
     if isinstance(value, list):
         return [fill_template(inner, parameters) for inner in value]
-    if isinstance(value, str) and OPEN in value:
+    if isinstance(value, str) and TEMPLATE_OPEN in value:
         return _ACTION.sub(lambda action: _render_action(action, parameters), value)
     return value
 
@@ -149,6 +149,6 @@ def _evaluate_operand(word: str, parameters: Parameters) -> Any:
     if not _FIELD.fullmatch(word):
         raise _Unknown
     value = get(parameters, *filter(None, word.removeprefix("$").split(".")))
-    if PARTIAL in parameters and (value is None or word == "."):
+    if PARTIAL_MARKER in parameters and (value is None or word == "."):
         raise _Unknown
     return value

@@ -14,14 +14,18 @@ from concurrent.futures import Future
 from dataclasses import dataclass, replace
 
 from clusterspec.repository.reading import flux
-from clusterspec.repository.reading.deliveries import Deliveries, Delivery, Undelivered
+from clusterspec.repository.reading.deliveries import ArtifactContent, ArtifactResolver, MissingSourcePath
 from clusterspec.repository.reading.flux import FluxKustomization
-from clusterspec.repository.reading.kustomizations import NAMES, Index, RenderInputs
-from clusterspec.repository.reading.kustomize import Rendered, Renderer
-from clusterspec.repository.reading.paths import folder_of, is_outside_root, is_within, join
-from clusterspec.repository.reading.rendering import Rendering
-from clusterspec.repository.reading.sources import path_of
-from clusterspec.repository.values import Object, Unread, get
+from clusterspec.repository.reading.kustomizations import (
+    KUSTOMIZATION_FILE_NAMES,
+    KustomizationIndex,
+    RenderInputs,
+)
+from clusterspec.repository.reading.kustomize import Renderer, RenderOutput
+from clusterspec.repository.reading.paths import folder_of, is_outside_root, is_within, join_path
+from clusterspec.repository.reading.rendering import RenderTracker
+from clusterspec.repository.reading.sources import get_source_path
+from clusterspec.repository.values import RenderedObject, UnreadFile, get
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,34 +40,34 @@ class Build:
 
     """
 
-    delivery: Delivery
-    known: Index
+    delivery: ArtifactContent
+    known: KustomizationIndex
     reach: RenderInputs
-    rendered: Future[Rendered]
+    rendered: Future[RenderOutput]
 
 
-class Builds:
+class KustomizationBuilder:
     """Starts the renders of one cluster.
 
     Failures are recorded as unreadable input. ``undelivered`` lists the failures that Flux would also have.
     """
 
-    def __init__(self, rendering: Rendering, deliveries: Deliveries, prefix: str) -> None:
+    def __init__(self, rendering: RenderTracker, deliveries: ArtifactResolver, prefix: str) -> None:
         """Prepare the builds. ``prefix`` is the repository folder from which an OCI artifact was pushed, or ""."""
         self._rendering, self._deliveries, self._prefix = rendering, deliveries, prefix
-        self._staged: dict[Delivery, tuple[str, Renderer]] = {}
-        self.undelivered: list[Undelivered] = []
+        self._staged: dict[ArtifactContent, tuple[str, Renderer]] = {}
+        self.undelivered: list[MissingSourcePath] = []
 
     def start_root_build(self, kustomization: FluxKustomization) -> Build | None:
         """Start rendering a cluster's root Kustomization, whose repository folder is already resolved."""
         delivery = self._deliveries.resolve_source(
             kustomization.object.get("spec", "sourceRef"), kustomization.object
         )
-        path = path_of(kustomization.object)
+        path = get_source_path(kustomization.object)
         if delivery is not None and delivery.copies is not None and path in delivery.folders:
             return self._start_in_artifact(kustomization, delivery, path)
         checkout_delivery = (
-            delivery if delivery and delivery.copies is None else Delivery(self._rendering.files)
+            delivery if delivery and delivery.copies is None else ArtifactContent(self._rendering.files)
         )
         # A root without a sourceRef may have been inferred, so the content of its artifact is not certain.
         checkout_delivery = (
@@ -71,12 +75,12 @@ class Builds:
         )
         return self._start_in_checkout(kustomization, checkout_delivery, is_root=True)
 
-    def start_build(self, obj: Object) -> tuple[FluxKustomization, Build | None]:
+    def start_build(self, obj: RenderedObject) -> tuple[FluxKustomization, Build | None]:
         """Resolve a Kustomization's folder in the repository and start rendering it."""
-        path, reference = path_of(obj), obj.get("spec", "sourceRef")
+        path, reference = get_source_path(obj), obj.get("spec", "sourceRef")
         source = f"{get(reference, 'kind')} {get(reference, 'name')}"
         delivery = self._deliveries.resolve_source(reference, obj)
-        unresolved = flux.kustomization(obj, None, rooted=True)
+        unresolved = flux.parse_kustomization(obj, None, rooted=True)
         if "${" in path:
             self._record_unread(
                 unresolved,
@@ -88,12 +92,14 @@ class Builds:
                 unresolved, f"no ArtifactGenerator in the repository produces its source {source}"
             )
         elif delivery.copies is None:
-            kustomization = flux.kustomization(
-                obj, self._rendering.files.real(join(self._prefix, path)), rooted=True
+            kustomization = flux.parse_kustomization(
+                obj, self._rendering.files.real(join_path(self._prefix, path)), rooted=True
             )
             return kustomization, self._start_in_checkout(kustomization, delivery)
         elif path in delivery.folders:
-            kustomization = flux.kustomization(obj, _find_original_folder(delivery.copies, path), rooted=True)
+            kustomization = flux.parse_kustomization(
+                obj, _find_original_folder(delivery.copies, path), rooted=True
+            )
             return kustomization, self._start_in_artifact(kustomization, delivery, path)
         elif delivery.is_open(path):
             self._record_external(unresolved, f"its source {source} is another repository")
@@ -117,7 +123,7 @@ class Builds:
         return None
 
     def _start_in_checkout(
-        self, kustomization: FluxKustomization, delivery: Delivery, *, is_root: bool = False
+        self, kustomization: FluxKustomization, delivery: ArtifactContent, *, is_root: bool = False
     ) -> Build | None:
         path, index, ignored = kustomization.path or "", self._rendering.known, delivery.ignored
         if path not in index.files.folders:
@@ -149,23 +155,23 @@ class Builds:
         return self._start_render(kustomization, delivery, self._rendering.renderer, path, path)
 
     def _start_in_artifact(
-        self, kustomization: FluxKustomization, delivery: Delivery, path: str
+        self, kustomization: FluxKustomization, delivery: ArtifactContent, path: str
     ) -> Build | None:
         if delivery not in self._staged:
             staging_folder = (
                 f".copies-{hashlib.sha256(repr((delivery.files, delivery.open)).encode()).hexdigest()[:12]}"
             )
-            copies = {join(staging_folder, name): file for name, file in sorted(delivery.files.items())}
+            copies = {join_path(staging_folder, name): file for name, file in sorted(delivery.files.items())}
             index = self._rendering.known.index_artifact(
-                copies, (join(staging_folder, folder) for folder in delivery.open)
+                copies, (join_path(staging_folder, folder) for folder in delivery.open)
             )
             self._staged[delivery] = staging_folder, self._rendering.renderer.of_artifact(index)
         staging_folder, renderer = self._staged[delivery]
-        if join(staging_folder, path) not in renderer.known.names and delivery.is_open(path):
+        if join_path(staging_folder, path) not in renderer.known.names and delivery.is_open(path):
             self._record_external(kustomization, f"its path {path or '.'} also has files of another source")
-        build = self._start_render(kustomization, delivery, renderer, join(staging_folder, path), path)
+        build = self._start_render(kustomization, delivery, renderer, join_path(staging_folder, path), path)
         for name in sorted(delivery.merged):
-            if build is not None and join(staging_folder, name) in build.reach.files:
+            if build is not None and join_path(staging_folder, name) in build.reach.files:
                 self._record_unread(
                     kustomization,
                     "sourceRef",
@@ -174,7 +180,12 @@ class Builds:
         return build
 
     def _start_render(
-        self, kustomization: FluxKustomization, delivery: Delivery, renderer: Renderer, folder: str, path: str
+        self,
+        kustomization: FluxKustomization,
+        delivery: ArtifactContent,
+        renderer: Renderer,
+        folder: str,
+        path: str,
     ) -> Build | None:
         """Start a render. ``folder`` is the location of the source's ``path`` in the staged copy."""
         index, ignored, spec = renderer.known, delivery.ignored, kustomization.object.get("spec", default={})
@@ -191,7 +202,9 @@ class Builds:
             spec = {
                 **spec,
                 "components": [
-                    component for component in components if not delivery.lacks(join(path, str(component)))
+                    component
+                    for component in components
+                    if not delivery.lacks(join_path(path, str(component)))
                 ],
             }
         return Build(
@@ -203,8 +216,8 @@ class Builds:
 
     def _record_unread(
         self, kustomization: FluxKustomization, field: str, reason: str, text: str | None = None
-    ) -> Unread:
-        unread = Unread(
+    ) -> UnreadFile:
+        unread = UnreadFile(
             kustomization.object.at("spec", field),
             "rendered",
             reason,
@@ -216,22 +229,26 @@ class Builds:
 
     def _record_external(self, kustomization: FluxKustomization, reason: str) -> None:
         reference = kustomization.object.get("spec", "sourceRef")
-        text = f"{get(reference, 'kind')} {get(reference, 'name')} {path_of(kustomization.object)}"
+        text = f"{get(reference, 'kind')} {get(reference, 'name')} {get_source_path(kustomization.object)}"
         place, name = kustomization.object.at("spec", "sourceRef"), "/".join(kustomization.key)
         self._rendering.record_unread(
-            Unread(place, "rendered", reason, text, elsewhere=True, cause="source", renderer=name)
+            UnreadFile(place, "rendered", reason, text, elsewhere=True, cause="source", renderer=name)
         )
 
     def _record_undelivered(
-        self, kustomization: FluxKustomization, delivery: Delivery, unread: Unread, message: str = ""
+        self,
+        kustomization: FluxKustomization,
+        delivery: ArtifactContent,
+        unread: UnreadFile,
+        message: str = "",
     ) -> None:
         # If the source itself cannot be built, that is the root cause of every missing file.
         cause = next(iter(delivery.defects), None)
         if cause is not None:
-            self.undelivered.append(Undelivered(cause.place, cause.object, cause.found, unread))
+            self.undelivered.append(MissingSourcePath(cause.place, cause.object, cause.found, unread))
         elif delivery.sure:
             self.undelivered.append(
-                Undelivered(unread.place, str(kustomization), message or unread.why, unread)
+                MissingSourcePath(unread.place, str(kustomization), message or unread.why, unread)
             )
 
 
@@ -239,11 +256,15 @@ def _find_original_folder(copies: Mapping[str, str], path: str) -> str:
     """Return the repository folder from which an artifact path gets its kustomization, or else its first file."""
     files_in_path = (name for name in copies if is_within(name, path))
     name = min(
-        files_in_path, key=lambda name: (name not in [join(path, filename) for filename in NAMES], name)
+        files_in_path,
+        key=lambda name: (
+            name not in [join_path(path, filename) for filename in KUSTOMIZATION_FILE_NAMES],
+            name,
+        ),
     )
     rest = name[len(path) :].lstrip("/")
     return (
-        join("", copies[name].removesuffix(rest))
+        join_path("", copies[name].removesuffix(rest))
         if f"/{copies[name]}".endswith(f"/{rest}")
         else folder_of(copies[name])
     )

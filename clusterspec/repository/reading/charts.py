@@ -13,31 +13,47 @@ from functools import partial
 from typing import Any
 
 from clusterspec.repository.reading import limits, yamls
-from clusterspec.repository.reading.helm import Chart, HelmRelease, Layer, merge, merge_layers
-from clusterspec.repository.reading.paths import base_of, folder_of, is_within, join
-from clusterspec.repository.values import Document, Map, Object, Place, get, line, maps
+from clusterspec.repository.reading.helm import Chart, HelmRelease, ValuesLayer, merge, merge_layers
+from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, join_path
+from clusterspec.repository.values import (
+    Document,
+    FileLocation,
+    Map,
+    RenderedObject,
+    find_line,
+    get,
+    iter_mappings,
+)
 
-__all__ = ["CHART", "GROUP", "charts", "folders", "is_template", "merge", "releases"]
+__all__ = [
+    "CHART_FILE",
+    "GROUP",
+    "find_chart_folders",
+    "is_template",
+    "merge",
+    "read_charts",
+    "read_releases",
+]
 
-CHART = "Chart.yaml"
+CHART_FILE = "Chart.yaml"
 GROUP = "helm.toolkit.fluxcd.io"
 REPOSITORY = "HelmRepository"
 """The ``source_kind`` of a chart that is referenced by name and version."""
 
-ByFile = Mapping[str, list[Document]]
+DocumentsByFile = Mapping[str, list[Document]]
 
 
-def folders(names: Iterable[str]) -> tuple[str, ...]:
+def find_chart_folders(names: Iterable[str]) -> tuple[str, ...]:
     """The folders that are charts."""
-    return tuple(folder_of(name) for name in names if base_of(name) == CHART)
+    return tuple(folder_of(name) for name in names if file_name_of(name) == CHART_FILE)
 
 
 def is_template(name: str, charts: Iterable[str]) -> bool:
     """Whether a file is a template of a chart, which is not YAML before it is rendered."""
-    return "templates/" in name and any(is_within(name, join(chart, "templates")) for chart in charts)
+    return "templates/" in name and any(is_within(name, join_path(chart, "templates")) for chart in charts)
 
 
-def charts(documents: Iterable[Document]) -> tuple[Chart, ...]:
+def read_charts(documents: Iterable[Document]) -> tuple[Chart, ...]:
     """The charts with their default values."""
     by_file = {document.file: document for document in documents if isinstance(document.body, Map)}
     return tuple(
@@ -46,43 +62,43 @@ def charts(documents: Iterable[Document]) -> tuple[Chart, ...]:
             name=str(document.body.get("name", "")),
             version=str(document.body.get("version", "")),
             document=document,
-            values=by_file.get(join(folder_of(file), "values.yaml")),
+            values=by_file.get(join_path(folder_of(file), "values.yaml")),
         )
         for file, document in by_file.items()
-        if base_of(file) == CHART
+        if file_name_of(file) == CHART_FILE
     )
 
 
-def read_values_file(by_file: ByFile, name: str) -> Iterator[Layer]:
+def read_values_file(by_file: DocumentsByFile, name: str) -> Iterator[ValuesLayer]:
     """Yield a layer of Helm values for each YAML mapping in the named file."""
     return (
-        Layer(document.body, document.at)
+        ValuesLayer(document.body, document.at)
         for document in by_file.get(name, ())
         if isinstance(document.body, Map)
     )
 
 
-def parse_values(text: str, place: Place) -> Iterator[Layer]:
+def parse_values(text: str, place: FileLocation) -> Iterator[ValuesLayer]:
     """Parse Helm values from a YAML string that starts on the line after ``place``."""
-    for document in yamls.documents(place.file, text)[0]:
+    for document in yamls.parse_documents(place.file, text)[0]:
         if isinstance(document.body, Map):
-            yield Layer(document.body, partial(_offset_place, place, document.body))
+            yield ValuesLayer(document.body, partial(_offset_place, place, document.body))
 
 
-def _offset_place(place: Place, body: Map, *path: str | int) -> Place:
-    return Place(place.file, place.line + line(body, *path))
+def _offset_place(place: FileLocation, body: Map, *path: str | int) -> FileLocation:
+    return FileLocation(place.file, place.line + find_line(body, *path))
 
 
-def parse_set_value(name: str, value: Any, place: Place) -> Layer:
+def parse_set_value(name: str, value: Any, place: FileLocation) -> ValuesLayer:
     """Build a layer that sets one value at a dotted path, like ``helm --set a.b=value``."""
-    for key in reversed(re.split(r"(?<!\\)\.", name, maxsplit=limits.DEEPEST)):
+    for key in reversed(re.split(r"(?<!\\)\.", name, maxsplit=limits.MAX_DEPTH)):
         inner, value = value, Map(place.line)
         value[key.replace("\\.", ".")] = inner
-    return Layer(value, lambda *_: place)
+    return ValuesLayer(value, lambda *_: place)
 
 
-def releases(
-    objects: Iterable[Object], own: Iterable[Chart], by_file: ByFile | None = None
+def read_releases(
+    objects: Iterable[RenderedObject], own: Iterable[Chart], by_file: DocumentsByFile | None = None
 ) -> Iterator[HelmRelease]:
     """The HelmReleases among the objects of one cluster, with their merged values."""
     all_objects = tuple(objects)
@@ -95,11 +111,11 @@ def releases(
 
 
 def _parse_release(
-    obj: Object,
-    objects_by_key: Mapping[tuple[str, str, str], Object],
-    sources: Mapping[tuple[str, str], Object],
+    obj: RenderedObject,
+    objects_by_key: Mapping[tuple[str, str, str], RenderedObject],
+    sources: Mapping[tuple[str, str], RenderedObject],
     local: Mapping[str, Chart],
-    by_file: ByFile,
+    by_file: DocumentsByFile,
 ) -> HelmRelease:
     spec = obj.get("spec", "chart", "spec", default={})
     place = obj.at("spec", "chart", "spec", "version" if spec.get("version") else "chart")
@@ -116,12 +132,14 @@ def _parse_release(
             spec["version"] = ref.get("digest") or ref.get("tag") or ref.get("semver")
     chart = str(spec.get("chart", ""))
     target = str(obj.get("spec", "targetNamespace", default=""))
-    local_chart = local.get(join("", chart)) if reference.get("kind") in ("GitRepository", "Bucket") else None
+    local_chart = (
+        local.get(join_path("", chart)) if reference.get("kind") in ("GitRepository", "Bucket") else None
+    )
     files = get(spec, "valuesFiles", default=[]) if local_chart else []
     layers = (
-        *(layer for name in files for layer in read_values_file(by_file, join("", str(name)))),
+        *(layer for name in files for layer in read_values_file(by_file, join_path("", str(name)))),
         *_read_values_from(obj, objects_by_key, by_file),
-        Layer(obj.get("spec", "values", default=Map()), partial(obj.at, "spec", "values")),
+        ValuesLayer(obj.get("spec", "values", default=Map()), partial(obj.at, "spec", "values")),
     )
     return HelmRelease(
         object=obj,
@@ -138,10 +156,12 @@ def _parse_release(
 
 
 def _read_values_from(
-    obj: Object, objects_by_key: Mapping[tuple[str, str, str], Object], by_file: ByFile
-) -> Iterator[Layer]:
+    obj: RenderedObject,
+    objects_by_key: Mapping[tuple[str, str, str], RenderedObject],
+    by_file: DocumentsByFile,
+) -> Iterator[ValuesLayer]:
     """Yield the values from a HelmRelease's ``valuesFrom`` ConfigMaps, in order."""
-    for source in maps(obj.get("spec", "valuesFrom")):
+    for source in iter_mappings(obj.get("spec", "valuesFrom")):
         config_map = objects_by_key.get(("ConfigMap", obj.namespace, str(source.get("name"))))
         key = str(source.get("valuesKey", "values.yaml"))
         if (
@@ -155,24 +175,29 @@ def _read_values_from(
             continue
         file = "" if config_map.source else _find_generator_file(by_file, config_map, key)
         for layer in parse_values(text, config_map.at("data", key)):
-            yield Layer(layer.values, by_file[file][0].at) if file in by_file else layer
+            yield ValuesLayer(layer.values, by_file[file][0].at) if file in by_file else layer
 
 
-def _find_generator_file(by_file: ByFile, obj: Object, key: str) -> str:
+def _find_generator_file(by_file: DocumentsByFile, obj: RenderedObject, key: str) -> str:
     """Return the file from which a Kustomize ``configMapGenerator`` fills this ConfigMap key, or ""."""
     for document in by_file.get(obj.file, ()):
-        for generator in maps(get(document.body, "configMapGenerator")):
+        for generator in iter_mappings(get(document.body, "configMapGenerator")):
             for entry in (
                 get(generator, "files", default=[]) if str(generator.get("name")) in obj.name else ()
             ):
                 explicit_key, _, file = str(entry).rpartition("=")
-                if (explicit_key or base_of(file)) == key:
-                    return join(folder_of(obj.file), file)
+                if (explicit_key or file_name_of(file)) == key:
+                    return join_path(folder_of(obj.file), file)
     return ""
 
 
 def build_release(
-    by: Object, chart: str, version: Any, place: Place, layers: Iterable[Layer], **known: Any
+    by: RenderedObject,
+    chart: str,
+    version: Any,
+    place: FileLocation,
+    layers: Iterable[ValuesLayer],
+    **known: Any,
 ) -> HelmRelease:
     """Build a release that is declared by something other than a Flux HelmRelease.
 
@@ -193,13 +218,13 @@ def build_release(
     )
 
 
-def named_chart(name: str, document: Document) -> Object:
+def make_chart_placeholder(name: str, document: Document) -> RenderedObject:
     """Return a placeholder object that identifies a chart in findings and waivers."""
-    return Object("", "Chart", "", name, Map(), document)
+    return RenderedObject("", "Chart", "", name, Map(), document)
 
 
 def kustomization_releases(
-    document: Document, own: Mapping[str, Chart], by_file: ByFile
+    document: Document, own: Mapping[str, Chart], by_file: DocumentsByFile
 ) -> Iterator[HelmRelease]:
     """Yield a release for each ``helmCharts`` entry of a kustomization.yaml."""
     folder = folder_of(document.file)
@@ -208,38 +233,41 @@ def kustomization_releases(
         name = str(get(entry, "name", default=""))
         files = (get(entry, "valuesFile"), *get(entry, "additionalValuesFiles", default=[]))
         layers = [
-            layer for file in files if file for layer in read_values_file(by_file, join(folder, str(file)))
+            layer
+            for file in files
+            if file
+            for layer in read_values_file(by_file, join_path(folder, str(file)))
         ]
         if inline := get(entry, "valuesInline", default=Map()):
-            layers.append(Layer(inline, partial(document.at, "helmCharts", index, "valuesInline")))
+            layers.append(ValuesLayer(inline, partial(document.at, "helmCharts", index, "valuesInline")))
         yield build_release(
-            named_chart(name, document),
+            make_chart_placeholder(name, document),
             name,
             get(entry, "version"),
             document.at("helmCharts", index, "version"),
             layers,
-            local=None if get(entry, "repo") else own.get(join(folder, f"{home}/{name}")),
+            local=None if get(entry, "repo") else own.get(join_path(folder, f"{home}/{name}")),
             release_name=get(entry, "releaseName"),
             namespace=get(entry, "namespace") or get(document.body, "namespace"),
         )
 
 
-def dependencies(release: HelmRelease, by_file: ByFile) -> Iterator[HelmRelease]:
+def list_remote_dependencies(release: HelmRelease, by_file: DocumentsByFile) -> Iterator[HelmRelease]:
     """Yield the remote dependencies of a local chart, with the versions from its lock file."""
     if (chart := release.local) is None:
         return
-    documents = (chart.document, *by_file.get(join(chart.folder, "requirements.yaml"), ()))
+    documents = (chart.document, *by_file.get(join_path(chart.folder, "requirements.yaml"), ()))
     locks = (
         lock_document
         for name in ("Chart.lock", "requirements.lock")
-        for lock_document in by_file.get(join(chart.folder, name), ())
+        for lock_document in by_file.get(join_path(chart.folder, name), ())
     )
     locked = {
         str(dependency.get("name")): dependency.get("version")
         for lock in locks
-        for dependency in maps(get(lock.body, "dependencies"))
+        for dependency in iter_mappings(get(lock.body, "dependencies"))
     }
-    layers = (*read_values_file(by_file, join(chart.folder, "values.yaml")), *release.layers)
+    layers = (*read_values_file(by_file, join_path(chart.folder, "values.yaml")), *release.layers)
     for document in documents:
         for index, dependency in enumerate(get(document.body, "dependencies", default=[])):
             if str(get(dependency, "repository") or "file://").startswith("file://"):
@@ -247,11 +275,14 @@ def dependencies(release: HelmRelease, by_file: ByFile) -> Iterator[HelmRelease]
             name = str(get(dependency, "name"))
             key = str(get(dependency, "alias") or name)
             yield build_release(
-                named_chart(chart.name, chart.document),
+                make_chart_placeholder(chart.name, chart.document),
                 name,
                 locked.get(name) or get(dependency, "version"),
                 document.at("dependencies", index, "version"),
-                (Layer(get(layer.values, key, default=Map()), partial(layer.at, key)) for layer in layers),
+                (
+                    ValuesLayer(get(layer.values, key, default=Map()), partial(layer.at, key))
+                    for layer in layers
+                ),
                 release_name=release.release_name,
                 namespace=release.namespace,
             )

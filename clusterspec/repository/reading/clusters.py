@@ -15,31 +15,31 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from clusterspec.repository.reading import flux
-from clusterspec.repository.reading.builds import Build, Builds
-from clusterspec.repository.reading.deliveries import Deliveries, Supply
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Reference, Unset
-from clusterspec.repository.reading.kustomizations import Ignored
+from clusterspec.repository.reading.builds import Build, KustomizationBuilder
+from clusterspec.repository.reading.deliveries import ArtifactResolver, ClusterSources
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Reference, UnsetVariables
+from clusterspec.repository.reading.kustomizations import IgnorePredicate
 from clusterspec.repository.reading.kustomize import Render
-from clusterspec.repository.reading.rendering import Rendering
-from clusterspec.repository.reading.roots import Root
-from clusterspec.repository.reading.sources import Sources
+from clusterspec.repository.reading.rendering import RenderTracker
+from clusterspec.repository.reading.roots import RootKustomization
+from clusterspec.repository.reading.sources import FluxSources
 from clusterspec.repository.reading.substitution import BadSubstitution, Variables
-from clusterspec.repository.values import Object, Unread, maps
+from clusterspec.repository.values import RenderedObject, UnreadFile, iter_mappings
 
-ENCRYPTED = "ENC["
+SOPS_PREFIX = "ENC["
 """The prefix of values that SOPS has encrypted."""
 _SUBSTITUTION_DISABLED = re.compile(
     r"^    kustomize\.toolkit\.fluxcd\.io/substitute: disabled$", re.MULTILINE
 )
 _DOCUMENT_SEPARATOR = "\n---\n"
 
-Settings = dict[tuple[str, str, str], Object]
+Settings = dict[tuple[str, str, str], RenderedObject]
 """ConfigMaps and Secrets by kind, namespace and name."""
 
 
 @dataclass(slots=True)
-class Clusters:
+class ClusterBuilder:
     """Builds the model of each cluster in a repository.
 
     Attributes:
@@ -50,25 +50,27 @@ class Clusters:
 
     """
 
-    rendering: Rendering
-    written: tuple[Object, ...]
-    sources: Sources
-    _ignored: dict[str, Ignored] = field(default_factory=dict[str, Ignored])
-    _unset: list[Unset] = field(default_factory=list[Unset])
+    rendering: RenderTracker
+    written: tuple[RenderedObject, ...]
+    sources: FluxSources
+    _ignored: dict[str, IgnorePredicate] = field(default_factory=dict[str, IgnorePredicate])
+    _unset: list[UnsetVariables] = field(default_factory=list[UnsetVariables])
     _defined: set[str] = field(default_factory=set[str])
-    supplies: list[Supply] = field(default_factory=list[Supply], init=False)
+    supplies: list[ClusterSources] = field(default_factory=list[ClusterSources], init=False)
 
-    def cluster(self, root: Root) -> Cluster:
+    def cluster(self, root: RootKustomization) -> Cluster:
         """Render a root Kustomization and all its descendants."""
         root_kustomization = root.kustomization
         self._unset, self._defined = [], set()
-        deliveries = Deliveries(self.rendering.files, self.sources, self.written, root.prefix, self._ignored)
-        builds = Builds(self.rendering, deliveries, root.prefix)
+        deliveries = ArtifactResolver(
+            self.rendering.files, self.sources, self.written, root.prefix, self._ignored
+        )
+        builds = KustomizationBuilder(self.rendering, deliveries, root.prefix)
         discovered = {root_kustomization.key: root_kustomization}
-        objects: list[Object] = []
+        objects: list[RenderedObject] = []
         variable_sources: Settings = {}
         pending_builds = [(root_kustomization, builds.start_root_build(root_kustomization))]
-        unstarted: list[Object] = []
+        unstarted: list[RenderedObject] = []
         while pending_builds:
             # Flux retries a Kustomization until its variables and source exist, so take one whose variables exist
             # first.
@@ -92,14 +94,14 @@ class Clusters:
                 )
                 if key not in discovered:
                     unstarted.append(replace(kustomization, namespace=key[0]))
-                    discovered[key] = flux.kustomization(unstarted[-1], None, rooted=True)
+                    discovered[key] = flux.parse_kustomization(unstarted[-1], None, rooted=True)
             ready = [kustomization for kustomization in unstarted if not deliveries.is_awaited(kustomization)]
             for kustomization in ready if ready or pending_builds else list(unstarted):
                 unstarted.remove(kustomization)
                 child, build = builds.start_build(kustomization)
                 discovered[child.key] = child
                 pending_builds.append((child, build))
-        self.supplies.append(Supply(deliveries, tuple(objects), tuple(builds.undelivered)))
+        self.supplies.append(ClusterSources(deliveries, tuple(objects), tuple(builds.undelivered)))
         return Cluster(
             root_kustomization.path or ".",
             root_kustomization,
@@ -111,8 +113,12 @@ class Clusters:
         )
 
     def _collect_objects(
-        self, kustomization: FluxKustomization, build: Build, builds: Builds, variable_sources: Settings
-    ) -> tuple[Object, ...]:
+        self,
+        kustomization: FluxKustomization,
+        build: Build,
+        builds: KustomizationBuilder,
+        variable_sources: Settings,
+    ) -> tuple[RenderedObject, ...]:
         name, path = "/".join(kustomization.key), kustomization.path or ""
         spec, files = kustomization.object.get("spec", default={}), build.known.files
         text = builds.wait_for_build(kustomization, build)
@@ -136,7 +142,7 @@ class Clusters:
         text: str,
         variables: Variables,
         variable_sources: Settings,
-        files: Files,
+        files: CheckoutFiles,
     ) -> str:
         if "$" not in text or _SUBSTITUTION_DISABLED.search(text):
             return text
@@ -150,14 +156,14 @@ class Clusters:
                 f"{' '.join(match.groups()) if match else 'an object'}: {error}"
             )
             self.rendering.record_unread(
-                Unread(kustomization.object.at("spec", "postBuild"), "rendered", reason, text=text)
+                UnreadFile(kustomization.object.at("spec", "postBuild"), "rendered", reason, text=text)
             )
             return text
         if variables.unset:
             place = kustomization.object.at("spec", "postBuild")
             keys = (
                 _get_variable_source_key(kustomization, source)
-                for source in maps(kustomization.object.get("spec", "postBuild", "substituteFrom"))
+                for source in iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom"))
             )
             unread = tuple(
                 Reference(*key, place)
@@ -166,26 +172,26 @@ class Clusters:
             )
             defined = frozenset({*variables.known, *variables.hidden})
             for raw in self.rendering.objects(text, "/".join(kustomization.key), place, files):
-                self._unset.append(Unset(raw, frozenset(variables.unset), unread, defined))
+                self._unset.append(UnsetVariables(raw, frozenset(variables.unset), unread, defined))
         return substituted
 
     def _resolve_variables(self, kustomization: FluxKustomization, variable_sources: Settings) -> Variables:
         values: dict[str, str | None] = {}
         complete = True
-        for source in maps(kustomization.object.get("spec", "postBuild", "substituteFrom")):
+        for source in iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom")):
             source_object = variable_sources.get(
                 _get_variable_source_key(kustomization, source)
             ) or self._find_unique_manifest(*_get_variable_source_key(kustomization, source))
             if source_object is None:
                 complete &= source.get("optional") is True and source.get("kind") == "ConfigMap"
             else:
-                values |= data(source_object)
+                values |= decode_data(source_object)
         inline_values = kustomization.object.get("spec", "postBuild", "substitute", default={})
         values |= {key: _to_text(value) for key, value in inline_values.items()}
         known = {key: text.replace("\n", "") for key, text in values.items() if text is not None}
         return Variables(known, complete, frozenset(values.keys() - known.keys()))
 
-    def _find_unique_manifest(self, kind: str, namespace: str, name: str) -> Object | None:
+    def _find_unique_manifest(self, kind: str, namespace: str, name: str) -> RenderedObject | None:
         """Find a ConfigMap or Secret that Flux has not applied yet.
 
         Return None if several match, because each may belong to another cluster.
@@ -205,24 +211,24 @@ def _get_variable_source_key(
 
 
 def _has_variables(kustomization: FluxKustomization, variable_sources: Settings) -> bool:
-    sources = maps(kustomization.object.get("spec", "postBuild", "substituteFrom"))
+    sources = iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom"))
     return all(_get_variable_source_key(kustomization, source) in variable_sources for source in sources)
 
 
-def _index_settings(objects: Iterable[Object]) -> Settings:
+def _index_settings(objects: Iterable[RenderedObject]) -> Settings:
     return {
         (obj.kind, obj.namespace, obj.name): obj for obj in objects if obj.kind in ("ConfigMap", "Secret")
     }
 
 
-def data(obj: Object) -> dict[str, str | None]:
+def decode_data(obj: RenderedObject) -> dict[str, str | None]:
     """The values of a ConfigMap or Secret; None for one that is encrypted, or binary."""
     values: dict[str, str | None] = {}
     for part in ("data", "stringData"):
         for key, value in obj.get(part, default={}).items():
             text = _to_text(value)
             encoded = obj.kind == "Secret" and part == "data"
-            values[key] = None if text.startswith(ENCRYPTED) else _decode_base64(text) if encoded else text
+            values[key] = None if text.startswith(SOPS_PREFIX) else _decode_base64(text) if encoded else text
     return values
 
 

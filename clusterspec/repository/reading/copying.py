@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from itertools import takewhile
 
-from clusterspec.repository.reading.paths import base_of, is_within, join
+from clusterspec.repository.reading.paths import file_name_of, is_within, join_path
 
 _GLOB = re.compile(r"[*?\[\]]")
 _CAPTURE = re.compile(r"(?<!\$)\{(\w+)\}")
@@ -19,9 +19,9 @@ _MAX_BRACE_GROUPS = 4
 """Maximum number of ``{a,b}`` groups to expand. The number of expansions grows exponentially."""
 
 
-def base(pattern: str) -> str:
+def literal_prefix(pattern: str) -> str:
     """The part of a pattern before its first path segment with a wildcard."""
-    return "/".join(takewhile(lambda segment: not _GLOB.search(segment), join("", pattern).split("/")))
+    return "/".join(takewhile(lambda segment: not _GLOB.search(segment), join_path("", pattern).split("/")))
 
 
 def plan_copy(
@@ -37,13 +37,13 @@ def plan_copy(
         present: The files that are already in the artifact.
 
     """
-    base_path, target = base(pattern), join("", to)
+    base_path, target = literal_prefix(pattern), join_path("", to)
     if not _GLOB.search(pattern):
         if base_path in names:
             is_folder = (
                 not target or to.endswith("/") or any(name.startswith(f"{target}/") for name in present)
             )
-            path = join(target, base_of(base_path)) if is_folder else target
+            path = join_path(target, file_name_of(base_path)) if is_folder else target
             return {} if _is_excluded(base_path, "", excluded) else {path: base_path}
         files_in_folder = [name for name in names if is_within(name, base_path)]
         depth = len(base_path.split("/")) + 1 if base_path else 1
@@ -52,7 +52,7 @@ def plan_copy(
         )
         return (
             {
-                join(join(target, base_of(base_path)), _relative(name, base_path)): name
+                join_path(join_path(target, file_name_of(base_path)), _relative(name, base_path)): name
                 for name in included_files
             }
             if files_in_folder
@@ -62,14 +62,14 @@ def plan_copy(
     segments = pattern.split("/")
     stripped_prefix = pattern.removesuffix("/**") if pattern == f"{base_path}/**" else ""
     return {
-        join(target, _relative(name, stripped_prefix)): name
+        join_path(target, _relative(name, stripped_prefix)): name
         for name in names
         if is_within(name, base_path) and _begins_with(name.split("/"), segments)
         if not _is_left_out(name, len(segments), base_path, excluded)
     } or None
 
 
-def captures(pattern: str, folders: Iterable[str]) -> Iterator[dict[str, str]]:
+def match_path_pattern(pattern: str, folders: Iterable[str]) -> Iterator[dict[str, str]]:
     """The values of the placeholders of a ``pathPattern``, for each folder that it matches."""
     texts, names = (parts := _CAPTURE.split(pattern.strip("/")))[::2], parts[1::2]
     regex = re.compile("([^/]+)".join(re.escape(text).replace(r"\*", "[^/]*") for text in texts))
@@ -108,7 +108,7 @@ def _is_excluded(path: str, base_path: str, excluded: Sequence[str]) -> bool:
         _matches(expansion, name)
         for pattern in excluded
         for expansion in _expand_braces(pattern)
-        for name in (path, _relative(path, base_path), *([] if "/" in pattern else [base_of(path)]))
+        for name in (path, _relative(path, base_path), *([] if "/" in pattern else [file_name_of(path)]))
     )
 
 

@@ -16,17 +16,22 @@ from functools import cached_property
 from typing import Any
 
 from clusterspec.repository.reading import copying, sourceignore
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.kustomizations import Ignored
-from clusterspec.repository.reading.paths import base_of, is_within, join, parents
-from clusterspec.repository.reading.sources import SYSTEM, Sources, address, nearest
-from clusterspec.repository.values import Object, Place, Unread, get, maps
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.kustomizations import IgnorePredicate
+from clusterspec.repository.reading.paths import file_name_of, is_within, join_path, walk_parents
+from clusterspec.repository.reading.sources import (
+    FLUX_SYSTEM,
+    FluxSources,
+    find_nearest_source,
+    normalize_repo_url,
+)
+from clusterspec.repository.values import FileLocation, RenderedObject, UnreadFile, get, iter_mappings
 
-ARTIFACT, GENERATOR, GIT = "ExternalArtifact", "ArtifactGenerator", "GitRepository"
+ARTIFACT_KIND, GENERATOR_KIND, GIT_KIND = "ExternalArtifact", "ArtifactGenerator", "GitRepository"
 
 
 @dataclass(frozen=True, slots=True)
-class Undelivered:
+class MissingSourcePath:
     """A path that an object needs but that its source artifact lacks.
 
     Attributes:
@@ -37,14 +42,14 @@ class Undelivered:
 
     """
 
-    place: Place
+    place: FileLocation
     object: str
     found: str
-    unread: Unread | None = None
+    unread: UnreadFile | None = None
 
 
 @dataclass(frozen=True, eq=False)
-class Delivery:
+class ArtifactContent:
     """The content of one source artifact.
 
     Attributes:
@@ -58,13 +63,13 @@ class Delivery:
 
     """
 
-    checkout: Files
-    ignored: Ignored | None = None
+    checkout: CheckoutFiles
+    ignored: IgnorePredicate | None = None
     copies: Mapping[str, str] | None = None
     open: tuple[str, ...] = ()
     merged: frozenset[str] = frozenset()
     sure: bool = True
-    defects: tuple[Undelivered, ...] = ()
+    defects: tuple[MissingSourcePath, ...] = ()
 
     @cached_property
     def files(self) -> Mapping[str, str]:
@@ -77,7 +82,7 @@ class Delivery:
     @cached_property
     def folders(self) -> frozenset[str]:
         """The folders that have files."""
-        return frozenset(folder for name in self.files for folder in parents(name))
+        return frozenset(folder for name in self.files for folder in walk_parents(name))
 
     def is_open(self, path: str) -> bool:
         """Return whether files at or below a path may come from outside the repository."""
@@ -94,7 +99,7 @@ class Delivery:
 class _Artifact:
     """One of a generator's ``artifacts``, with the values of its placeholders."""
 
-    generator: Object
+    generator: RenderedObject
     index: int
     values: dict[str, str] = field(default_factory=dict[str, str])
 
@@ -105,57 +110,60 @@ class _Artifact:
         ).lower()
 
 
-class Deliveries:
+class ArtifactResolver:
     """Resolves the sources of one cluster, preferring rendered objects over raw manifests."""
 
     def __init__(
         self,
-        files: Files,
-        sources: Sources,
-        written: Iterable[Object],
+        files: CheckoutFiles,
+        sources: FluxSources,
+        written: Iterable[RenderedObject],
         prefix: str,
-        known: dict[str, Ignored],
+        known: dict[str, IgnorePredicate],
     ) -> None:
         """``prefix`` is the root folder of an OCI artifact. ``known`` caches ignore rules by their text."""
         self._files, self._sources, self._prefix, self._ignore_rules = files, sources, prefix, known
-        self._written = [obj for obj in written if obj.kind == GENERATOR]
-        self._rendered: list[Object] = []
-        self._cache: dict[object, Delivery] = {}
+        self._written = [obj for obj in written if obj.kind == GENERATOR_KIND]
+        self._rendered: list[RenderedObject] = []
+        self._cache: dict[object, ArtifactContent] = {}
         self._artifacts: dict[int, dict[str, _Artifact]] = {}
-        self._external = Delivery(files, copies={}, open=("",))
+        self._external = ArtifactContent(files, copies={}, open=("",))
 
-    def learn(self, objects: Iterable[Object]) -> None:
+    def learn(self, objects: Iterable[RenderedObject]) -> None:
         """Register the GitRepositories and ArtifactGenerators among newly rendered objects."""
-        self._rendered += (obj for obj in objects if obj.kind in (GIT, GENERATOR))
+        self._rendered += (obj for obj in objects if obj.kind in (GIT_KIND, GENERATOR_KIND))
 
-    def is_awaited(self, by: Object) -> bool:
+    def is_awaited(self, by: RenderedObject) -> bool:
         """Return whether an object's source has not been rendered yet, but may appear in a later render."""
         reference = by.get("spec", "sourceRef")
         kind, name = get(reference, "kind"), str(get(reference, "name"))
-        if kind == ARTIFACT:
+        if kind == ARTIFACT_KIND:
             return not any(name in self._artifacts_of(obj) for obj in self._rendered)
         is_rendered = any((obj.kind, obj.name) == (kind, name) for obj in self._rendered)
-        return kind == GIT and not is_rendered and self._sources.find_source(reference, by) is not None
+        return kind == GIT_KIND and not is_rendered and self._sources.find_source(reference, by) is not None
 
     @property
     def artifacts(self) -> frozenset[str]:
         """The names of the artifacts that the rendered generators make."""
         return frozenset(name for obj in self._rendered for name in self._artifacts_of(obj))
 
-    def resolve_source(self, reference: Any, by: Object) -> Delivery | None:
+    def resolve_source(self, reference: Any, by: RenderedObject) -> ArtifactContent | None:
         """Resolve a ``sourceRef`` to its content. Return None for an artifact that no generator creates."""
-        kind, name = str(get(reference, "kind", default=GIT)), str(get(reference, "name", default=SYSTEM))
-        if kind == ARTIFACT:
+        kind, name = (
+            str(get(reference, "kind", default=GIT_KIND)),
+            str(get(reference, "name", default=FLUX_SYSTEM)),
+        )
+        if kind == ARTIFACT_KIND:
             for generators in (self._rendered, self._written):
                 producers = [obj for obj in generators if name in self._artifacts_of(obj)]
-                if producer := nearest(producers, reference, by):
+                if producer := find_nearest_source(producers, reference, by):
                     return self._get_artifact(self._artifacts_of(producer)[name])
             return None
         rendered = [obj for obj in self._rendered if (obj.kind, obj.name) == (kind, name)]
         namespace = get(reference, "namespace") or by.namespace
         source = self._sources.find_source({"kind": kind, "name": name, "namespace": namespace}, by)
         if kind == "HelmChart" or (
-            source and address(str(source.get("spec", "url"))) not in self._sources.own
+            source and normalize_repo_url(str(source.get("spec", "url"))) not in self._sources.own
         ):
             return self._external
         source = next((obj for obj in rendered if obj.namespace == namespace), source)
@@ -164,7 +172,7 @@ class Deliveries:
             self._cache[key] = self._external  # stops recursive includes
             self._cache[key] = (
                 self._build_git_source(source, name)
-                if kind == GIT
+                if kind == GIT_KIND
                 else self._build_pushed_source(source, kind)
             )
         # A source that this cluster has not rendered may belong to another cluster.
@@ -173,33 +181,35 @@ class Deliveries:
             self._cache[key, "written"] = replace(self._cache[key], sure=False, defects=())
         return self._cache[key if is_of_cluster else (key, "written")]
 
-    def defects(self) -> Iterator[Undelivered]:
+    def defects(self) -> Iterator[MissingSourcePath]:
         """Yield the errors that prevent rendered sources from being built, including unused sources."""
         for obj in self._rendered:
             deliveries = (
-                [self.resolve_source({"kind": GIT, "name": obj.name}, obj)]
-                if obj.kind == GIT
+                [self.resolve_source({"kind": GIT_KIND, "name": obj.name}, obj)]
+                if obj.kind == GIT_KIND
                 else map(self._get_artifact, self._artifacts_of(obj).values())
             )
             yield from (
                 defect for delivery in deliveries if delivery is not None for defect in delivery.defects
             )
 
-    def _load_ignore_rules(self, source: Object | None) -> Ignored:
+    def _load_ignore_rules(self, source: RenderedObject | None) -> IgnorePredicate:
         ignore_text = str(source.get("spec", "ignore", default="")) if source else ""
         if ignore_text not in self._ignore_rules:
             self._ignore_rules[ignore_text] = sourceignore.build_ignore_filter(self._files, ignore_text)
         return self._ignore_rules[ignore_text]
 
-    def _build_pushed_source(self, source: Object | None, kind: str) -> Delivery:
+    def _build_pushed_source(self, source: RenderedObject | None, kind: str) -> ArtifactContent:
         """Approximate an OCI artifact or bucket, whose real content was chosen when it was pushed."""
-        return Delivery(
+        return ArtifactContent(
             self._files, None if kind == "OCIRepository" else self._load_ignore_rules(source), sure=False
         )
 
-    def _build_git_source(self, source: Object | None, name: str) -> Delivery:
+    def _build_git_source(self, source: RenderedObject | None, name: str) -> ArtifactContent:
         ignored = self._load_ignore_rules(source)
-        delivery = Delivery(self._files, ignored, open=tuple(self._files.refused), sure=name == SYSTEM)
+        delivery = ArtifactContent(
+            self._files, ignored, open=tuple(self._files.refused), sure=name == FLUX_SYSTEM
+        )
         if source is None:
             return delivery
         delivery = replace(delivery, sure=self._follows_the_checkout(source))
@@ -211,17 +221,17 @@ class Deliveries:
         elif sparse:
             unfiltered = replace(delivery, ignored=None)
             defects = tuple(
-                Undelivered(
+                MissingSourcePath(
                     source.at("spec", "sparseCheckout", index),
                     str(source),
                     f"its sparseCheckout lists {folder}, which is not in the repository, so it produces "
                     "no artifact",
                 )
                 for index, folder in enumerate(sparse)
-                if unfiltered.lacks(join("", folder))
+                if unfiltered.lacks(join_path("", folder))
             )
             # A .sourceignore that is not checked out has no effect.
-            checked_out = Files(
+            checked_out = CheckoutFiles(
                 self._files.root, tuple(name for name in self._files.names if name.startswith(sparse))
             )
             rules = sourceignore.build_ignore_filter(
@@ -232,44 +242,44 @@ class Deliveries:
             )
         return self._with_includes(delivery, source) if source.get("spec", "include") else delivery
 
-    def _follows_the_checkout(self, source: Object) -> bool:
+    def _follows_the_checkout(self, source: RenderedObject) -> bool:
         """Whether a source tracks the root's branch. A tag or another branch may have different files."""
-        root = self._sources.find_source({"kind": GIT, "name": SYSTEM}, source)
+        root = self._sources.find_source({"kind": GIT_KIND, "name": FLUX_SYSTEM}, source)
         branch, root_branches = _branch(source), {_branch(root)} if root else {"", "main", "master"}
-        return branch is not None and (source.name == SYSTEM or branch in root_branches)
+        return branch is not None and (source.name == FLUX_SYSTEM or branch in root_branches)
 
-    def _with_includes(self, base_delivery: Delivery, source: Object) -> Delivery:
+    def _with_includes(self, base_delivery: ArtifactContent, source: RenderedObject) -> ArtifactContent:
         copies, external_folders, defects, is_certain = (
             dict(base_delivery.files),
             list(base_delivery.open),
             list(base_delivery.defects),
             base_delivery.sure,
         )
-        for index, include in enumerate(maps(source.get("spec", "include"))):
+        for index, include in enumerate(iter_mappings(source.get("spec", "include"))):
             name = str(get(include, "repository", "name"))
-            included = self.resolve_source({"kind": GIT, "name": name}, source) or self._external
-            origin = join("", str(include.get("fromPath") or "").lstrip("/"))
-            target = join("", str(include.get("toPath") or name).lstrip("/"))
+            included = self.resolve_source({"kind": GIT_KIND, "name": name}, source) or self._external
+            origin = join_path("", str(include.get("fromPath") or "").lstrip("/"))
+            target = join_path("", str(include.get("toPath") or name).lstrip("/"))
             if included.is_open(origin) or not included.sure:
                 external_folders.append(target)
             elif included.lacks(origin):
-                message = f"it includes {origin}, which {GIT} {name} does not deliver"
-                defects.append(Undelivered(source.at("spec", "include", index), str(source), message))
+                message = f"it includes {origin}, which {GIT_KIND} {name} does not deliver"
+                defects.append(MissingSourcePath(source.at("spec", "include", index), str(source), message))
             is_certain &= "${" not in origin + target
             for path, file in included.files.items() if included.sure else ():
-                copy = join(target, path[len(origin) :].lstrip("/"))
+                copy = join_path(target, path[len(origin) :].lstrip("/"))
                 if is_within(path, origin) and not self._load_ignore_rules(source)(copy):
                     copies[copy] = file
-        return Delivery(
+        return ArtifactContent(
             self._files, None, copies, tuple(external_folders), sure=is_certain, defects=tuple(defects)
         )
 
-    def _artifacts_of(self, generator: Object) -> dict[str, _Artifact]:
+    def _artifacts_of(self, generator: RenderedObject) -> dict[str, _Artifact]:
         if id(generator) not in self._artifacts:
             self._artifacts[id(generator)] = {}
             alias, _, pattern = str(generator.get("spec", "pathPattern", default="")).partition("/")
             values = (
-                list(copying.captures(pattern, self._resolve_alias(generator, alias).folders))
+                list(copying.match_path_pattern(pattern, self._resolve_alias(generator, alias).folders))
                 if alias
                 else [{}]
             )
@@ -280,9 +290,9 @@ class Deliveries:
             self._artifacts[id(generator)] = {artifact.name: artifact for artifact in artifacts}
         return self._artifacts[id(generator)]
 
-    def _resolve_alias(self, generator: Object, alias: str) -> Delivery:
+    def _resolve_alias(self, generator: RenderedObject, alias: str) -> ArtifactContent:
         """The source that "@alias" stands for."""
-        for reference in maps(generator.get("spec", "sources")):
+        for reference in iter_mappings(generator.get("spec", "sources")):
             if f"@{reference.get('alias')}" == alias:
                 delivery = self.resolve_source(reference, generator) or self._external
                 if self._prefix and delivery.copies is None:
@@ -296,29 +306,29 @@ class Deliveries:
                         },
                     )
                 return delivery
-        return Delivery(self._files, copies={})
+        return ArtifactContent(self._files, copies={})
 
-    def _get_artifact(self, artifact: _Artifact) -> Delivery:
+    def _get_artifact(self, artifact: _Artifact) -> ArtifactContent:
         key = id(artifact.generator), artifact.name
         if key not in self._cache:
             self._cache[key] = self._external  # stops recursive copies
             self._cache[key] = self._apply_copies(artifact)
         return self._cache[key]
 
-    def _apply_copies(self, artifact: _Artifact) -> Delivery:
+    def _apply_copies(self, artifact: _Artifact) -> ArtifactContent:
         generator, field_path = artifact.generator, ("spec", "artifacts", artifact.index, "copy")
         copies: dict[str, str] = {}
         external_folders: list[str] = []
         merged: set[str] = set()
-        defects: list[Undelivered] = []
+        defects: list[MissingSourcePath] = []
         is_certain = True
-        for index, copy in enumerate(maps(generator.get(*field_path))):
+        for index, copy in enumerate(iter_mappings(generator.get(*field_path))):
             origin = copying.fill_placeholders(copy.get("from"), artifact.values)
             alias, _, pattern = origin.partition("/")
             to = copying.fill_placeholders(copy.get("to"), artifact.values).partition("/")[2].lstrip("/")
-            source, base_path = self._resolve_alias(generator, alias), copying.base(pattern)
+            source, base_path = self._resolve_alias(generator, alias), copying.literal_prefix(pattern)
             if "${" in origin + to or copy.get("strategy") == "Extract":
-                external_folders.append("" if "${" in to else join("", to))
+                external_folders.append("" if "${" in to else join_path("", to))
                 continue
             is_certain &= source.sure
             excluded = [
@@ -327,24 +337,26 @@ class Deliveries:
             ]
             planned_copies = copying.plan_copy(source.files, pattern, to, excluded, copies)
             if source.is_open(base_path):
-                external_folders.append(join("", to))
+                external_folders.append(join_path("", to))
             elif planned_copies is None and source.sure:
                 message = f"its artifact {artifact.name} copies {origin}, which matches no file in its source"
-                defects.append(Undelivered(generator.at(*field_path, index, "from"), str(generator), message))
+                defects.append(
+                    MissingSourcePath(generator.at(*field_path, index, "from"), str(generator), message)
+                )
             for path, name in (planned_copies or {}).items():
                 if path in copies and copy.get("strategy") == "Merge":
                     merged.add(path)
-                elif base_of(path):
+                elif file_name_of(path):
                     copies[path] = source.files[name]
         # Flux's default ignore rules apply when the artifact is packed.
-        is_ignored = sourceignore.build_ignore_filter(Files(self._files.root, ()))
+        is_ignored = sourceignore.build_ignore_filter(CheckoutFiles(self._files.root, ()))
         packed = {path: file for path, file in copies.items() if not is_ignored(path)}
-        return Delivery(
+        return ArtifactContent(
             self._files, None, packed, tuple(external_folders), frozenset(merged), is_certain, tuple(defects)
         )
 
 
-def _branch(source: Object) -> str | None:
+def _branch(source: RenderedObject) -> str | None:
     """The branch of a GitRepository, "" if it names none; None if it is pinned."""
     ref = source.get("spec", "ref", default={})
     name = str(ref.get("name") or f"refs/heads/{ref.get('branch') or ''}")
@@ -353,9 +365,9 @@ def _branch(source: Object) -> str | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Supply:
+class ClusterSources:
     """A cluster's sources and objects, and the paths that its Kustomizations need but do not get."""
 
-    deliveries: Deliveries
-    objects: tuple[Object, ...]
-    undelivered: tuple[Undelivered, ...]
+    deliveries: ArtifactResolver
+    objects: tuple[RenderedObject, ...]
+    undelivered: tuple[MissingSourcePath, ...]

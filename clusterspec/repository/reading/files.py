@@ -12,12 +12,12 @@ from functools import cached_property
 from pathlib import Path
 
 from clusterspec.repository.reading import limits
-from clusterspec.repository.reading.paths import parents
-from clusterspec.repository.values import Place, Unread
+from clusterspec.repository.reading.paths import walk_parents
+from clusterspec.repository.values import FileLocation, UnreadFile
 
-SKIPPED = frozenset({".git", ".terraform", ".venv", "__pycache__", "node_modules"})
+SKIPPED_FOLDERS = frozenset({".git", ".terraform", ".venv", "__pycache__", "node_modules"})
 """Folders with generated or downloaded files."""
-LARGEST = limits.LARGEST_MANIFEST
+MAX_FILE_BYTES = limits.MAX_MANIFEST_BYTES
 _GIT_TIMEOUT_SECONDS = 60
 _KIND_BY_SUFFIX = {
     ".yaml": "yaml",
@@ -30,7 +30,7 @@ _KIND_BY_SUFFIX = {
 
 
 @dataclass(frozen=True)
-class Files:
+class CheckoutFiles:
     """The files of a checkout that Git does not ignore. Without Git, all files except generated ones.
 
     Attributes:
@@ -46,7 +46,7 @@ class Files:
     root: Path
     names: tuple[str, ...]
     links: tuple[str, ...] = ()
-    refused: Mapping[str, Unread] = field(default_factory=dict[str, Unread])
+    refused: Mapping[str, UnreadFile] = field(default_factory=dict[str, UnreadFile])
     copies: Mapping[str, str] = field(default_factory=dict[str, str], kw_only=True)
     open: tuple[str, ...] = field(default=(), kw_only=True)
 
@@ -59,7 +59,7 @@ class Files:
     def folders(self) -> frozenset[str]:
         """The folders that have files."""
         return frozenset(
-            {"", *(folder for name in self.entries for folder in parents(name))},
+            {"", *(folder for name in self.entries for folder in walk_parents(name))},
         )
 
     @cached_property
@@ -89,7 +89,7 @@ class Files:
         except OSError:
             return 0
 
-    def data(self, name: str, limit: int = LARGEST) -> bytes:
+    def data(self, name: str, limit: int = MAX_FILE_BYTES) -> bytes:
         """The content of a file. Raises ``OSError``, ``limits.LimitExceeded``."""
         with (self.root / name).open("rb") as file:
             if (size := os.fstat(file.fileno()).st_size) > limit:
@@ -98,7 +98,7 @@ class Files:
                 )
             return file.read()
 
-    def text(self, name: str, limit: int = LARGEST) -> str:
+    def text(self, name: str, limit: int = MAX_FILE_BYTES) -> str:
         """The text of a file. Raises ``OSError``, ``limits.LimitExceeded``, ``UnicodeDecodeError``."""
         data = self.data(name, limit)
         is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
@@ -119,31 +119,31 @@ class Files:
         except OSError:
             return ""
 
-    def failure(self, name: str, kind: str, error: Exception) -> Unread:
+    def failure(self, name: str, kind: str, error: Exception) -> UnreadFile:
         """Convert an error from ``data`` or ``text`` to an ``Unread`` record."""
         reason = str(error)
         if isinstance(error, OSError):
             reason = f"it cannot be opened: {error.strerror}"
         elif isinstance(error, UnicodeDecodeError):
             reason = f"the file is not valid UTF-8 at byte {error.start}"
-        return Unread(Place(name), kind, reason, text=self.read_lossy(name))
+        return UnreadFile(FileLocation(name), kind, reason, text=self.read_lossy(name))
 
 
-def discover(root: Path, known: Iterable[str] = ()) -> Files:
+def discover(root: Path, known: Iterable[str] = ()) -> CheckoutFiles:
     """List the files below ``root``, or use the names in ``known`` if there are any.
 
     Raises ``NotADirectoryError`` if ``root`` is not a directory.
     """
     if not root.is_dir():
         raise NotADirectoryError(f"{root} is not a folder")
-    refused: dict[str, Unread] = {}
+    refused: dict[str, UnreadFile] = {}
     names: list[str] = []
     links: list[str] = []
     for name in sorted(
         {entry.rstrip("/") for entry in list(known) or _list_git_files(root) or _walk_files(root, refused)}
         - {""}
     ):
-        if not SKIPPED.isdisjoint(name.split("/")[:-1]):
+        if not SKIPPED_FOLDERS.isdisjoint(name.split("/")[:-1]):
             continue
         path = root / name
         try:
@@ -151,7 +151,7 @@ def discover(root: Path, known: Iterable[str] = ()) -> Files:
         except (FileNotFoundError, NotADirectoryError):
             continue  # Deleted, and not yet committed.
         except OSError as error:
-            refused[name] = Unread(Place(name), "yaml", f"it cannot be opened: {error.strerror}")
+            refused[name] = UnreadFile(FileLocation(name), "yaml", f"it cannot be opened: {error.strerror}")
             continue
         if stat.S_ISREG(mode):
             names.append(name)
@@ -159,15 +159,15 @@ def discover(root: Path, known: Iterable[str] = ()) -> Files:
             links.append(name)
         elif stat.S_ISDIR(mode):
             reason = "it is a separate Git repository; check it separately"
-            refused[name] = Unread(Place(name), "rendered", reason, text=name, elsewhere=True)
+            refused[name] = UnreadFile(FileLocation(name), "rendered", reason, text=name, elsewhere=True)
         elif kind := _KIND_BY_SUFFIX.get(path.suffix.lower()):
             reason = (
                 "it is a symlink whose target is not in the repository"
                 if stat.S_ISLNK(mode)
                 else "it is not a regular file"
             )
-            refused[name] = Unread(Place(name), kind, reason)
-    return Files(root, tuple(names), tuple(links), refused)
+            refused[name] = UnreadFile(FileLocation(name), kind, reason)
+    return CheckoutFiles(root, tuple(names), tuple(links), refused)
 
 
 def _list_git_files(root: Path) -> list[str]:
@@ -194,16 +194,16 @@ def _list_git_files(root: Path) -> list[str]:
     return os.fsdecode(process.stdout).split("\0") if process.returncode == 0 and process.stdout else []
 
 
-def _walk_files(root: Path, refused: dict[str, Unread]) -> Iterator[str]:
+def _walk_files(root: Path, refused: dict[str, UnreadFile]) -> Iterator[str]:
     def record_error(error: OSError) -> None:
         name = Path(error.filename).relative_to(root).as_posix()
-        refused[name] = Unread(Place(name), "yaml", f"it cannot be opened: {error.strerror}")
+        refused[name] = UnreadFile(FileLocation(name), "yaml", f"it cannot be opened: {error.strerror}")
 
     for folder, subfolders, files in os.walk(root, onerror=record_error):
         if "pyvenv.cfg" in files:
             subfolders.clear()
             continue
-        subfolders[:] = [entry for entry in subfolders if entry not in SKIPPED]
+        subfolders[:] = [entry for entry in subfolders if entry not in SKIPPED_FOLDERS]
         linked = (entry for entry in subfolders if Path(folder, entry).is_symlink())
         yield from (Path(folder, name).relative_to(root).as_posix() for name in (*files, *linked))
 

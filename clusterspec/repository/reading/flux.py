@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import Any
 
 from clusterspec.durations import parse_go
-from clusterspec.repository.values import Object, Place, get, maps
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings
 
 GROUP = "kustomize.toolkit.fluxcd.io"
 
@@ -20,7 +20,7 @@ class Reference:
     kind: str
     namespace: str
     name: str
-    place: Place
+    place: FileLocation
     api_version: str = ""
 
     def __str__(self) -> str:
@@ -40,7 +40,7 @@ class FluxKustomization:
 
     """
 
-    object: Object
+    object: RenderedObject
     path: str | None
     source: Reference | None
     depends_on: tuple[Reference, ...] = ()
@@ -61,7 +61,7 @@ class FluxKustomization:
 
 
 @dataclass(frozen=True, slots=True)
-class Unset:
+class UnsetVariables:
     """The undefined ``postBuild`` variables that one object uses without a default value.
 
     Attributes:
@@ -72,7 +72,7 @@ class Unset:
 
     """
 
-    object: Object
+    object: RenderedObject
     names: frozenset[str]
     unread_sources: tuple[Reference, ...]
     defined: frozenset[str]
@@ -94,9 +94,9 @@ class Cluster:
     name: str
     root: FluxKustomization
     kustomizations: tuple[FluxKustomization, ...] = ()
-    objects: tuple[Object, ...] = field(default=(), repr=False)
+    objects: tuple[RenderedObject, ...] = field(default=(), repr=False)
     guessed: bool = False
-    unset: tuple[Unset, ...] = field(default=(), repr=False)
+    unset: tuple[UnsetVariables, ...] = field(default=(), repr=False)
     variables: frozenset[str] = frozenset()
 
     @cached_property
@@ -104,17 +104,17 @@ class Cluster:
         """The Kustomizations by namespace and name."""
         return {member.key: member for member in self.kustomizations}
 
-    def kinds(self, *kinds: str) -> tuple[Object, ...]:
+    def kinds(self, *kinds: str) -> tuple[RenderedObject, ...]:
         """The objects of these kinds."""
         return tuple(obj for obj in self.objects if obj.kind in kinds)
 
 
-def is_kustomization(obj: Object) -> bool:
+def is_kustomization(obj: RenderedObject) -> bool:
     """Whether an object is a Flux Kustomization, as opposed to a kustomization.yaml."""
     return obj.kind == "Kustomization" and obj.group == GROUP
 
 
-def kustomization(obj: Object, path: str | None, *, rooted: bool) -> FluxKustomization:
+def parse_kustomization(obj: RenderedObject, path: str | None, *, rooted: bool) -> FluxKustomization:
     """Parse an object into a ``FluxKustomization``."""
     source = obj.get("spec", "sourceRef", default={})
     return FluxKustomization(
@@ -131,15 +131,17 @@ def kustomization(obj: Object, path: str | None, *, rooted: bool) -> FluxKustomi
     )
 
 
-def _parse_references(obj: Object, key: str, kind: str) -> tuple[Reference, ...]:
+def _parse_references(obj: RenderedObject, key: str, kind: str) -> tuple[Reference, ...]:
     entries = obj.get("spec", key, default=[])
     return tuple(
         _parse_reference(obj, entry, "spec", key, index, kind=kind)
-        for index, entry in enumerate(maps(entries))
+        for index, entry in enumerate(iter_mappings(entries))
     )
 
 
-def _parse_reference(obj: Object, entry: dict[str, Any], *path: str | int, kind: str = "") -> Reference:
+def _parse_reference(
+    obj: RenderedObject, entry: dict[str, Any], *path: str | int, kind: str = ""
+) -> Reference:
     return Reference(
         kind=str(entry.get("kind") or kind),
         namespace=str(entry.get("namespace") or obj.namespace),

@@ -12,10 +12,15 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from clusterspec.repository.reading import limits, trees
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.hcl_values import Folder, Piece, text_of, value_of
-from clusterspec.repository.reading.paths import HIDDEN, folder_of
-from clusterspec.repository.values import Map, Place, Unread, line
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.hcl_values import (
+    ModuleScope,
+    ScopedExpression,
+    evaluate_expression,
+    source_text,
+)
+from clusterspec.repository.reading.paths import HIDDEN_FOLDER, folder_of
+from clusterspec.repository.values import FileLocation, Map, UnreadFile, find_line
 
 if TYPE_CHECKING:
     from tree_sitter import Node
@@ -47,9 +52,9 @@ class Block:
     def __str__(self) -> str:
         return ".".join((self.kind, *self.labels))
 
-    def at(self, *path: str | int) -> Place:
+    def at(self, *path: str | int) -> FileLocation:
         """Return the file and line of an attribute, or of the block itself if no path is given."""
-        return Place(self.file, line(self.body, *path) if path else self.line)
+        return FileLocation(self.file, find_line(self.body, *path) if path else self.line)
 
     def inner(self, kind: str) -> tuple[Block, ...]:
         """Return the direct child blocks of this kind."""
@@ -61,29 +66,33 @@ class Terraform:
     """All blocks of all files, and what could not be read."""
 
     blocks: tuple[Block, ...] = ()
-    unread: tuple[Unread, ...] = ()
+    unread: tuple[UnreadFile, ...] = ()
 
 
-def read(files: Files) -> Terraform:
+def read(files: CheckoutFiles) -> Terraform:
     """Read all files of Terraform and OpenTofu, and the values that ``.tfvars`` files give to variables."""
-    folders: dict[str, Folder] = {}
-    roots: list[tuple[str, Folder, Node]] = []
-    unread: list[Unread] = []
+    folders: dict[str, ModuleScope] = {}
+    roots: list[tuple[str, ModuleScope, Node]] = []
+    unread: list[UnreadFile] = []
     for name in files.with_suffixes(*SUFFIXES, "terraform.tfvars", ".auto.tfvars"):
-        if HIDDEN.search(name):
+        if HIDDEN_FOLDER.search(name):
             continue
         try:
-            source = files.text(name, limits.LARGEST_SOURCE).encode()
+            source = files.text(name, limits.MAX_SOURCE_BYTES).encode()
             root = trees.parse_source("hcl", source)
         except (OSError, UnicodeDecodeError, limits.LimitExceeded) as error:
             unread.append(files.failure(name, "hcl", error))
             continue
         if root.has_error:
             reason = "the HCL syntax is invalid at this line"
-            unread.append(Unread(Place(name, _find_error_line(root)), "hcl", reason, source.decode()))
-        folder = folders.setdefault(folder_of(name), Folder(folder_of(name), folders))
+            unread.append(
+                UnreadFile(FileLocation(name, _find_error_line(root)), "hcl", reason, source.decode())
+            )
+        folder = folders.setdefault(folder_of(name), ModuleScope(folder_of(name), folders))
         if name.endswith(".tfvars"):
-            folder.given.update({key: Piece(node, folder) for key, node in _attributes(_body(root))})
+            folder.given.update(
+                {key: ScopedExpression(node, folder) for key, node in _attributes(_body(root))}
+            )
             continue
         roots.append((name, folder, root))
         with _within_limits(files, name, folders, unread):
@@ -97,7 +106,7 @@ def read(files: Files) -> Terraform:
 
 @contextmanager
 def _within_limits(
-    files: Files, name: str, folders: dict[str, Folder], unread: list[Unread]
+    files: CheckoutFiles, name: str, folders: dict[str, ModuleScope], unread: list[UnreadFile]
 ) -> Generator[None]:
     """Reset the evaluation step counters, and record the file as unreadable if the block exceeds a limit."""
     for folder in folders.values():
@@ -120,28 +129,30 @@ def _find_error_line(node: Node) -> int:
     return node.start_point.row + 1
 
 
-def _record_declarations(folder: Folder, root: Node) -> None:
+def _record_declarations(folder: ModuleScope, root: Node) -> None:
     """Record the variables, locals and module calls of a file."""
     for block in _children_of_type(_body(root), "block"):
         kind, labels, body = _split_block(block)
         attributes = dict(_attributes(body))
         if kind == "locals":
-            folder.local.update({key: Piece(node, folder) for key, node in attributes.items()})
+            folder.local.update({key: ScopedExpression(node, folder) for key, node in attributes.items()})
         elif kind == "variable" and labels and "default" in attributes:
-            folder.default[labels[0]] = Piece(attributes["default"], folder)
+            folder.default[labels[0]] = ScopedExpression(attributes["default"], folder)
         elif kind == "module" and "source" in attributes:
-            source = value_of(attributes["source"], folder)
-            folder.call(str(source), {key: Piece(node, folder) for key, node in attributes.items()})
+            source = evaluate_expression(attributes["source"], folder)
+            folder.call(
+                str(source), {key: ScopedExpression(node, folder) for key, node in attributes.items()}
+            )
 
 
-def _parse_blocks(file: str, folder: Folder, body: Node | None, depth: int) -> Iterator[Block]:
-    if depth > limits.DEEPEST:
+def _parse_blocks(file: str, folder: ModuleScope, body: Node | None, depth: int) -> Iterator[Block]:
+    if depth > limits.MAX_DEPTH:
         raise limits.LimitExceeded("it is nested too deeply")
     for block in _children_of_type(body, "block"):
         kind, labels, inner = _split_block(block)
         attributes = Map(block.start_point.row + 1)
         for key, node in _attributes(inner):
-            attributes[key] = value_of(node, folder)
+            attributes[key] = evaluate_expression(node, folder)
             attributes.lines[key] = (node.parent or node).start_point.row + 1
         yield Block(
             kind,
@@ -156,7 +167,9 @@ def _parse_blocks(file: str, folder: Folder, body: Node | None, depth: int) -> I
 def _split_block(block: Node) -> tuple[str, tuple[str, ...], Node | None]:
     """The kind of a block, its labels and its body."""
     words = [
-        text_of(child).strip('"') for child in block.children if child.type in ("identifier", "string_lit")
+        source_text(child).strip('"')
+        for child in block.children
+        if child.type in ("identifier", "string_lit")
     ]
     return words[0] if words else "", tuple(words[1:]), _body(block)
 
@@ -169,7 +182,7 @@ def _attributes(body: Node | None) -> Iterator[tuple[str, Node]]:
     for attribute in _children_of_type(body, "attribute"):
         children = [child for child in attribute.children if child.is_named]
         if len(children) > 1:
-            yield text_of(children[0]), children[-1]
+            yield source_text(children[0]), children[-1]
 
 
 def _children_of_type(node: Node | None, kind: str) -> Iterator[Node]:

@@ -19,7 +19,7 @@ from clusterspec.repository.values import Expression, Map, Seq
 if TYPE_CHECKING:
     from tree_sitter import Node
 
-DEEPEST = 40
+MAX_REFERENCE_DEPTH = 40
 """The maximum number of nested references."""
 _PASS_THROUGH_FUNCTIONS = frozenset(
     {"jsonencode", "nonsensitive", "sensitive", "tolist", "tomap", "toset", "try", "yamlencode"}
@@ -29,15 +29,15 @@ _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", '"': '"', "\\": "\\"}
 
 
 @dataclass(frozen=True, slots=True)
-class Piece:
+class ScopedExpression:
     """An unevaluated expression, and the module in which its names are resolved."""
 
     node: Node
-    folder: Folder
+    folder: ModuleScope
 
 
 @dataclass(slots=True)
-class Folder:
+class ModuleScope:
     """The variables and locals of a Terraform module, which is one folder.
 
     Attributes:
@@ -52,21 +52,23 @@ class Folder:
     """
 
     path: str
-    others: Mapping[str, Folder]
-    default: dict[str, Piece] = field(default_factory=dict[str, Piece])
-    local: dict[str, Piece] = field(default_factory=dict[str, Piece])
-    given: dict[str, Piece] = field(default_factory=dict[str, Piece])
-    called: dict[str, list[dict[str, Piece]]] = field(default_factory=dict[str, list[dict[str, Piece]]])
+    others: Mapping[str, ModuleScope]
+    default: dict[str, ScopedExpression] = field(default_factory=dict[str, ScopedExpression])
+    local: dict[str, ScopedExpression] = field(default_factory=dict[str, ScopedExpression])
+    given: dict[str, ScopedExpression] = field(default_factory=dict[str, ScopedExpression])
+    called: dict[str, list[dict[str, ScopedExpression]]] = field(
+        default_factory=dict[str, list[dict[str, ScopedExpression]]]
+    )
     depth: int = 0
     steps: int = 0
 
-    def call(self, source: str, arguments: dict[str, Piece]) -> None:
+    def call(self, source: str, arguments: dict[str, ScopedExpression]) -> None:
         """Record the arguments of a call of a local module."""
         if source.startswith("."):
             path = os.path.normpath(os.path.join(self.path, source))  # noqa: PTH118 - needs no file access
             self.called.setdefault(path, []).append(arguments)
 
-    def variable(self, name: str) -> Piece | None:
+    def variable(self, name: str) -> ScopedExpression | None:
         """Return a variable's expression from .tfvars, the only module call, or its default; None if undetermined."""
         if name in self.given:
             return self.given[name]
@@ -79,24 +81,24 @@ class Folder:
         return None if passed else self.default.get(name)
 
 
-def text_of(node: Node) -> str:
+def source_text(node: Node) -> str:
     """Return the source text of a syntax node."""
     return (node.text or b"").decode("utf-8", "replace")
 
 
-def value_of(node: Node, folder: Folder) -> Any:
+def evaluate_expression(node: Node, folder: ModuleScope) -> Any:
     """The value of an expression: text, number, boolean, None, ``Map``, ``Seq``, or an ``Expression``."""
     value = _evaluate_node(node, folder)
-    return Expression(text_of(node)) if value is _UNKNOWN else value
+    return Expression(source_text(node)) if value is _UNKNOWN else value
 
 
 _UNKNOWN = object()
 
 
-def _evaluate_node(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
+def _evaluate_node(node: Node, folder: ModuleScope) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
     folder.steps += 1
-    if folder.steps > limits.MOST_STEPS:
-        raise limits.LimitExceeded(f"its expressions take more than the limit of {limits.MOST_STEPS:,} steps")
+    if folder.steps > limits.MAX_STEPS:
+        raise limits.LimitExceeded(f"its expressions take more than the limit of {limits.MAX_STEPS:,} steps")
     children = [child for child in node.children if child.is_named and child.type != "comment"]
     match node.type:
         case "expression" | "literal_value" | "collection_value":
@@ -105,13 +107,13 @@ def _evaluate_node(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, P
             return _resolve_reference(children, folder)
         case "string_lit":
             folder.steps += (node.end_byte - node.start_byte) // 100
-            return _unescape_string(text_of(node)[1:-1])
+            return _unescape_string(source_text(node)[1:-1])
         case "template_expr":
             return _evaluate_template(children[0], folder) if children else _UNKNOWN
         case "numeric_lit":
-            return _parse_number(text_of(node))
+            return _parse_number(source_text(node))
         case "bool_lit":
-            return text_of(node) == "true"
+            return source_text(node) == "true"
         case "null_lit":
             return None
         case "object":
@@ -120,13 +122,13 @@ def _evaluate_node(node: Node, folder: Folder) -> Any:  # noqa: C901, PLR0911, P
             seq = Seq(node.start_point.row + 1)
             for item in children:
                 if item.type == "expression":
-                    seq.append(value_of(item, folder))
+                    seq.append(evaluate_expression(item, folder))
                     seq.lines.append(item.start_point.row + 1)
             return seq
         case "operation" | "unary_operation":
             inner = _evaluate_node(children[0], folder) if len(children) == 1 else _UNKNOWN
             if (
-                text_of(node).startswith("-")
+                source_text(node).startswith("-")
                 and isinstance(inner, int | float)
                 and node.type == "unary_operation"
             ):
@@ -150,29 +152,29 @@ def _parse_number(text: str) -> int | float | object:
             return _UNKNOWN
 
 
-def _evaluate_object(node: Node, folder: Folder) -> Map:
+def _evaluate_object(node: Node, folder: ModuleScope) -> Map:
     mapping = Map(node.start_point.row + 1)
     for element in (child for child in node.children if child.type == "object_elem"):
         pair = [child for child in element.children if child.type == "expression"]
         if len(pair) == 2:  # noqa: PLR2004 - a key and its value
             key = _evaluate_key(pair[0], folder)
-            mapping[key] = value_of(pair[1], folder)
+            mapping[key] = evaluate_expression(pair[1], folder)
             mapping.lines[key] = element.start_point.row + 1
     return mapping
 
 
-def _evaluate_key(node: Node, folder: Folder) -> str:
+def _evaluate_key(node: Node, folder: ModuleScope) -> str:
     """Evaluate an object key. A bare word is a literal, not a variable."""
-    text = text_of(node)
+    text = source_text(node)
     if re.fullmatch(r"[\w-]+", text):
         return text
-    return str(value_of(node, folder))
+    return str(evaluate_expression(node, folder))
 
 
-def _resolve_reference(children: list[Node], folder: Folder) -> Any:
+def _resolve_reference(children: list[Node], folder: ModuleScope) -> Any:
     """The value of ``var.x…`` or ``local.x…``."""
     names = list(_split_reference(children, folder))
-    if len(names) < 2 or names[0] not in ("var", "local") or folder.depth > DEEPEST:  # noqa: PLR2004
+    if len(names) < 2 or names[0] not in ("var", "local") or folder.depth > MAX_REFERENCE_DEPTH:  # noqa: PLR2004
         return _UNKNOWN
     name = str(names[1])
     piece = folder.variable(name) if names[0] == "var" else folder.local.get(name)
@@ -193,23 +195,23 @@ def _resolve_reference(children: list[Node], folder: Folder) -> Any:
     return _UNKNOWN if isinstance(value, Expression) else value
 
 
-def _split_reference(children: list[Node], folder: Folder) -> Iterator[str | int]:
+def _split_reference(children: list[Node], folder: ModuleScope) -> Iterator[str | int]:
     for child in children:
         if child.type == "variable_expr":
-            yield text_of(child)
+            yield source_text(child)
         elif child.type == "get_attr":
-            yield text_of(child).lstrip(".")
+            yield source_text(child).lstrip(".")
         elif child.type == "index":
             inner = child
             while inner.type in ("index", "new_index", "legacy_index") and inner.named_child_count:
                 inner = inner.named_children[0]
-            value = value_of(inner, folder)
+            value = evaluate_expression(inner, folder)
             yield value if isinstance(value, int) else str(value)
         else:
             yield "?"
 
 
-def _evaluate_conditional(children: list[Node], folder: Folder) -> Any:
+def _evaluate_conditional(children: list[Node], folder: ModuleScope) -> Any:
     if len(children) != 3:  # noqa: PLR2004 - a condition and two branches
         return _UNKNOWN
     condition = _evaluate_node(children[0], folder)
@@ -218,8 +220,8 @@ def _evaluate_conditional(children: list[Node], folder: Folder) -> Any:
     return _evaluate_node(children[1] if condition else children[2], folder)
 
 
-def _evaluate_call(children: list[Node], folder: Folder) -> Any:
-    name = text_of(children[0]) if children else ""
+def _evaluate_call(children: list[Node], folder: ModuleScope) -> Any:
+    name = source_text(children[0]) if children else ""
     arguments = [
         argument for inner in children[1:] for argument in inner.children if argument.type == "expression"
     ]
@@ -243,7 +245,7 @@ def _evaluate_call(children: list[Node], folder: Folder) -> Any:
     return _UNKNOWN
 
 
-def _evaluate_template(node: Node, folder: Folder) -> Any:
+def _evaluate_template(node: Node, folder: ModuleScope) -> Any:
     """Evaluate a string template. Return an ``Expression`` if an interpolated value is unknown."""
     source, begin = node.text or b"", node.start_byte
     is_known, parts, offset = True, list[str](), 0
@@ -261,7 +263,7 @@ def _evaluate_template(node: Node, folder: Folder) -> Any:
             parts.append(str(value).lower() if isinstance(value, bool) else str(value))
         else:
             is_known = False
-            parts.append(text_of(interpolation))
+            parts.append(source_text(interpolation))
         offset = interpolation.end_byte - begin
     parts.append(source[offset:].decode("utf-8", "replace"))
     text = "".join(parts)

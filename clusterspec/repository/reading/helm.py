@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from clusterspec.repository.values import Document, Map, Object, Place, get
+from clusterspec.repository.values import Document, FileLocation, Map, RenderedObject, get
 
 _ABSENT = object()
 
@@ -23,11 +23,11 @@ class Chart:
 
 
 @dataclass(frozen=True, slots=True)
-class Layer:
+class ValuesLayer:
     """Helm values from one source. ``at`` returns the file and line of a value, given its path."""
 
     values: Map
-    at: Callable[..., Place]
+    at: Callable[..., FileLocation]
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +47,7 @@ class HelmRelease:
         rendered: The objects that the local chart renders, or None if the chart is remote or Helm failed.
     """
 
-    object: Object
+    object: RenderedObject
     chart: str
     version: str
     source_kind: str
@@ -55,14 +55,14 @@ class HelmRelease:
     namespace: str
     values: Map = field(compare=False, repr=False)
     local: Chart | None = None
-    place: Place = field(default=Place(""), compare=False)
-    layers: tuple[Layer, ...] = field(default=(), compare=False, repr=False)
-    rendered: tuple[Object, ...] | None = field(default=None, compare=False, repr=False)
+    place: FileLocation = field(default=FileLocation(""), compare=False)
+    layers: tuple[ValuesLayer, ...] = field(default=(), compare=False, repr=False)
+    rendered: tuple[RenderedObject, ...] | None = field(default=None, compare=False, repr=False)
 
     def __str__(self) -> str:
         return str(self.object)
 
-    def at(self, *path: str | int) -> Place:
+    def at(self, *path: str | int) -> FileLocation:
         """Return the file and line of a value in the last layer that sets it, or else in the last layer."""
         defining_layers = [
             layer for layer in self.layers if get(layer.values, *path, default=_ABSENT) is not _ABSENT
@@ -84,7 +84,7 @@ def merge(under: Mapping[str, Any], over: Mapping[str, Any]) -> Map:
     return merged
 
 
-def merge_layers(layers: tuple[Layer, ...]) -> Map:
+def merge_layers(layers: tuple[ValuesLayer, ...]) -> Map:
     """Merge the values of all layers. Later layers take precedence."""
     values = Map()
     for layer in layers:

@@ -18,16 +18,16 @@ from pathlib import Path
 import yaml
 
 from clusterspec.repository.reading import limits, yamls
-from clusterspec.repository.reading.charts import CHART
+from clusterspec.repository.reading.charts import CHART_FILE
 from clusterspec.repository.reading.helm import Chart, HelmRelease
-from clusterspec.repository.reading.kubernetes import bodies, build_object
-from clusterspec.repository.reading.kustomize import Rendered, plain, strip_quoted_content
-from clusterspec.repository.reading.paths import base_of, is_within, join
-from clusterspec.repository.reading.rendering import Rendering
-from clusterspec.repository.values import Object, Place, Unread, get, maps
+from clusterspec.repository.reading.kubernetes import build_object, extract_manifests
+from clusterspec.repository.reading.kustomize import RenderOutput, strip_quoted_content, to_builtin_types
+from clusterspec.repository.reading.paths import file_name_of, is_within, join_path
+from clusterspec.repository.reading.rendering import RenderTracker
+from clusterspec.repository.values import FileLocation, RenderedObject, UnreadFile, get, iter_mappings
 
 _SOURCE_COMMENT = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
-_UNSTAGED_FILES = {CHART, "Chart.lock", "requirements.lock", "requirements.yaml", "values.schema.json"}
+_UNSTAGED_FILES = {CHART_FILE, "Chart.lock", "requirements.lock", "requirements.yaml", "values.schema.json"}
 """Files that are not staged, because they refer to charts or schemas that Helm would download."""
 _SYNTAX_ERROR = re.compile(r"(?<!YAML )parse error (?:at|in) |cannot load values\.yaml")
 _VALUES_DEPENDENT_ERROR = re.compile(r"YAML parse error|execution error|executing \"|error calling ")
@@ -39,7 +39,7 @@ _MAX_NAME_LENGTH = 53
 _MAX_NESTING = 5
 
 
-class Charts:
+class ChartRenderer:
     """Renders the charts of a repository.
 
     Attributes:
@@ -47,7 +47,7 @@ class Charts:
         used: The folders of the charts that a release uses, directly or as a subchart.
     """
 
-    def __init__(self, rendering: Rendering, own: Mapping[str, Chart]) -> None:
+    def __init__(self, rendering: RenderTracker, own: Mapping[str, Chart]) -> None:
         self._rendering = rendering
         self._files = rendering.files
         self.own = own
@@ -67,7 +67,7 @@ class Charts:
     def _list_files(self, chart: Chart) -> list[str]:
         return [name for name in (*self._files.names, *self._files.links) if is_within(name, chart.folder)]
 
-    def _start_render(self, release: HelmRelease, chart: Chart) -> Future[Rendered]:
+    def _start_render(self, release: HelmRelease, chart: Chart) -> Future[RenderOutput]:
         self.used.add(chart.folder)
         runner = self._rendering.renderer.runner
         work_dir = Path(tempfile.mkdtemp(prefix="chart-", dir=self._rendering.renderer.scratch))
@@ -80,19 +80,21 @@ class Charts:
         ]
         arguments += ["--skip-tests", f"--namespace={release.namespace or 'default'}"]
 
-        def render() -> Rendered:
+        def render() -> RenderOutput:
             if release.object.get("spec", "postRenderers"):
-                return Rendered(error="its postRenderers are not applied here")
+                return RenderOutput(error="its postRenderers are not applied here")
             if not any(
                 re.search(r"(^|/)(templates|crds|charts)/", file[len(chart.folder) :])
                 for file in self._list_files(chart)
             ) and not self._find_subcharts(chart):
-                return Rendered()
+                return RenderOutput()
             try:
                 self._stage(chart, work_dir / "chart", 0)
             except (OSError, limits.LimitExceeded) as error:
-                return Rendered(error=f"a file of it is not read: {getattr(error, 'strerror', error)}")
-            (work_dir / "values.yaml").write_text(yaml.safe_dump(plain(release.values)), encoding="utf-8")
+                return RenderOutput(error=f"a file of it is not read: {getattr(error, 'strerror', error)}")
+            (work_dir / "values.yaml").write_text(
+                yaml.safe_dump(to_builtin_types(release.values)), encoding="utf-8"
+            )
             output = runner.run("helm", [*arguments, _SKIP_SCHEMA_FLAG])
             if _SKIP_SCHEMA_FLAG in output.error:  # Helm before 3.16
                 output = runner.run("helm", arguments)
@@ -102,17 +104,17 @@ class Charts:
 
     def _find_subcharts(self, chart: Chart) -> dict[str, Chart]:
         """Return a chart's local subcharts and dependencies, keyed by their folder name under ``charts/``."""
-        charts_folder = join(chart.folder, "charts")
+        charts_folder = join_path(chart.folder, "charts")
         subcharts = {
-            base_of(folder): subchart
+            file_name_of(folder): subchart
             for folder, subchart in self.own.items()
-            if folder == join(charts_folder, base_of(folder))
+            if folder == join_path(charts_folder, file_name_of(folder))
         }
-        for dependency in maps(get(chart.document.body, "dependencies")):
+        for dependency in iter_mappings(get(chart.document.body, "dependencies")):
             address = str(dependency.get("repository"))
-            other = self.own.get(join(chart.folder, address.removeprefix("file://")))
+            other = self.own.get(join_path(chart.folder, address.removeprefix("file://")))
             if address.startswith("file://") and other is not None and other not in subcharts.values():
-                subcharts[base_of(other.folder)] = other
+                subcharts[file_name_of(other.folder)] = other
         return subcharts
 
     def _stage(self, chart: Chart, destination: Path, depth: int) -> None:
@@ -129,45 +131,45 @@ class Charts:
                 and relative_path.count("/") == 1
                 and relative_path.endswith(".tgz")
             ):
-                available.add(re.sub(r"-v?\d+\.\d+.*", "", base_of(relative_path)))
+                available.add(re.sub(r"-v?\d+\.\d+.*", "", file_name_of(relative_path)))
             elif (
                 relative_path in _UNSTAGED_FILES
                 or relative_path.startswith("charts/")
                 or self._files.real(name) not in self._files
             ):
                 continue
-            if self._files.size(name) > limits.LARGEST_MANIFEST:
+            if self._files.size(name) > limits.MAX_MANIFEST_BYTES:
                 raise limits.LimitExceeded(
-                    f"{name} is above the limit of {limits.LARGEST_MANIFEST // limits.MIB} MiB"
+                    f"{name} is above the limit of {limits.MAX_MANIFEST_BYTES // limits.MIB} MiB"
                 )
             (destination / relative_path).parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(self._files.root / name, destination / relative_path)
         for name, subchart in subcharts.items():
             self.used.add(subchart.folder)
             self._stage(subchart, destination / "charts" / name, depth + 1)
-        metadata = plain(chart.document.body)
+        metadata = to_builtin_types(chart.document.body)
         metadata.pop("kubeVersion", None)
         metadata["dependencies"] = [
             dependency
-            for dependency in maps(metadata.get("dependencies"))
+            for dependency in iter_mappings(metadata.get("dependencies"))
             if str(dependency.get("name")) in available
         ]
-        (destination / CHART).write_text(json.dumps(metadata, ensure_ascii=False), encoding="utf-8")
+        (destination / CHART_FILE).write_text(json.dumps(metadata, ensure_ascii=False), encoding="utf-8")
 
     def _parse_output(
-        self, release: HelmRelease, chart: Chart, rendered: Rendered
-    ) -> tuple[Object, ...] | None:
+        self, release: HelmRelease, chart: Chart, rendered: RenderOutput
+    ) -> tuple[RenderedObject, ...] | None:
         """Parse Helm's output into objects. If Helm failed, record the chart as unread and return None."""
-        objects: list[Object] = []
+        objects: list[RenderedObject] = []
         error = rendered.error.removeprefix("Error: ").partition("\n\n")[0]
         for part in re.split(r"(?m)^---\n(?=# Source: )", rendered.text):
             source = _SOURCE_COMMENT.search(part)
-            file = join(chart.folder, source[1]) if source else ""
+            file = join_path(chart.folder, source[1]) if source else ""
             file = file if file in self._files else chart.document.file
-            documents, parse_errors = yamls.documents(file, part)
+            documents, parse_errors = yamls.parse_documents(file, part)
             error = error or next((unread.why for unread in parse_errors), "")
             text = self._files.read_lossy(file) or ""
-            for body in (body for document in documents for body in bodies(document.body)):
+            for body in (body for document in documents for body in extract_manifests(document.body)):
                 obj = build_object(body, None)
                 namespace = obj.namespace or release.namespace
                 obj = replace(
@@ -183,8 +185,8 @@ class Charts:
         )
         reason = f"the chart {chart.folder or '.'} is not rendered: {strip_quoted_content(' '.join(error.split()))}"
         self._rendering.record_unread(
-            Unread(
-                Place(chart.document.file),
+            UnreadFile(
+                FileLocation(chart.document.file),
                 "rendered",
                 reason,
                 text,
@@ -205,7 +207,7 @@ class Charts:
             owner.kind == "Chart"
             or owner.get("spec", "valuesFrom")
             or get(chart.document.body, "dependencies")
-            or join(chart.folder, "requirements.yaml") in self._files
+            or join_path(chart.folder, "requirements.yaml") in self._files
             or any(unread.place.file == owner.file for unread in self._rendering.unread)
             or _NEEDS_CLUSTER.search(text)
             or _UNRESOLVED_VALUE.search(str(release.values))

@@ -10,7 +10,7 @@ _GIT_TIMEOUT_SECONDS = 300
 _COMMITS_TO_SETTLE = 10
 
 
-def git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
+def run_git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
     """Return Git's output, or None if it fails. Raises ``OSError``, ``subprocess.TimeoutExpired``."""
     # Inside a Git hook, the GIT_* variables point to the new commit's index. Protocols are disabled because a partial
     # clone would fetch missing objects.
@@ -36,7 +36,7 @@ def is_settled(root: Path, file: str) -> bool:
     """
 
     def git_output(*arguments: str) -> str:
-        return (git(root, *arguments) or b"").decode().strip()
+        return (run_git(root, *arguments) or b"").decode().strip()
 
     try:
         if not (last_commit := git_output("rev-list", "-1", "HEAD", "--", file)):

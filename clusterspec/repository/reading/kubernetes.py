@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from clusterspec.repository.values import Document, Map, Object, get, maps
+from clusterspec.repository.values import Document, Map, RenderedObject, get, iter_mappings
 
 _NAMESPACED = frozenset({"ClusterServiceVersion"})
 """Namespaced kinds whose name suggests that they are cluster-scoped."""
@@ -32,7 +32,7 @@ _CLUSTER_SCOPED = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class Scopes:
+class KindScopes:
     """Knows which kinds are cluster-scoped, from a built-in list and from the CRDs in the repository.
 
     Kustomize sets a namespace on every kind that it does not know, even a cluster-scoped one.
@@ -43,7 +43,7 @@ class Scopes:
 
     defined: Mapping[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])
 
-    def normalize_namespace(self, obj: Object) -> Object:
+    def normalize_namespace(self, obj: RenderedObject) -> RenderedObject:
         """Return the object without its namespace if its kind is cluster-scoped."""
         if not obj.namespace:
             return obj
@@ -58,9 +58,9 @@ def _has_cluster_scoped_name(kind: str) -> bool:
     return bool(_CLUSTER_PREFIX.match(kind)) and kind not in _NAMESPACED
 
 
-def scopes(objects: Iterable[Object]) -> Scopes:
+def read_crd_scopes(objects: Iterable[RenderedObject]) -> KindScopes:
     """Read the scope of each CRD among the objects."""
-    return Scopes(
+    return KindScopes(
         {
             (str(obj.get("spec", "group")), str(obj.get("spec", "names", "kind"))): str(
                 obj.get("spec", "scope")
@@ -71,28 +71,30 @@ def scopes(objects: Iterable[Object]) -> Scopes:
     )
 
 
-def parse_objects(documents: Iterable[Document]) -> Iterator[Object]:
+def parse_objects(documents: Iterable[Document]) -> Iterator[RenderedObject]:
     """Yield the objects in the documents, with each item of a List as a separate object."""
     for document in documents:
-        for body in bodies(document.body):
+        for body in extract_manifests(document.body):
             yield build_object(body, Document(document.file, body.line, body))
 
 
-def bodies(body: object) -> Iterator[Map]:
+def extract_manifests(body: object) -> Iterator[Map]:
     """Yield the Kubernetes manifests in a parsed YAML document: the document itself, or the items of a List."""
     if not isinstance(body, Map) or not isinstance(body.get("kind"), str) or "apiVersion" not in body:
         return
     if body["kind"].endswith("List") and isinstance(body.get("items"), list):
         yield from (
-            manifest for manifest in maps(body["items"]) if isinstance(manifest, Map) and "kind" in manifest
+            manifest
+            for manifest in iter_mappings(body["items"])
+            if isinstance(manifest, Map) and "kind" in manifest
         )
     else:
         yield body
 
 
-def build_object(body: Map, source: Document | None) -> Object:
+def build_object(body: Map, source: Document | None) -> RenderedObject:
     """Build an ``Object`` from a parsed manifest."""
-    return Object(
+    return RenderedObject(
         api_version=str(body.get("apiVersion", "")),
         kind=str(body.get("kind", "")),
         namespace=str(get(body, "metadata", "namespace", default="")),

@@ -20,29 +20,29 @@ from typing import Any
 import yaml
 
 from clusterspec.repository.reading import limits, yamls
-from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.paths import (
-    COPIES,
-    base_of,
+    ARTIFACT_STAGING_FOLDER,
+    file_name_of,
     folder_of,
     is_outside_root,
     is_within,
-    join,
-    parents,
+    join_path,
+    walk_parents,
 )
-from clusterspec.repository.values import Document, Map, Place, Unread, get, walk
+from clusterspec.repository.values import Document, FileLocation, Map, UnreadFile, get, walk_values
 
-NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
-RESOURCE, PATCH, PLUGIN, DATA = "resource", "patch", "plugin", "data"
+KUSTOMIZATION_FILE_NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
+RESOURCE_ENTRY, PATCH_ENTRY, PLUGIN_ENTRY, DATA_ENTRY = "resource", "patch", "plugin", "data"
 _GENERATORS = ("configmapgenerator", "secretgenerator")
 _FILE_FIELD_ROLES: Mapping[tuple[str, ...], str] = {
-    **{(key, "*"): RESOURCE for key in ("resources", "bases", "components")},
-    **{(key, "*"): PLUGIN for key in ("generators", "transformers", "validators")},
-    **{(key, "*"): PATCH for key in ("configurations", "crds", "patches", "patchesstrategicmerge")},
-    **{(key, "*", "path"): PATCH for key in ("patches", "patchesjson6902", "replacements")},
-    **{(key, "*", listed, "*"): DATA for key in _GENERATORS for listed in ("files", "envs")},
-    **{(key, "*", "env"): DATA for key in _GENERATORS},
-    ("openapi", "path"): DATA,
+    **{(key, "*"): RESOURCE_ENTRY for key in ("resources", "bases", "components")},
+    **{(key, "*"): PLUGIN_ENTRY for key in ("generators", "transformers", "validators")},
+    **{(key, "*"): PATCH_ENTRY for key in ("configurations", "crds", "patches", "patchesstrategicmerge")},
+    **{(key, "*", "path"): PATCH_ENTRY for key in ("patches", "patchesjson6902", "replacements")},
+    **{(key, "*", listed, "*"): DATA_ENTRY for key in _GENERATORS for listed in ("files", "envs")},
+    **{(key, "*", "env"): DATA_ENTRY for key in _GENERATORS},
+    ("openapi", "path"): DATA_ENTRY,
 }
 """Kustomization fields that refer to files, in lower case because Kustomize ignores the case of keys."""
 _PLUGIN_FILE_FIELDS = {"env", "envs", "files", "path", "paths", "targetfilepath"}
@@ -52,12 +52,12 @@ _REMOTE = re.compile(
     re.IGNORECASE,
 )
 _SURELY_REMOTE = re.compile(r"[:@?]|^github\.com/", re.IGNORECASE)
-LOGIN = re.compile(r"(?<=://)[^/@]*@|[?&](?!ref=|version=)[^&]*")
+URL_CREDENTIALS = re.compile(r"(?<=://)[^/@]*@|[?&](?!ref=|version=)[^&]*")
 """The parts of a URL that may contain credentials."""
 
-Steps = tuple[str | int, ...]
+FieldPath = tuple[str | int, ...]
 """The path of a field in a YAML document, as mapping keys and list indexes."""
-Ignored = Callable[[str], bool]
+IgnorePredicate = Callable[[str], bool]
 """A predicate that tests whether a Flux source excludes a file."""
 
 
@@ -73,7 +73,7 @@ class Entry:
 
     path: str
     role: str
-    place: Place
+    place: FileLocation
 
 
 @dataclass(slots=True)
@@ -87,8 +87,8 @@ class ParsedKustomization:
     """
 
     entries: list[Entry] = field(default_factory=list[Entry])
-    dropped: list[Steps] = field(default_factory=list[Steps])
-    unread: list[Unread] = field(default_factory=list[Unread])
+    dropped: list[FieldPath] = field(default_factory=list[FieldPath])
+    unread: list[UnreadFile] = field(default_factory=list[UnreadFile])
 
 
 @dataclass(slots=True)
@@ -105,12 +105,12 @@ class RenderInputs:
 
     files: dict[str, str] = field(default_factory=dict[str, str])
     folders: set[str] = field(default_factory=set[str])
-    unread: list[Unread] = field(default_factory=list[Unread])
-    problem: tuple[Place, str] | None = None
+    unread: list[UnreadFile] = field(default_factory=list[UnreadFile])
+    problem: tuple[FileLocation, str] | None = None
     withheld: bool = False
 
 
-class Index:
+class KustomizationIndex:
     """The kustomization files of a repository, by folder.
 
     Attributes:
@@ -120,17 +120,21 @@ class Index:
         own: The direct entries of each folder's kustomization, without those of included kustomizations.
     """
 
-    def __init__(self, files: Files, documents: Iterable[Document], unread: Iterable[Unread] = ()) -> None:
+    def __init__(
+        self, files: CheckoutFiles, documents: Iterable[Document], unread: Iterable[UnreadFile] = ()
+    ) -> None:
         """Build the index. ``unread`` lists the unreadable files, which must not be passed to Kustomize."""
         self.files = files
-        self._inputs_cache: dict[tuple[str, tuple[str, ...], Ignored | None], RenderInputs] = {}
+        self._inputs_cache: dict[tuple[str, tuple[str, ...], IgnorePredicate | None], RenderInputs] = {}
         self.by_file: dict[str, list[Document]] = {}
         for document in documents:
             self.by_file.setdefault(document.file, []).append(document)
         self._unread = {
             unreadable.place.file: unreadable for unreadable in (*unread, *files.refused.values())
         }
-        self.names = {folder_of(name): name for name in files.entries if base_of(name) in NAMES}
+        self.names = {
+            folder_of(name): name for name in files.entries if file_name_of(name) in KUSTOMIZATION_FILE_NAMES
+        }
         self.documents: dict[str, Document] = {}
         for folder, name in self.names.items():
             first = next(iter(self.by_file.get(files.real(name), ())), None)
@@ -140,7 +144,7 @@ class Index:
             folder: self._parse_kustomization(folder, document) for folder, document in self.documents.items()
         }
 
-    def index_artifact(self, copies: Mapping[str, str], opened: Iterable[str]) -> Index:
+    def index_artifact(self, copies: Mapping[str, str], opened: Iterable[str]) -> KustomizationIndex:
         """Return an index of the files in a source artifact.
 
         Args:
@@ -148,7 +152,7 @@ class Index:
             opened: The artifact folders that may also contain unknown files from another source.
         """
         files = replace(self.files, copies=copies, open=tuple(opened))
-        return Index(files, chain.from_iterable(self.by_file.values()), self._unread.values())
+        return KustomizationIndex(files, chain.from_iterable(self.by_file.values()), self._unread.values())
 
     def in_the_repository(self, reach: RenderInputs) -> RenderInputs:
         """Translate the artifact paths in a render's inputs back to repository paths."""
@@ -174,18 +178,18 @@ class Index:
                 reached |= self.reach(folder).folders
         return tuple(tops)
 
-    def made_up(self, folder: str, ignored: Ignored | None = None) -> Iterator[str]:
+    def made_up(self, folder: str, ignored: IgnorePredicate | None = None) -> Iterator[str]:
         """Yield the resources of the kustomization that Flux generates for a folder that has none."""
         seen: set[str] = set()
         for name in (*self.files.entries, *self.files.refused):
             if not is_within(name, folder) or not (
-                name.endswith((".yaml", ".yml")) or base_of(name) in NAMES
+                name.endswith((".yaml", ".yml")) or file_name_of(name) in KUSTOMIZATION_FILE_NAMES
             ):
                 continue
             if ignored is not None and ignored(name):
                 continue
             enclosing = [
-                parent for parent in parents(name) if len(parent) > len(folder) and parent in self.names
+                parent for parent in walk_parents(name) if len(parent) > len(folder) and parent in self.names
             ]
             if not enclosing:
                 yield name
@@ -193,7 +197,9 @@ class Index:
                 seen.add(enclosing[-1])
                 yield enclosing[-1]
 
-    def reach(self, folder: str, more: Iterable[str] = (), ignored: Ignored | None = None) -> RenderInputs:
+    def reach(
+        self, folder: str, more: Iterable[str] = (), ignored: IgnorePredicate | None = None
+    ) -> RenderInputs:
         """Return the inputs for rendering a folder and ``more`` folders. ``ignored`` tests for excluded files."""
         key = (folder, tuple(more), ignored)
         if key not in self._inputs_cache:
@@ -201,53 +207,54 @@ class Index:
         return self._inputs_cache[key]
 
     def _collect_inputs(
-        self, folder: str, extra_folders: tuple[str, ...], ignored: Ignored | None
+        self, folder: str, extra_folders: tuple[str, ...], ignored: IgnorePredicate | None
     ) -> RenderInputs:
         first = [folder] if folder in self.names else self.made_up(folder, ignored)
         pending_entries = [
-            Entry(resource, RESOURCE, Place(folder or ".")) for resource in (*first, *extra_folders)
+            Entry(resource, RESOURCE_ENTRY, FileLocation(folder or "."))
+            for resource in (*first, *extra_folders)
         ][::-1]
         inputs = RenderInputs()
         while pending_entries:
             entry = pending_entries.pop()
             path = self.files.real(entry.path)
-            if entry.role == RESOURCE and path in self.names:
+            if entry.role == RESOURCE_ENTRY and path in self.names:
                 if path in inputs.folders:
                     continue
                 inputs.folders.add(path)
                 parsed = self.own.get(path, ParsedKustomization())
                 pending_entries += reversed(parsed.entries)
                 inputs.unread += parsed.unread
-                entry = Entry(self.names[path], PATCH, entry.place)
+                entry = Entry(self.names[path], PATCH_ENTRY, entry.place)
                 path = self.files.real(entry.path)
             missing_reason = self._explain_undelivered(entry, path, ignored)
             if inputs.problem is None and (reason := missing_reason or self._find_obstacle(entry, path)):
                 # If the kustomization at its own path is missing, Flux generates one.
                 inputs.withheld = bool(missing_reason) and entry.path != self.names.get(folder)
-                inputs.problem = entry.place, COPIES.sub("", reason)
+                inputs.problem = entry.place, ARTIFACT_STAGING_FOLDER.sub("", reason)
             if path in self.files or path in self._unread:
                 inputs.files[entry.path] = inputs.files[path] = entry.role
         return inputs
 
-    def _explain_undelivered(self, entry: Entry, path: str, ignored: Ignored | None) -> str:
+    def _explain_undelivered(self, entry: Entry, path: str, ignored: IgnorePredicate | None) -> str:
         """Return why Flux cannot find an entry in the source artifact, or "" if it can."""
         if self.files.copies and entry.path not in self.files.copies and entry.path not in self.files.folders:
-            path_prefix = "" if COPIES.match(entry.path) else "../"
+            path_prefix = "" if ARTIFACT_STAGING_FOLDER.match(entry.path) else "../"
             return f"Flux cannot read {path_prefix}{entry.path}: it is not in the source artifact"
         is_ignored = ignored and path in self.files and ignored(path)
         return f"Flux cannot read {path}: its source ignores it" if is_ignored else ""
 
     def _find_obstacle(self, entry: Entry, path: str) -> str:
         """Return why an entry prevents rendering, or "" if the entry is usable."""
-        if path in self._unread and (entry.role != DATA or path not in self.files):
+        if path in self._unread and (entry.role != DATA_ENTRY or path not in self.files):
             return f"it is not rendered, because {path} could not be read"
         if path in self.files:
-            if path not in self.by_file and self.files.size(path) > limits.LARGEST_MANIFEST:
-                return f"{path} is above the limit of {limits.LARGEST_MANIFEST // limits.MIB} MiB"
+            if path not in self.by_file and self.files.size(path) > limits.MAX_MANIFEST_BYTES:
+                return f"{path} is above the limit of {limits.MAX_MANIFEST_BYTES // limits.MIB} MiB"
             return ""
         if path in self.files.folders:
             return f"{path or '.'} is a folder without a kustomization"
-        if above := next((parent for parent in parents(path) if parent in self._unread), None):
+        if above := next((parent for parent in walk_parents(path) if parent in self._unread), None):
             return f"it is not rendered, because {above} could not be read"
         return f"{path} does not exist in the repository"
 
@@ -258,7 +265,7 @@ class Index:
 
     def _parse_kustomization(self, folder: str, document: Document) -> ParsedKustomization:
         parsed = ParsedKustomization()
-        for field_path, value in walk(document.body):
+        for field_path, value in walk_values(document.body):
             field_pattern = tuple("*" if isinstance(step, int) else step.lower() for step in field_path)
             if len(field_pattern) == 1 and field_pattern[0] in _HELM_FIELDS:
                 parsed.dropped.append(field_path)
@@ -269,32 +276,32 @@ class Index:
                 if unread is not None:
                     parsed.unread.append(unread)
                     parsed.dropped.append(
-                        field_path[:2] if field_pattern[-1] == "path" and role == PATCH else field_path
+                        field_path[:2] if field_pattern[-1] == "path" and role == PATCH_ENTRY else field_path
                     )
         return parsed
 
     def _record_entry(
-        self, parsed: ParsedKustomization, folder: str, reference: str, role: str, place: Place
-    ) -> Unread | None:
+        self, parsed: ParsedKustomization, folder: str, reference: str, role: str, place: FileLocation
+    ) -> UnreadFile | None:
         """Record an entry, or return the reason why it must be removed."""
         inline = "\n" in reference or reference.lstrip().startswith("{")
-        if inline and role == PLUGIN:
+        if inline and role == PLUGIN_ENTRY:
             return self._record_plugin(parsed, folder, _parse_bodies(reference), place)
-        if inline and role == PATCH:
+        if inline and role == PATCH_ENTRY:
             return None
-        path = join(folder, reference)
+        path = join_path(folder, reference)
         exists = self.files.real(path) in self.files or self.files.real(path) in self.files.folders
         is_of_another_source = not exists and any(is_within(path, external) for external in self.files.open)
         if is_of_another_source or (
             is_remote(reference) and (not exists or _SURELY_REMOTE.search(reference))
         ):
-            address = LOGIN.sub("", reference)
+            address = URL_CREDENTIALS.sub("", reference)
             reason = f"{address} is a remote resource, which is not fetched"
-            text = "" if role == DATA else address
-            return Unread(place, "rendered", reason, text=text, elsewhere=True, cause="address")
+            text = "" if role == DATA_ENTRY else address
+            return UnreadFile(place, "rendered", reason, text=text, elsewhere=True, cause="address")
         if not self.files.copies and (is_outside_root(path) or is_outside_root(self.files.real(path))):
-            return Unread(place, "rendered", f"{reference} lies outside of the repository")
-        if role == PLUGIN and exists:
+            return UnreadFile(place, "rendered", f"{reference} lies outside of the repository")
+        if role == PLUGIN_ENTRY and exists:
             bodies = [document.body for document in self.by_file.get(self.files.real(path), ())]
             if (unread := self._record_plugin(parsed, folder, bodies, place)) is not None:
                 return unread
@@ -302,20 +309,20 @@ class Index:
         return None
 
     def _record_plugin(
-        self, parsed: ParsedKustomization, folder: str, bodies: list[Any], place: Place
-    ) -> Unread | None:
+        self, parsed: ParsedKustomization, folder: str, bodies: list[Any], place: FileLocation
+    ) -> UnreadFile | None:
         """Record the files of built-in generators and transformers; any other would run a program."""
         if not bodies or any(
             get(body, "apiVersion") != "builtin" or "Helm" in str(get(body, "kind")) for body in bodies
         ):
             reason = "it is not one of Kustomize's own generators and transformers, and no plugin is run"
-            return Unread(place, "rendered", reason, text="", elsewhere=True, cause="plugin")
-        for steps, value in walk(bodies):
+            return UnreadFile(place, "rendered", reason, text="", elsewhere=True, cause="plugin")
+        for steps, value in walk_values(bodies):
             keys = [step.lower() for step in steps if isinstance(step, str)]
             is_file = keys and keys[-1] in _PLUGIN_FILE_FIELDS and keys[:-1] in ([], ["replacements"])
             if is_file and isinstance(value, str) and "\n" not in value:
                 reference = value.split("=", 1)[-1] if keys[-1] == "files" else value
-                if (unread := self._record_entry(parsed, folder, reference, DATA, place)) is not None:
+                if (unread := self._record_entry(parsed, folder, reference, DATA_ENTRY, place)) is not None:
                     return unread
         return None
 
@@ -329,7 +336,7 @@ class Index:
         partial = has_patches and bool(self.reach(folder).unread)
         if not dropped and not partial:
             return None
-        sanitized: dict[str, Any] = plain(body)
+        sanitized: dict[str, Any] = to_builtin_types(body)
         for *above, last in reversed(dropped):
             del get(sanitized, *above)[last]
         if partial:
@@ -349,7 +356,7 @@ class Index:
             if not isinstance(text_or_path, str) or get(patch, "target"):
                 targeted.append(patch)
                 continue
-            patch_documents = self.by_file.get(self.files.real(join(folder, text_or_path)))
+            patch_documents = self.by_file.get(self.files.real(join_path(folder, text_or_path)))
             for body in (
                 [document.body for document in patch_documents]
                 if patch_documents
@@ -359,28 +366,29 @@ class Index:
                     "kind": str(get(body, "kind")),
                     "name": re.escape(str(get(body, "metadata", "name"))),
                 }
-                targeted.append({"target": target, "patch": yaml.safe_dump(plain(body))})
+                targeted.append({"target": target, "patch": yaml.safe_dump(to_builtin_types(body))})
         sanitized["patches"] = targeted
 
 
-def index_documents(documents: Iterable[Document]) -> Index:
+def index_documents(documents: Iterable[Document]) -> KustomizationIndex:
     """Build an index from parsed documents alone, without access to the repository's files."""
     all_documents = tuple(documents)
-    return Index(
-        Files(Path(os.devnull), tuple(sorted({document.file for document in all_documents}))), all_documents
+    return KustomizationIndex(
+        CheckoutFiles(Path(os.devnull), tuple(sorted({document.file for document in all_documents}))),
+        all_documents,
     )
 
 
 def _parse_bodies(text: str) -> list[Any]:
-    return [document.body for document in yamls.documents("", text)[0]]
+    return [document.body for document in yamls.parse_documents("", text)[0]]
 
 
-def _list_remote_charts(document: Document, key: str) -> Iterator[Unread]:
+def _list_remote_charts(document: Document, key: str) -> Iterator[UnreadFile]:
     for index, chart in enumerate(get(document.body, key, default=[])):
         name = str(get(chart, "name") or get(chart, "chartName"))
         reason = f"Kustomize renders the remote Helm chart {name}, which is not fetched"
         if get(chart, "repo") or get(chart, "chartRepoUrl"):
-            yield Unread(document.at(key, index), "rendered", reason, text=name, cause="chart")
+            yield UnreadFile(document.at(key, index), "rendered", reason, text=name, cause="chart")
 
 
 def is_remote(entry: str) -> bool:
@@ -388,10 +396,10 @@ def is_remote(entry: str) -> bool:
     return bool(_REMOTE.search(entry[:2048]))
 
 
-def plain(value: Any) -> Any:
+def to_builtin_types(value: Any) -> Any:
     """Convert a value to built-in dicts and lists, which any YAML serializer accepts."""
     if isinstance(value, Mapping):
-        return {str(key): plain(inner) for key, inner in value.items()}
+        return {str(key): to_builtin_types(inner) for key, inner in value.items()}
     if isinstance(value, list):
-        return [plain(inner) for inner in value]
+        return [to_builtin_types(inner) for inner in value]
     return str(value) if isinstance(value, str) else value

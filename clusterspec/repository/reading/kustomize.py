@@ -23,24 +23,48 @@ from types import TracebackType
 from typing import Any, Self
 
 from clusterspec.repository.reading import manifests, sourceignore
-from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.kustomizations import (
-    NAMES,
-    Ignored,
-    Index,
+    KUSTOMIZATION_FILE_NAMES,
+    IgnorePredicate,
+    KustomizationIndex,
     RenderInputs,
     index_documents,
     is_remote,
-    plain,
+    to_builtin_types,
 )
-from clusterspec.repository.reading.paths import COPIES, base_of, folder_of, is_outside_root, join
-from clusterspec.repository.reading.programs import Rendered, Runner
-from clusterspec.repository.values import Document, Map, Object, Place, Unread, get, maps
+from clusterspec.repository.reading.paths import (
+    ARTIFACT_STAGING_FOLDER,
+    file_name_of,
+    folder_of,
+    is_outside_root,
+    join_path,
+)
+from clusterspec.repository.reading.programs import ProgramRunner, RenderOutput
+from clusterspec.repository.values import (
+    Document,
+    FileLocation,
+    Map,
+    RenderedObject,
+    UnreadFile,
+    get,
+    iter_mappings,
+)
 
-__all__ = ["NAMES", "Render", "Rendered", "Renderer", "folder_of", "is_remote", "join", "objects", "plain"]
+__all__ = [
+    "KUSTOMIZATION_FILE_NAMES",
+    "Render",
+    "RenderOutput",
+    "Renderer",
+    "folder_of",
+    "is_remote",
+    "join_path",
+    "read_rendered_objects",
+    "to_builtin_types",
+]
 
-ORIGIN = "config.kubernetes.io/origin"
-COPY = "repository"
+ORIGIN_ANNOTATION = "config.kubernetes.io/origin"
+STAGED_FOLDER = "repository"
 """The name of the folder that holds the staged repository. The wrapper kustomizations are its siblings."""
 _TWIN_SUFFIX = re.compile(r"\.flux-[0-9a-f]{12}\b")
 _QUOTED_VALUE = re.compile(r"(?:map\[|\[?patch: \"|literal sources? ?\[?|\{\"|`).*", re.DOTALL)
@@ -53,7 +77,7 @@ class Render:
     """The objects that Kustomize renders from a folder."""
 
     path: str
-    objects: tuple[Object, ...] = field(repr=False)
+    objects: tuple[RenderedObject, ...] = field(repr=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +92,7 @@ class Kustomizations:
 
     documents: Mapping[str, Document]
     refers: Mapping[str, frozenset[str]]
-    unread: tuple[Unread, ...]
+    unread: tuple[UnreadFile, ...]
 
     def tops(self) -> tuple[str, ...]:
         """Return the top-level folders, which no other kustomization includes. Components are excluded."""
@@ -90,15 +114,21 @@ def find(documents: Iterable[Document]) -> Kustomizations:
 class Renderer:
     """Renders folders in parallel and caches the results. Use as a context manager, which owns the staged copy."""
 
-    def __init__(self, files: Files, known: Index | Kustomizations, within: Path | None = None) -> None:
+    def __init__(
+        self, files: CheckoutFiles, known: KustomizationIndex | Kustomizations, within: Path | None = None
+    ) -> None:
         """Create the staging folder inside ``within``, or by default in the system's temporary folder."""
         self._files = files
-        self.known = known if isinstance(known, Index) else Index(files, *manifests.read(files))
+        self.known = (
+            known
+            if isinstance(known, KustomizationIndex)
+            else KustomizationIndex(files, *manifests.read(files))
+        )
         self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-staged-", dir=within)
         self.scratch = Path(self._folder.name).resolve()
-        self._root = self.scratch / COPY
-        self.runner = Runner(self.scratch)
-        self._renders: dict[str, Future[Rendered]] = {}
+        self._root = self.scratch / STAGED_FOLDER
+        self.runner = ProgramRunner(self.scratch)
+        self._renders: dict[str, Future[RenderOutput]] = {}
         self._staged: set[str] = set()
 
     def __enter__(self) -> Self:
@@ -117,7 +147,7 @@ class Renderer:
         self.runner.close()
         self._folder.cleanup()
 
-    def of_artifact(self, known: Index) -> Self:
+    def of_artifact(self, known: KustomizationIndex) -> Self:
         """Return a renderer for a source artifact that shares this renderer's staging folder."""
         other = copy.copy(self)
         other.known, other._files = known, known.files  # noqa: SLF001 - another instance of this class
@@ -127,18 +157,20 @@ class Renderer:
         """Yield the resources of the kustomization that Flux generates for a folder that has none."""
         return self.known.made_up(folder, sourceignore.build_ignore_filter(self._files))
 
-    def reach(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None = None) -> RenderInputs:
+    def reach(
+        self, folder: str, spec: Mapping[str, Any], ignored: IgnorePredicate | None = None
+    ) -> RenderInputs:
         """Return the inputs needed to render a folder."""
         return self.known.reach(folder, self._components(folder, spec), ignored)
 
     def start_render(
-        self, folder: str, spec: Mapping[str, Any] | None = None, ignored: Ignored | None = None
-    ) -> Future[Rendered]:
+        self, folder: str, spec: Mapping[str, Any] | None = None, ignored: IgnorePredicate | None = None
+    ) -> Future[RenderOutput]:
         """Start rendering a folder in the background, with the overrides from a Flux Kustomization's ``spec``."""
         inputs = self.reach(folder, spec or {}, ignored)
         if inputs.problem is not None:
-            refused: Future[Rendered] = Future()
-            refused.set_result(Rendered(error=inputs.problem[1], place=inputs.problem[0]))
+            refused: Future[RenderOutput] = Future()
+            refused.set_result(RenderOutput(error=inputs.problem[1], place=inputs.problem[0]))
             return refused
         for name in inputs.files:
             if name in self._files.copies or not self._files.copies:
@@ -148,14 +180,16 @@ class Renderer:
             # The wrapper must be outside the copy; otherwise a root kustomization would contain its own wrapper.
             wrapper_dir = self.scratch / f"around-{len(self._renders)}"
             wrapper_dir.mkdir()
-            (wrapper_dir / NAMES[0]).write_text(wrapper_json, encoding="utf-8", errors="surrogateescape")
+            (wrapper_dir / KUSTOMIZATION_FILE_NAMES[0]).write_text(
+                wrapper_json, encoding="utf-8", errors="surrogateescape"
+            )
             self._renders[wrapper_json] = self.runner.submit(lambda: self._run(wrapper_dir))
         return self._renders[wrapper_json]
 
     def _stage(self, name: str) -> None:
         """Symlink a file into the staged repository, or write a sanitized version if it is an unsafe kustomization."""
         folder = self._files.real(folder_of(name))
-        name = join(folder, base_of(name))
+        name = join_path(folder, file_name_of(name))
         if name in self._staged:
             return
         self._staged.add(name)
@@ -172,7 +206,7 @@ class Renderer:
             _write_kustomization(staged_path, sanitized)
 
     def _components(self, folder: str, spec: Mapping[str, Any]) -> list[str]:
-        components = [join(folder, str(component)) for component in get(spec, "components", default=[])]
+        components = [join_path(folder, str(component)) for component in get(spec, "components", default=[])]
         lenient = spec.get("ignoreMissingComponents") is True
         return [
             component
@@ -180,13 +214,17 @@ class Renderer:
             if not lenient or is_outside_root(component) or self._files.real(component) in self._files.folders
         ]
 
-    def _build_wrapper(self, folder: str, spec: Mapping[str, Any], ignored: Ignored | None) -> dict[str, Any]:
+    def _build_wrapper(
+        self, folder: str, spec: Mapping[str, Any], ignored: IgnorePredicate | None
+    ) -> dict[str, Any]:
         """Build the wrapper kustomization for a folder."""
         wrapper: dict[str, Any] = {"buildMetadata": ["originAnnotations"]}
         if folder not in self.known.names:
-            wrapper["resources"] = [f"../{COPY}/{entry}" for entry in self.known.made_up(folder, ignored)]
+            wrapper["resources"] = [
+                f"../{STAGED_FOLDER}/{entry}" for entry in self.known.made_up(folder, ignored)
+            ]
             wrapper = _apply_overrides(
-                wrapper, spec, [f"../{COPY}/{entry}" for entry in self._components(folder, spec)]
+                wrapper, spec, [f"../{STAGED_FOLDER}/{entry}" for entry in self._components(folder, spec)]
             )
         else:
             # Kustomize builds a Component by itself, but does not take one as a resource.
@@ -196,43 +234,49 @@ class Renderer:
                 f"../{self._stage_with_overrides(folder, spec)}"
             ]
         if labels := get(spec, "commonMetadata", "labels", default={}):
-            wrapper["labels"] = [{"pairs": plain(labels)}]
+            wrapper["labels"] = [{"pairs": to_builtin_types(labels)}]
         if annotations := get(spec, "commonMetadata", "annotations", default={}):
-            wrapper["commonAnnotations"] = plain(annotations)
+            wrapper["commonAnnotations"] = to_builtin_types(annotations)
         return wrapper
 
     def _stage_with_overrides(self, folder: str, spec: Mapping[str, Any]) -> str:
         """Stage a folder with the Flux overrides applied, and return its path relative to the scratch folder."""
-        staged = f"{COPY}/{folder}".rstrip("/")
+        staged = f"{STAGED_FOLDER}/{folder}".rstrip("/")
         up = "../" * staged.count("/")
-        components = [f"{up or f'../{COPY}/'}{entry}" for entry in self._components(folder, spec)]
+        components = [f"{up or f'../{STAGED_FOLDER}/'}{entry}" for entry in self._components(folder, spec)]
         if folder not in self.known.documents or not _apply_overrides({}, spec, components):
             return staged
-        original = self.known.sanitize_kustomization(folder) or plain(self.known.documents[folder].body)
+        original = self.known.sanitize_kustomization(folder) or to_builtin_types(
+            self.known.documents[folder].body
+        )
         changed = _apply_overrides(original, spec, components)
         name = f"{staged}.flux-{hashlib.sha256(json.dumps(changed).encode()).hexdigest()[:12]}"
         twin = self.scratch / name
         if not twin.exists():
             twin.mkdir()
             for entry in (self.scratch / staged).iterdir():
-                if entry.name not in NAMES:
+                if entry.name not in KUSTOMIZATION_FILE_NAMES:
                     (twin / entry.name).symlink_to(entry)
-            _write_kustomization(twin / NAMES[0], changed)
+            _write_kustomization(twin / KUSTOMIZATION_FILE_NAMES[0], changed)
         return name
 
-    def _run(self, wrapper_dir: Path) -> Rendered:
+    def _run(self, wrapper_dir: Path) -> RenderOutput:
         output = self.runner.run("kustomize", ["--load-restrictor=LoadRestrictionsNone", str(wrapper_dir)])
-        return Rendered(error=self._extract_cause(output.error, wrapper_dir)) if output.error else output
+        return RenderOutput(error=self._extract_cause(output.error, wrapper_dir)) if output.error else output
 
     def _extract_cause(self, message: str, wrapper_dir: Path) -> str:
         """Extract the root cause from a Kustomize error, with paths relative to the repository."""
         lines = [line for line in message.splitlines() if line.strip() and not line.startswith("#")]
-        message = re.sub(r"^[Ee]rror: ", "", COPIES.sub("", _TWIN_SUFFIX.sub("", lines[0] if lines else "")))
+        message = re.sub(
+            r"^[Ee]rror: ",
+            "",
+            ARTIFACT_STAGING_FOLDER.sub("", _TWIN_SUFFIX.sub("", lines[0] if lines else "")),
+        )
         message = message.replace(f"{self._root}/", "").replace(str(self._root), ".")
         message = message.replace(str(wrapper_dir), "the render").replace(
             f"{self._files.root.resolve()}/", ""
         )
-        message = message.replace(f"../{COPY}/", "").replace(f"../{COPY}", ".")
+        message = message.replace(f"../{STAGED_FOLDER}/", "").replace(f"../{STAGED_FOLDER}", ".")
         # "accumulating resources: accumulation err='… must build at directory …'" and so on: the last one is the cause.
         causes = re.split(
             r"accumulating resources from '[^']*': |accumulating resources: |accumulation err='", message
@@ -265,14 +309,14 @@ def _apply_overrides(
             changed[kustomize_key] = spec[flux_key]
     # Flux patches are always inline. Drop `path`, which Kustomize would open or fetch.
     patches = [
-        {key: plain(entry[key]) for key in ("patch", "target") if key in entry}
-        for entry in maps(spec.get("patches"))
+        {key: to_builtin_types(entry[key]) for key in ("patch", "target") if key in entry}
+        for entry in iter_mappings(spec.get("patches"))
     ]
     for key, more in (("patches", patches), ("components", components)):
         if more:
             changed[key] = [*get(original, key, default=[]), *more]
-    if overrides := plain(list(maps(spec.get("images")))):
-        images = {str(entry.get("name")): dict(entry) for entry in maps(original.get("images"))}
+    if overrides := to_builtin_types(list(iter_mappings(spec.get("images")))):
+        images = {str(entry.get("name")): dict(entry) for entry in iter_mappings(original.get("images"))}
         for entry in overrides:
             image = images.setdefault(str(entry.get("name")), {})
             if entry.get("newTag") or entry.get("digest"):
@@ -283,9 +327,12 @@ def _apply_overrides(
     return changed
 
 
-def objects(
-    parsed: Iterable[Any], sources: Mapping[str, list[Document]], renderer: str, files: Files | None = None
-) -> Iterator[Object]:
+def read_rendered_objects(
+    parsed: Iterable[Any],
+    sources: Mapping[str, list[Document]],
+    renderer: str,
+    files: CheckoutFiles | None = None,
+) -> Iterator[RenderedObject]:
     """Yield the objects in Kustomize's output, each linked to the YAML document that defines it.
 
     Args:
@@ -305,7 +352,7 @@ def objects(
         if files:
             file, generated_in = files.real(file), files.copies.get(generated_in, generated_in)
         source = _find_source_document(body, file, sources) if file else None
-        yield Object(
+        yield RenderedObject(
             api_version=str(body.get("apiVersion", "")),
             kind=body["kind"],
             namespace=str(get(body, "metadata", "namespace", default="")),
@@ -319,16 +366,16 @@ def objects(
 
 def _to_repository_path(path: str) -> str:
     """Convert a path from an origin annotation to a path relative to the repository root."""
-    return join("", _TWIN_SUFFIX.sub("", path).removeprefix(f"../{COPY}/")) if path else ""
+    return join_path("", _TWIN_SUFFIX.sub("", path).removeprefix(f"../{STAGED_FOLDER}/")) if path else ""
 
 
 def _pop_origin(body: Map) -> dict[str, str]:
     """Remove the origin annotation from an object and parse it."""
     annotations = get(body, "metadata", "annotations")
-    if not isinstance(annotations, Map) or ORIGIN not in annotations:
+    if not isinstance(annotations, Map) or ORIGIN_ANNOTATION not in annotations:
         return {}
     # Kustomize wraps a long path that contains spaces across several lines.
-    origin = re.sub(r"\n +(?=[^:\n]*$)", " ", str(annotations.pop(ORIGIN)), flags=re.MULTILINE)
+    origin = re.sub(r"\n +(?=[^:\n]*$)", " ", str(annotations.pop(ORIGIN_ANNOTATION)), flags=re.MULTILINE)
     if not annotations:
         del body["metadata"]["annotations"]
     return {
@@ -356,12 +403,12 @@ def _find_source_document(body: Map, file: str, sources: Mapping[str, list[Docum
     return None
 
 
-def place_of_error(folder: str, error: str, known: Index | Kustomizations) -> Place:
+def locate_error(folder: str, error: str, known: KustomizationIndex | Kustomizations) -> FileLocation:
     """Locate a Kustomize error: in the file that the message mentions, or else in the folder's kustomization."""
-    known = known if isinstance(known, Index) else index_documents(known.documents.values())
+    known = known if isinstance(known, KustomizationIndex) else index_documents(known.documents.values())
     for file in re.findall(r"[\w./-]+\.ya?ml", error):
-        for name in (file, join(folder, file)):
+        for name in (file, join_path(folder, file)):
             if name in known.files:
-                return Place(name)
+                return FileLocation(name)
     document = known.documents.get(folder)
-    return Place(folder or ".") if document is None else document.at()
+    return FileLocation(folder or ".") if document is None else document.at()

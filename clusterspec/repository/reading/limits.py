@@ -6,29 +6,29 @@ A file that exceeds a limit is skipped and reported as unreadable. A "render" is
 from __future__ import annotations
 
 MIB = 2**20
-LARGEST_MANIFEST = 16 * MIB
+MAX_MANIFEST_BYTES = 16 * MIB
 """Maximum bytes in a YAML file or any render input. Large operator bundles fit."""
-LARGEST_SOURCE = MIB
+MAX_SOURCE_BYTES = MIB
 """Maximum bytes in a Terraform file, script or Markdown document."""
-LARGEST_RENDER = 64 * MIB
+MAX_RENDER_BYTES = 64 * MIB
 """Maximum bytes of output from one render."""
-DEEPEST = 100
+MAX_DEPTH = 100
 """Maximum nesting depth in YAML, HCL and variable substitutions."""
-MOST_VALUES = 1_000_000
+MAX_VALUES = 1_000_000
 """Maximum number of values in a YAML file."""
-MOST_ALIASED = 100_000
+MAX_ALIASED_VALUES = 100_000
 """Maximum number of values that the aliases in a YAML file expand to."""
-MOST_STEPS = 200_000
+MAX_STEPS = 200_000
 """Maximum number of expressions evaluated per Terraform file."""
 PARSE_SECONDS = 5
 """CPU time limit for parsing a Terraform file or script."""
-QUICK_SOURCE = 16 * 1024
+SMALL_SOURCE_BYTES = 16 * 1024
 """Files up to this many bytes always parse within the time limit."""
 RULE_SECONDS = 60
 """CPU time limit for evaluating one rule."""
 RENDER_SECONDS = 600
 """Wall-clock limit for a render, generous enough for a busy machine."""
-RENDER_PROCESSOR_SECONDS = 60
+RENDER_CPU_SECONDS = 60
 """CPU time limit for a render."""
 RENDER_MEMORY = 2048 * MIB
 """Memory limit for a render, in bytes."""

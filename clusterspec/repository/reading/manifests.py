@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from clusterspec.repository.reading import charts, limits, yamls
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.kustomizations import NAMES
-from clusterspec.repository.reading.paths import HIDDEN, base_of
-from clusterspec.repository.values import Document, Place, Unread, get
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
+from clusterspec.repository.reading.paths import HIDDEN_FOLDER, file_name_of
+from clusterspec.repository.values import Document, FileLocation, UnreadFile, get
 
 _TEMPLATES = re.compile(r"\.ya?ml\.(?:j2|jinja2?|tmpl|tpl|tftpl|gotmpl|erb)$|\.(?:jsonnet|cue)$")
 _MANIFEST_MARKER = re.compile(r"^[ \t]{0,40}(?:apiVersion|machine):", re.MULTILINE)
@@ -22,11 +22,11 @@ _MANIFEST_MARKER = re.compile(r"^[ \t]{0,40}(?:apiVersion|machine):", re.MULTILI
 _TEMPLATED_KIND = re.compile(r"^kind[\"']?:[ \t]*[\"']?[{<$*#]", re.MULTILINE)
 
 
-def read(files: Files) -> tuple[tuple[Document, ...], list[Unread]]:
+def read(files: CheckoutFiles) -> tuple[tuple[Document, ...], list[UnreadFile]]:
     """Return all documents except Helm chart templates, and the unreadable files."""
-    chart_folders = charts.folders(files.names)
+    chart_folders = charts.find_chart_folders(files.names)
     documents: list[Document] = []
-    unread: list[Unread] = []
+    unread: list[UnreadFile] = []
     for name in files.names:
         if charts.is_template(name, chart_folders):
             continue
@@ -42,38 +42,44 @@ def read(files: Files) -> tuple[tuple[Document, ...], list[Unread]]:
     ]
 
 
-def _is_manifest(files: Files, name: str) -> bool:
+def _is_manifest(files: CheckoutFiles, name: str) -> bool:
     if name.lower().endswith(".json"):
         head = files.begin(name)
         return '"apiVersion"' in head and '"kind"' in head and '"$schema"' not in head
-    return name.lower().endswith((".yaml", ".yml")) or base_of(name) in (
-        *NAMES,
+    return name.lower().endswith((".yaml", ".yml")) or file_name_of(name) in (
+        *KUSTOMIZATION_FILE_NAMES,
         "Chart.lock",
         "requirements.lock",
     )
 
 
-def _parse_file(files: Files, name: str) -> tuple[tuple[Document, ...], tuple[Unread, ...]]:
+def _parse_file(files: CheckoutFiles, name: str) -> tuple[tuple[Document, ...], tuple[UnreadFile, ...]]:
     try:
         text = files.text(name)
     except (OSError, UnicodeDecodeError, limits.LimitExceeded) as error:
         return (), (files.failure(name, "yaml", error),)
-    documents, errors = yamls.documents(name, text)
-    if HIDDEN.search(name) and base_of(name) not in NAMES and not _MANIFEST_MARKER.search(text):
+    documents, errors = yamls.parse_documents(name, text)
+    if (
+        HIDDEN_FOLDER.search(name)
+        and file_name_of(name) not in KUSTOMIZATION_FILE_NAMES
+        and not _MANIFEST_MARKER.search(text)
+    ):
         return (), ()
     if name.lower().endswith(".json"):
         documents = tuple(document for document in documents if get(document.body, "apiVersion"))
     return documents, errors
 
 
-def _report_template(files: Files, name: str) -> Iterator[Unread]:
+def _report_template(files: CheckoutFiles, name: str) -> Iterator[UnreadFile]:
     """Report a non-Helm manifest template as unread, because its output is unknown."""
     text = files.read_lossy(name)
     if text is None or _MANIFEST_MARKER.search(text):
         reason = f"it is a template (.{name.rpartition('.')[2]}) whose output is not in the repository"
-        yield Unread(Place(name), "yaml", reason, text=text, cause="template")
+        yield UnreadFile(FileLocation(name), "yaml", reason, text=text, cause="template")
 
 
-def _has_unknown_kinds(unread: Unread) -> bool:
+def _has_unknown_kinds(unread: UnreadFile) -> bool:
     """Whether an unreadable file could produce objects of any kind."""
-    return base_of(unread.place.file) in NAMES or bool(_TEMPLATED_KIND.search(unread.text or ""))
+    return file_name_of(unread.place.file) in KUSTOMIZATION_FILE_NAMES or bool(
+        _TEMPLATED_KIND.search(unread.text or "")
+    )

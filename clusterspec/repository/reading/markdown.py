@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from clusterspec.repository.reading import limits
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.paths import HIDDEN
-from clusterspec.repository.values import Unread
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.paths import HIDDEN_FOLDER
+from clusterspec.repository.values import UnreadFile
 
 _FENCE = re.compile(r"^ {0,3}(```+|~~~+)")
 _HEADING = re.compile(r"^ {0,3}#{1,6}\s(.*)")
@@ -26,31 +26,31 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True)
-class Text:
+class MarkdownFile:
     """A Markdown file and its parsed lines."""
 
     file: str
     lines: tuple[Line, ...]
 
 
-def read(files: Files) -> tuple[Text, ...]:
+def read(files: CheckoutFiles) -> tuple[MarkdownFile, ...]:
     """Read all Markdown files, replacing invalid UTF-8."""
     return read_with_errors(files)[0]
 
 
-def read_with_errors(files: Files) -> tuple[tuple[Text, ...], tuple[Unread, ...]]:
+def read_with_errors(files: CheckoutFiles) -> tuple[tuple[MarkdownFile, ...], tuple[UnreadFile, ...]]:
     """Return the parsed Markdown files and the unreadable ones."""
-    documents: list[Text] = []
-    unread: list[Unread] = []
+    documents: list[MarkdownFile] = []
+    unread: list[UnreadFile] = []
     for name in files.with_suffixes(".md", ".markdown"):
-        if HIDDEN.search(name):
+        if HIDDEN_FOLDER.search(name):
             continue
         try:
-            text = files.data(name, limits.LARGEST_SOURCE).decode("utf-8-sig", "replace")
+            text = files.data(name, limits.MAX_SOURCE_BYTES).decode("utf-8-sig", "replace")
         except (OSError, limits.LimitExceeded) as error:
             unread.append(files.failure(name, "markdown", error))
         else:
-            documents.append(Text(name, tuple(_parse_lines(text))))
+            documents.append(MarkdownFile(name, tuple(_parse_lines(text))))
     return tuple(documents), tuple(unread)
 
 

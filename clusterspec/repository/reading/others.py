@@ -11,12 +11,12 @@ from dataclasses import replace
 from clusterspec.repository.reading import argo, charts
 from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.helm_template import Charts
+from clusterspec.repository.reading.helm_template import ChartRenderer
 from clusterspec.repository.reading.kustomize import Render
-from clusterspec.repository.reading.paths import NOT_APPLIED, folder_of
-from clusterspec.repository.reading.rendering import Rendering
-from clusterspec.repository.reading.sources import address
-from clusterspec.repository.values import Object, Place, Unread, get
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, folder_of
+from clusterspec.repository.reading.rendering import RenderTracker
+from clusterspec.repository.reading.sources import normalize_repo_url
+from clusterspec.repository.values import FileLocation, RenderedObject, UnreadFile, get
 
 _MAX_NESTING = 10
 """Maximum nesting depth of the app-of-apps pattern."""
@@ -34,7 +34,11 @@ class NonFluxReader:
     """
 
     def __init__(
-        self, rendering: Rendering, helm: Charts, written: tuple[Object, ...], own: set[str]
+        self,
+        rendering: RenderTracker,
+        helm: ChartRenderer,
+        written: tuple[RenderedObject, ...],
+        own: set[str],
     ) -> None:
         """Create a reader.
 
@@ -49,17 +53,17 @@ class NonFluxReader:
         self._helm = helm
         self._written = written
         self._own_urls = own
-        self._seen: set[tuple[Place, str]] = set()
-        self._top_level_objects: dict[str, tuple[Object, ...]] = {}
+        self._seen: set[tuple[FileLocation, str]] = set()
+        self._top_level_objects: dict[str, tuple[RenderedObject, ...]] = {}
         self._applied_folders: set[str] = set()
-        self.applied: list[Object] = []
+        self.applied: list[RenderedObject] = []
         self.releases: list[HelmRelease] = []
         self.unused_releases: list[HelmRelease] = []
         self.foreign: list[Source] = []
         self.synced: list[SourceOutput] = []
 
     @property
-    def unused(self) -> list[Object]:
+    def unused(self) -> list[RenderedObject]:
         """The objects that neither Flux nor an Application is known to apply."""
         rendered = (
             obj
@@ -69,7 +73,7 @@ class NonFluxReader:
         )
         return [*rendered, *(obj for obj in self._written if obj.file not in self._rendering.used)]
 
-    def read(self, flux_objects: Iterable[Object], *, tell: bool) -> None:
+    def read(self, flux_objects: Iterable[RenderedObject], *, tell: bool) -> None:
         """Render all folders and charts that were not already rendered for Flux.
 
         Args:
@@ -79,11 +83,13 @@ class NonFluxReader:
         """
         flux_folders = set(self._rendering.folders)
         top_level_folders = (
-            top for top in self._index.tops() if top not in flux_folders and not NOT_APPLIED.search(f"{top}/")
+            top
+            for top in self._index.tops()
+            if top not in flux_folders and not NOT_APPLIED_PATH.search(f"{top}/")
         )
         self._top_level_objects = self._rendering.standalone(top_level_folders, tell=tell)
         self._follow_applications(
-            [*flux_objects, *(obj for obj in self.unused if not NOT_APPLIED.search(obj.file))]
+            [*flux_objects, *(obj for obj in self.unused if not NOT_APPLIED_PATH.search(obj.file))]
         )
         for folder in sorted(self._rendering.folders):
             if (document := self._index.documents.get(folder)) is not None:
@@ -100,8 +106,8 @@ class NonFluxReader:
                 )
         for folder, chart in sorted(self._helm.own.items()):
             is_library = get(chart.document.body, "type") == "library"
-            if folder not in self._helm.used and not is_library and not NOT_APPLIED.search(f"{folder}/"):
-                chart_object = charts.named_chart(chart.name, chart.document)
+            if folder not in self._helm.used and not is_library and not NOT_APPLIED_PATH.search(f"{folder}/"):
+                chart_object = charts.make_chart_placeholder(chart.name, chart.document)
                 standalone = charts.build_release(
                     chart_object, folder, chart.version, chart.document.at(), (), local=chart
                 )
@@ -109,7 +115,7 @@ class NonFluxReader:
                 self.unused_releases.append(release)
                 self._follow_applications(release.rendered or ())
 
-    def _follow_applications(self, objects: Iterable[Object]) -> None:
+    def _follow_applications(self, objects: Iterable[RenderedObject]) -> None:
         """Read the sources of the Applications among the objects, recursively."""
         files = self._index.files
         folders = files.folders
@@ -119,12 +125,12 @@ class NonFluxReader:
                 source
                 for obj in pending_objects
                 if argo.is_application(obj)
-                for source in argo.sources(obj, folders, files)
+                for source in argo.list_sources(obj, folders, files)
             ]
             local_sources = (
                 source for source in sources if not source.text("chart") and source.path in folders - {""}
             )
-            self._own_urls.update(address(source.text("repoURL")) for source in local_sources)
+            self._own_urls.update(normalize_repo_url(source.text("repoURL")) for source in local_sources)
             synced: list[SourceOutput] = []
             for source in sources:
                 if (
@@ -155,7 +161,7 @@ class NonFluxReader:
         """Read a source; return its release if it is a chart."""
         url, files = source.text("repoURL"), self._index.files
         path = files.real(source.path)
-        if argo.OPEN in url + source.text("chart") + path:
+        if argo.TEMPLATE_OPEN in url + source.text("chart") + path:
             self._record_unread(
                 source,
                 "path",
@@ -165,10 +171,10 @@ class NonFluxReader:
             )
         elif source.text("chart") or (url.startswith("oci://") and not path):
             return self._read_chart_source(source, None)
-        elif address(url) not in self._own_urls and (path or self._own_urls):
+        elif normalize_repo_url(url) not in self._own_urls and (path or self._own_urls):
             self.foreign.append(source)
             if "path" in source.body:
-                reason = f"its source {address(url)} is another repository"
+                reason = f"its source {normalize_repo_url(url)} is another repository"
                 self._record_unread(source, "repoURL", reason, f"{url} {path}", elsewhere=True)
         elif "path" not in source.body:
             pass  # A `ref` source only provides values files to another source.
@@ -202,10 +208,12 @@ class NonFluxReader:
         for name, place in argo.value_files(source):
             if name not in self._index.files and not lenient:
                 reason = f"its values {name} are not in the repository"
-                self._rendering.record_unread(Unread(place, "rendered", reason, name, elsewhere=True))
-        return [argo.release(source, None if path is None else self._helm.own[path], self._index.by_file)]
+                self._rendering.record_unread(UnreadFile(place, "rendered", reason, name, elsewhere=True))
+        return [
+            argo.build_release(source, None if path is None else self._helm.own[path], self._index.by_file)
+        ]
 
-    def _render_kustomization(self, source: Source, path: str) -> tuple[Object, ...]:
+    def _render_kustomization(self, source: Source, path: str) -> tuple[RenderedObject, ...]:
         self._applied_folders.add(path)
         spec, renderer = argo.kustomize_overrides(source), self._rendering.renderer
         if not spec and path in self._top_level_objects:
@@ -217,7 +225,7 @@ class NonFluxReader:
         self._rendering.renders.append(Render(path, objects))
         return objects
 
-    def _read_directory(self, source: Source, path: str) -> list[Object]:
+    def _read_directory(self, source: Source, path: str) -> list[RenderedObject]:
         real = replace(source, body={**source.body, "path": path})
         objects = [obj for obj in self._written if argo.includes_file(real, obj.file)]
         if any(folder_of(name) == path for name in self._index.files.with_suffixes(".jsonnet")):
@@ -233,4 +241,4 @@ class NonFluxReader:
         self, source: Source, key: str, reason: str, text: str | None, *, elsewhere: bool = False
     ) -> None:
         cause = "source" if key == "repoURL" else ""
-        self._rendering.record_unread(Unread(source.at(key), "rendered", reason, text, elsewhere, cause))
+        self._rendering.record_unread(UnreadFile(source.at(key), "rendered", reason, text, elsewhere, cause))

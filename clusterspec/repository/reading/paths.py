@@ -7,15 +7,15 @@ import posixpath
 import re
 from collections.abc import Iterator
 
-NOT_APPLIED = re.compile(
+NOT_APPLIED_PATH = re.compile(
     r"(^|(?<!clusters)(?<!overlays)(?<!envs)(?<!environments)/)"
     r"(\.[^/]+|_?archived?|boilerplate|docs?|examples?|hack|samples?|templates?|testdata|tests?)/",
     re.IGNORECASE,
 )
 """Matches folders of examples, templates and archives, which are not meant to be applied."""
-HIDDEN = re.compile(r"(^|/)\.[^/]+/")
+HIDDEN_FOLDER = re.compile(r"(^|/)\.[^/]+/")
 """Matches hidden folders, such as CI workflows and editor settings."""
-COPIES = re.compile(r"\.copies-[0-9a-f]{12}\b/?")
+ARTIFACT_STAGING_FOLDER = re.compile(r"\.copies-[0-9a-f]{12}\b/?")
 """Matches the staging folder of a source artifact, which is stripped from messages."""
 
 
@@ -24,12 +24,12 @@ def folder_of(file: str) -> str:
     return file.rpartition("/")[0]
 
 
-def base_of(file: str) -> str:
+def file_name_of(file: str) -> str:
     """The name of a file without its folder."""
     return file.rpartition("/")[2]
 
 
-def join(folder: str, entry: str) -> str:
+def join_path(folder: str, entry: str) -> str:
     """Resolve ``entry`` relative to a folder. A result outside the root begins with ".." or "/"."""
     path = posixpath.normpath(posixpath.join(folder, entry))
     if not path.isascii():
@@ -53,7 +53,7 @@ def is_within(path: str, folder: str) -> bool:
     return not folder or path == folder or path.startswith(f"{folder}/")
 
 
-def parents(path: str) -> Iterator[str]:
+def walk_parents(path: str) -> Iterator[str]:
     """The folders above a path, the nearest first and the root last."""
     while path:
         path = folder_of(path)

@@ -11,14 +11,14 @@ from dataclasses import replace
 import yaml
 
 from clusterspec.repository.reading import kustomize, yamls
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.kubernetes import Scopes
-from clusterspec.repository.reading.kustomizations import PATCH, Index, RenderInputs
-from clusterspec.repository.reading.kustomize import Render, Rendered, Renderer
-from clusterspec.repository.values import Document, Object, Place, Unread
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.kubernetes import KindScopes
+from clusterspec.repository.reading.kustomizations import PATCH_ENTRY, KustomizationIndex, RenderInputs
+from clusterspec.repository.reading.kustomize import Render, Renderer, RenderOutput
+from clusterspec.repository.values import Document, FileLocation, RenderedObject, UnreadFile
 
 
-class Rendering:
+class RenderTracker:
     """The accumulated results of all renders.
 
     Attributes:
@@ -30,7 +30,13 @@ class Rendering:
         unread: The inputs that could not be read or rendered.
     """
 
-    def __init__(self, renderer: Renderer, known: Index, written: Iterable[Object], scopes: Scopes) -> None:
+    def __init__(
+        self,
+        renderer: Renderer,
+        known: KustomizationIndex,
+        written: Iterable[RenderedObject],
+        scopes: KindScopes,
+    ) -> None:
         self.renderer = renderer
         self.known = known
         self.files = known.files
@@ -38,13 +44,13 @@ class Rendering:
         self.used: dict[str, str] = {}
         self.folders: set[str] = set()
         self.renders: list[Render] = []
-        self.unread: list[Unread] = []
+        self.unread: list[UnreadFile] = []
         self._sources: dict[str, list[Document]] = {}
         for obj in written:
             if obj.source is not None:
                 self._sources.setdefault(obj.source.file, []).append(obj.source)
 
-    def record_unread(self, unread: Unread) -> None:
+    def record_unread(self, unread: UnreadFile) -> None:
         """Record an unreadable input."""
         self.unread.append(unread)
 
@@ -52,9 +58,9 @@ class Rendering:
         self,
         folder: str,
         reach: RenderInputs,
-        rendered: Rendered,
+        rendered: RenderOutput,
         renderer: str = "",
-        fallback: Place | None = None,
+        fallback: FileLocation | None = None,
     ) -> bool:
         """Record the used and the missing inputs of a render, and return whether the render succeeded.
 
@@ -68,39 +74,41 @@ class Rendering:
         # If entries such as remote resources were removed before rendering, their patches had no effect. Patch files
         # then do not count as used.
         is_complete = not reach.unread or bool(rendered.error)
-        self.used |= {name: role for name, role in reach.files.items() if is_complete or role != PATCH}
+        self.used |= {name: role for name, role in reach.files.items() if is_complete or role != PATCH_ENTRY}
         self.folders |= reach.folders
         self.unread += (replace(unread, renderer=renderer) for unread in reach.unread)
         if rendered.error:
-            place = rendered.place or kustomize.place_of_error(folder, rendered.error, self.known)
+            place = rendered.place or kustomize.locate_error(folder, rendered.error, self.known)
             place = fallback if fallback is not None and place.file not in self.files else place
             text = self.known.text(reach)
             self.record_unread(
-                Unread(place, "rendered", rendered.error, text, cause=rendered.error, renderer=renderer)
+                UnreadFile(place, "rendered", rendered.error, text, cause=rendered.error, renderer=renderer)
             )
         return not rendered.error
 
-    def standalone(self, folders: Iterable[str], *, tell: bool) -> dict[str, tuple[Object, ...]]:
+    def standalone(self, folders: Iterable[str], *, tell: bool) -> dict[str, tuple[RenderedObject, ...]]:
         """Render folders that Flux does not apply. With ``tell``, a failed render is reported as unread."""
-        objects: dict[str, tuple[Object, ...]] = {}
+        objects: dict[str, tuple[RenderedObject, ...]] = {}
         for folder, future in {path: self.renderer.start_render(path) for path in folders}.items():
             rendered = future.result()
             if (tell or not rendered.error) and self.record_render(
                 folder, self.known.reach(folder), rendered
             ):
-                objects[folder] = self.objects(rendered.text, folder or ".", Place(self.known.names[folder]))
+                objects[folder] = self.objects(
+                    rendered.text, folder or ".", FileLocation(self.known.names[folder])
+                )
                 self.renders.append(Render(folder, objects[folder]))
         return objects
 
     def objects(
-        self, text: str, renderer: str, place: Place, files: Files | None = None
-    ) -> tuple[Object, ...]:
+        self, text: str, renderer: str, place: FileLocation, files: CheckoutFiles | None = None
+    ) -> tuple[RenderedObject, ...]:
         """Parse the output of a render. A parse error is reported at ``place``; ``files`` is the source artifact."""
         try:
             parsed = [body for _, body in yamls.parse(text)]
         except yaml.YAMLError as error:
             reason = f"the rendered output of {renderer} cannot be parsed: {yamls.describe_error('', error)}"
-            self.record_unread(Unread(place, "rendered", reason, text, renderer=renderer))
+            self.record_unread(UnreadFile(place, "rendered", reason, text, renderer=renderer))
             return ()
-        objects = kustomize.objects(parsed, self._sources, renderer, files or self.files)
+        objects = kustomize.read_rendered_objects(parsed, self._sources, renderer, files or self.files)
         return tuple(map(self.scopes.normalize_namespace, objects))

@@ -15,18 +15,25 @@ from dataclasses import dataclass
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.reading.hcl import Block
-from clusterspec.repository.reading.kustomizations import Index, index_documents
-from clusterspec.repository.reading.paths import HIDDEN, NOT_APPLIED, base_of, folder_of, is_within, join
-from clusterspec.repository.reading.sources import SYSTEM, Sources, path_of
-from clusterspec.repository.values import Document, Expression, Map, Object, get
+from clusterspec.repository.reading.kustomizations import KustomizationIndex, index_documents
+from clusterspec.repository.reading.paths import (
+    HIDDEN_FOLDER,
+    NOT_APPLIED_PATH,
+    file_name_of,
+    folder_of,
+    is_within,
+    join_path,
+)
+from clusterspec.repository.reading.sources import FLUX_SYSTEM, FluxSources, get_source_path
+from clusterspec.repository.values import Document, Expression, Map, RenderedObject, get
 
-SYNC = "gotk-sync.yaml"
+SYNC_FILE = "gotk-sync.yaml"
 """The file that `flux bootstrap` writes."""
 _CLUSTER_FOLDER = re.compile(r"(^|/)clusters/[^/]")
 
 
 @dataclass(frozen=True, slots=True)
-class Root:
+class RootKustomization:
     """The root Kustomization of a cluster.
 
     Attributes:
@@ -40,23 +47,26 @@ class Root:
 
 
 def locate_roots(
-    written: tuple[Object, ...],
+    written: tuple[RenderedObject, ...],
     documents: Iterable[Document],
     blocks: Iterable[Block],
-    known: Index,
-    sources: Sources,
-) -> tuple[Root, ...]:
+    known: KustomizationIndex,
+    sources: FluxSources,
+) -> tuple[RootKustomization, ...]:
     """Find all root Kustomizations, including those whose folder is missing."""
     folders = known.files.folders
     bootstrap_objects = {
-        path_of(obj): obj
+        get_source_path(obj): obj
         for obj in written
-        if flux.is_kustomization(obj) and base_of(obj.file) == SYNC and not HIDDEN.search(obj.file)
+        if flux.is_kustomization(obj)
+        and file_name_of(obj.file) == SYNC_FILE
+        and not HIDDEN_FOLDER.search(obj.file)
     }
     declared = {
         path: source
         for path, source in _find_declared_roots(written, documents, blocks)
-        if source is not None and not (HIDDEN if path in folders else NOT_APPLIED).search(source.file)
+        if source is not None
+        and not (HIDDEN_FOLDER if path in folders else NOT_APPLIED_PATH).search(source.file)
     }
     # The configured root overrides a file from an earlier bootstrap.
     roots = [
@@ -83,28 +93,28 @@ def locate_roots(
 
 
 def find(
-    written: tuple[Object, ...],
+    written: tuple[RenderedObject, ...],
     documents: Iterable[Document],
     blocks: Iterable[Block],
     folders: frozenset[str],
-    children: Callable[[Object], Iterable[Object]] | None = None,  # noqa: ARG001 - kept for compatibility
+    children: Callable[[RenderedObject], Iterable[RenderedObject]] | None = None,  # noqa: ARG001 - kept for compatibility
 ) -> tuple[FluxKustomization, ...]:
     """The root Kustomizations whose folder exists."""
     all_documents = tuple(documents)
     roots = locate_roots(
-        written, all_documents, blocks, index_documents(all_documents), Sources(written, folders)
+        written, all_documents, blocks, index_documents(all_documents), FluxSources(written, folders)
     )
     return tuple(root.kustomization for root in roots if root.kustomization.path in folders)
 
 
-def of_artifact(written: Iterable[Object], name: str, path: str) -> str | None:
+def find_artifact_folder(written: Iterable[RenderedObject], name: str, path: str) -> str | None:
     """Return the repository folder that an ArtifactGenerator copies to ``path`` in its artifact."""
-    return Sources(written, frozenset()).of_artifact(name, path)
+    return FluxSources(written, frozenset()).of_artifact(name, path)
 
 
-def is_foreign(written: Iterable[Object], obj: Object, root: FluxKustomization) -> bool:
+def is_foreign(written: Iterable[RenderedObject], obj: RenderedObject, root: FluxKustomization) -> bool:
     """Whether the source of a Kustomization is known to be another repository than the root's."""
-    sources = Sources(written, frozenset())
+    sources = FluxSources(written, frozenset())
     sources.adopt(root.object.get("spec", "sourceRef"), root.object)
     return sources.is_foreign(obj.get("spec", "sourceRef"), obj)
 
@@ -118,7 +128,7 @@ def _find_artifact_prefix(path: str, declared: Document, folders: frozenset[str]
 
 
 def _find_declared_roots(
-    written: Iterable[Object], documents: Iterable[Document], blocks: Iterable[Block]
+    written: Iterable[RenderedObject], documents: Iterable[Document], blocks: Iterable[Block]
 ) -> Iterator[tuple[str, Document | None]]:
     """Yield each root path that Terraform, a FluxInstance or flux-instance Helm values declare, with its document."""
     candidates: list[tuple[object, Document | None]] = [
@@ -134,37 +144,47 @@ def _find_declared_roots(
     candidates += [(get(document.body, "instance", "sync", "path"), document) for document in documents]
     for path, source in candidates:
         if isinstance(path, str) and not isinstance(path, Expression) and not re.search(r"\$\{|\{\{", path):
-            yield join("", path.lstrip("/")), source
+            yield join_path("", path.lstrip("/")), source
 
 
-def _build_root(root_object: Object | None, path: str, source: Document | None, prefix: str = "") -> Root:
+def _build_root(
+    root_object: RenderedObject | None, path: str, source: Document | None, prefix: str = ""
+) -> RootKustomization:
     """Build a root from the object in gotk-sync.yaml, or else synthesize the object that Flux Operator creates."""
     if root_object is None:
         body = Map(source.line if source else 1)
         body.update(
             apiVersion=f"{flux.GROUP}/v1",
             kind="Kustomization",
-            metadata={"name": SYSTEM, "namespace": SYSTEM},
+            metadata={"name": FLUX_SYSTEM, "namespace": FLUX_SYSTEM},
             spec={"path": f"./{path}"},
         )
         body.lines = dict.fromkeys(body, body.line)
         document = Document(source.file, source.line, body) if source else None
-        root_object = Object(
-            body["apiVersion"], "Kustomization", SYSTEM, SYSTEM, body, document, generated_in=path
+        root_object = RenderedObject(
+            body["apiVersion"], "Kustomization", FLUX_SYSTEM, FLUX_SYSTEM, body, document, generated_in=path
         )
-    return Root(flux.kustomization(root_object, join(prefix, path), rooted=True), prefix)
+    return RootKustomization(
+        flux.parse_kustomization(root_object, join_path(prefix, path), rooted=True), prefix
+    )
 
 
 def _infer_roots(
-    written: tuple[Object, ...], known: Index, sources: Sources, configured_paths: list[str], prefix: str
-) -> Iterator[Root]:
+    written: tuple[RenderedObject, ...],
+    known: KustomizationIndex,
+    sources: FluxSources,
+    configured_paths: list[str],
+    prefix: str,
+) -> Iterator[RootKustomization]:
     """Infer roots: Kustomizations that apply themselves, or else the folders of unreferenced Kustomizations."""
     kustomizations = [
-        obj for obj in written if flux.is_kustomization(obj) and not NOT_APPLIED.search(obj.file)
+        obj for obj in written if flux.is_kustomization(obj) and not NOT_APPLIED_PATH.search(obj.file)
     ]
     if configured_paths and not any(_CLUSTER_FOLDER.search(root_path) for root_path in configured_paths):
         return
-    paths = {id(obj): join(prefix, path) for obj in kustomizations if (path := sources.path(obj)) is not None}
+    paths = {
+        id(obj): join_path(prefix, path) for obj in kustomizations if (path := sources.path(obj)) is not None
+    }
     applied = {*paths.values(), *configured_paths} & known.files.folders
     files_by_path = {path: known.reach(path).files for path in applied}
     self_applying = {
@@ -173,7 +193,10 @@ def _infer_roots(
         if obj.file in files_by_path.get(paths.get(id(obj), "/"), ())
     }
     if self_applying and not configured_paths:
-        yield from (Root(flux.kustomization(obj, path, rooted=True)) for path, obj in self_applying.items())
+        yield from (
+            RootKustomization(flux.parse_kustomization(obj, path, rooted=True))
+            for path, obj in self_applying.items()
+        )
         return
     included = {name for names in files_by_path.values() for name in names}
     # A file in an applied folder that its kustomization does not list is unreachable, not a root.
@@ -183,7 +206,7 @@ def _infer_roots(
         if obj.file not in included and not any(is_within(obj.file, path) for path in applied if path)
     ]
     files_by_top_folder = {top: known.reach(top).files for top in known.tops()} if unreferenced else {}
-    candidates: dict[str, Object] = {}
+    candidates: dict[str, RenderedObject] = {}
     for obj in unreferenced:
         for folder in [top for top, names in files_by_top_folder.items() if obj.file in names] or [
             folder_of(obj.file)
@@ -196,4 +219,4 @@ def _infer_roots(
             chosen.append(folder)
     for folder in chosen:
         root = _build_root(None, folder, candidates[folder].source)
-        yield Root(root.kustomization, prefix, guessed=not cluster_folders and len(chosen) > 1)
+        yield RootKustomization(root.kustomization, prefix, guessed=not cluster_folders and len(chosen) > 1)

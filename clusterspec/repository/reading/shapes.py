@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from clusterspec.repository.values import Object, Unread
+from clusterspec.repository.values import RenderedObject, UnreadFile
 
 _POD_SCHEMA = """
 spec{} spec.containers[] spec.containers.*{} spec.containers.*.image" spec.containers.*.env[] spec.containers.*.env.*{}
@@ -62,7 +62,7 @@ _PARSED_SCHEMAS = {
 }
 
 
-def find_type_errors(objects: Iterable[Object]) -> Iterator[Unread]:
+def find_type_errors(objects: Iterable[RenderedObject]) -> Iterator[UnreadFile]:
     """Yield an ``Unread`` for each field that has the wrong type."""
     for obj in objects:
         for steps, expected_type in _PARSED_SCHEMAS.get((obj.group, obj.kind), ()):
@@ -79,7 +79,7 @@ def find_type_errors(objects: Iterable[Object]) -> Iterator[Unread]:
                         f"{_TYPE_NAMES[expected_type]}"
                     )
                     text = f"apiVersion: {obj.api_version}\nkind: {obj.kind}\n{value}"
-                    yield Unread(obj.at(*path), "rendered", reason, text, renderer=obj.renderer)
+                    yield UnreadFile(obj.at(*path), "rendered", reason, text, renderer=obj.renderer)
 
 
 def _select_values(

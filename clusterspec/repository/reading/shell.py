@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.repository.reading import limits, trees
-from clusterspec.repository.reading.files import Files
+from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.hcl import Block, all_blocks
-from clusterspec.repository.reading.paths import HIDDEN, base_of
-from clusterspec.repository.values import Expression, Place, Unread
+from clusterspec.repository.reading.paths import HIDDEN_FOLDER, file_name_of
+from clusterspec.repository.values import Expression, FileLocation, UnreadFile
 
 if TYPE_CHECKING:
     from tree_sitter import Node
@@ -34,7 +34,7 @@ class Command:
     """
 
     words: tuple[str, ...]
-    place: Place
+    place: FileLocation
 
     @property
     def name(self) -> str:
@@ -46,7 +46,7 @@ class Command:
 class Script:
     """A shell script: a whole file, or the command of a Terraform provisioner."""
 
-    place: Place
+    place: FileLocation
     commands: tuple[Command, ...]
     text: str
 
@@ -56,13 +56,13 @@ class Scripts:
     """The parsed scripts, and in ``unread`` the scripts that could not be read or parsed."""
 
     scripts: tuple[Script, ...] = ()
-    unread: tuple[Unread, ...] = ()
+    unread: tuple[UnreadFile, ...] = ()
 
 
-def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
+def read(files: CheckoutFiles, blocks: tuple[Block, ...]) -> Scripts:
     """Read all scripts: files with a shell suffix or shebang, and Terraform local-exec provisioners."""
     scripts: list[Script] = []
-    unread: list[Unread] = []
+    unread: list[UnreadFile] = []
     for place, text in (*_read_script_files(files, unread), *_read_provisioners(blocks)):
         try:
             root = trees.parse_source("bash", text.encode())
@@ -70,35 +70,35 @@ def read(files: Files, blocks: tuple[Block, ...]) -> Scripts:
                 Script(place, tuple(_extract_commands(root, place, _find_constant_variables(root))), text)
             )
         except RecursionError:
-            unread.append(Unread(place, "shell", "it is nested too deeply", text))
+            unread.append(UnreadFile(place, "shell", "it is nested too deeply", text))
         except limits.LimitExceeded as error:
-            unread.append(Unread(place, "shell", str(error), text))
+            unread.append(UnreadFile(place, "shell", str(error), text))
         else:
             if root.has_error and (reason := _check_bash_syntax(text)):
-                unread.append(Unread(place, "shell", f"it is not a valid Bash script: {reason}", text))
+                unread.append(UnreadFile(place, "shell", f"it is not a valid Bash script: {reason}", text))
     return Scripts(tuple(scripts), tuple(unread))
 
 
-def _read_script_files(files: Files, unread: list[Unread]) -> Iterator[tuple[Place, str]]:
+def _read_script_files(files: CheckoutFiles, unread: list[UnreadFile]) -> Iterator[tuple[FileLocation, str]]:
     for name in files.names:
-        stem = base_of(name)
+        stem = file_name_of(name)
         is_script = stem.endswith(_SUFFIXES) or ("." not in stem and _SHEBANG.match(files.begin(name, 256)))
-        if is_script and not HIDDEN.search(name):
+        if is_script and not HIDDEN_FOLDER.search(name):
             try:
-                data = files.data(name, limits.LARGEST_SOURCE)
+                data = files.data(name, limits.MAX_SOURCE_BYTES)
             except (OSError, limits.LimitExceeded) as error:
                 unread.append(files.failure(name, "shell", error))
             else:
-                yield Place(name), data.decode("utf-8-sig", "replace").replace("\r\n", "\n")
+                yield FileLocation(name), data.decode("utf-8-sig", "replace").replace("\r\n", "\n")
 
 
-def _read_provisioners(blocks: tuple[Block, ...]) -> Iterator[tuple[Place, str]]:
+def _read_provisioners(blocks: tuple[Block, ...]) -> Iterator[tuple[FileLocation, str]]:
     for block in all_blocks(blocks):
         command = block.body.get("command")
         if block.kind == "provisioner" and block.labels == ("local-exec",) and isinstance(command, str):
             place = block.at("command")
             # A heredoc starts on the line after the attribute name.
-            first = Place(place.file, place.line + 1) if "\n" in command else place
+            first = FileLocation(place.file, place.line + 1) if "\n" in command else place
             yield (
                 first,
                 _TERRAFORM_INTERPOLATION.sub("$TERRAFORM", command)
@@ -143,7 +143,7 @@ def _find_constant_variables(root: Node) -> Mapping[str, str]:
     return {name: text for name, text in variables.items() if text is not None}
 
 
-def _extract_commands(root: Node, place: Place, variables: Mapping[str, str]) -> Iterator[Command]:
+def _extract_commands(root: Node, place: FileLocation, variables: Mapping[str, str]) -> Iterator[Command]:
     for node in _find_nodes(root, "command", "test_command"):
         parts = [
             child
@@ -155,7 +155,7 @@ def _extract_commands(root: Node, place: Place, variables: Mapping[str, str]) ->
             words = ("test", *words)
         if not words:
             continue
-        command = Command(words, Place(place.file, place.line + node.start_point.row))
+        command = Command(words, FileLocation(place.file, place.line + node.start_point.row))
         yield command
         if inner := _extract_inline_script(words):
             yield from _extract_commands(trees.parse_source("bash", inner.encode()), command.place, variables)

@@ -6,9 +6,9 @@ from functools import cache
 
 from pathspec import GitIgnoreSpec
 
-from clusterspec.repository.reading.files import Files
-from clusterspec.repository.reading.kustomizations import Ignored
-from clusterspec.repository.reading.paths import base_of, folder_of, is_within, parents
+from clusterspec.repository.reading.files import CheckoutFiles
+from clusterspec.repository.reading.kustomizations import IgnorePredicate
+from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, walk_parents
 
 NAME = ".sourceignore"
 _DEFAULT = """
@@ -20,10 +20,10 @@ _MAX_WILDCARDS = 6
 """Patterns with more wildcards are skipped, because matching them can be very slow."""
 
 
-def build_ignore_filter(files: Files, of_source: str = "") -> Ignored:
+def build_ignore_filter(files: CheckoutFiles, of_source: str = "") -> IgnorePredicate:
     """Return a predicate that tests whether a file is excluded. ``of_source`` is the source's ``spec.ignore``."""
     ignore_files = sorted(
-        (name for name in files.names if base_of(name) == NAME), key=lambda name: name.count("/")
+        (name for name in files.names if file_name_of(name) == NAME), key=lambda name: name.count("/")
     )
     texts = [*((folder_of(name), files.read_lossy(name) or "") for name in ignore_files), ("", of_source)]
     lines = [
@@ -49,7 +49,7 @@ def build_ignore_filter(files: Files, of_source: str = "") -> Ignored:
         # Unlike in Git, a later pattern can re-include a file in an excluded folder.
         position = min(
             find_deciding_pattern(path)
-            for path in (name, *(f"{folder}/" for folder in parents(name) if folder))
+            for path in (name, *(f"{folder}/" for folder in walk_parents(name) if folder))
         )
         return position < len(patterns) and bool(patterns[position][1].include)
 

@@ -11,88 +11,92 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from clusterspec.repository.reading import flux
-from clusterspec.repository.reading.paths import is_within, join, parents
-from clusterspec.repository.values import Object, get, maps
+from clusterspec.repository.reading.paths import is_within, join_path, walk_parents
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
-SYSTEM = "flux-system"
+FLUX_SYSTEM = "flux-system"
 """The default name of the root Kustomization, of its source and of their namespace."""
 _KINDS = ("Bucket", "GitRepository", "OCIRepository")
 
 
-def address(url: str) -> str:
+def normalize_repo_url(url: str) -> str:
     """Normalize a repository URL to host and path, without scheme, credentials or port."""
     bare = re.sub(r":\d+/", "/", (url.partition("://")[2] or url).rpartition("@")[2])
     return bare.replace(":", "/").removesuffix("/").removesuffix(".git").lower()
 
 
-def path_of(obj: Object) -> str:
+def get_source_path(obj: RenderedObject) -> str:
     """The path of a Flux Kustomization within its source."""
-    return join("", str(obj.get("spec", "path", default="")).lstrip("/"))
+    return join_path("", str(obj.get("spec", "path", default="")).lstrip("/"))
 
 
-def nearest(candidates: Iterable[Object], reference: Any, by: Object) -> Object | None:
+def find_nearest_source(
+    candidates: Iterable[RenderedObject], reference: Any, by: RenderedObject
+) -> RenderedObject | None:
     """Pick the best match for a ``sourceRef``: in the same namespace, then in the closest file."""
     namespace = get(reference, "namespace") or by.namespace
     return min(
         candidates,
         key=lambda obj: (
             obj.namespace != namespace,
-            -sum(is_within(obj.file, folder) for folder in parents(by.file)),
+            -sum(is_within(obj.file, folder) for folder in walk_parents(by.file)),
         ),
         default=None,
     )
 
 
-class Sources:
+class FluxSources:
     """The Flux sources defined in a repository. ``own`` holds the URLs of the repository itself."""
 
-    def __init__(self, written: Iterable[Object], folders: frozenset[str]) -> None:
+    def __init__(self, written: Iterable[RenderedObject], folders: frozenset[str]) -> None:
         objects = tuple(written)
         self._sources = [obj for obj in objects if obj.kind in _KINDS and obj.get("spec", "url")]
         self._generators = [obj for obj in objects if obj.kind == "ArtifactGenerator"]
-        urls = [obj.get("spec", "url") for obj in self._sources if obj.name == SYSTEM]
+        urls = [obj.get("spec", "url") for obj in self._sources if obj.name == FLUX_SYSTEM]
         urls += [obj.get("spec", "sync", "url") for obj in objects if obj.kind == "FluxInstance"]
         if not any(urls):
             # Assume that a source is this repository if a Kustomization uses it with a path that exists here.
             local_kustomizations = (
-                obj for obj in objects if flux.is_kustomization(obj) and path_of(obj) in folders - {""}
+                obj
+                for obj in objects
+                if flux.is_kustomization(obj) and get_source_path(obj) in folders - {""}
             )
             sources = (self.find_source(obj.get("spec", "sourceRef"), obj) for obj in local_kustomizations)
             urls = [source.get("spec", "url") for source in sources if source is not None]
-        self.own = {address(url) for url in urls if isinstance(url, str)}
+        self.own = {normalize_repo_url(url) for url in urls if isinstance(url, str)}
 
-    def find_source(self, reference: Any, by: Object) -> Object | None:
+    def find_source(self, reference: Any, by: RenderedObject) -> RenderedObject | None:
         """Return the source that best matches a ``sourceRef``."""
         wanted = get(reference, "kind"), get(reference, "name")
         candidates = [obj for obj in self._sources if (obj.kind, obj.name) == wanted]
-        return nearest(candidates, reference, by)
+        return find_nearest_source(candidates, reference, by)
 
-    def adopt(self, reference: Any, by: Object) -> None:
+    def adopt(self, reference: Any, by: RenderedObject) -> None:
         """Record that a root Kustomization's source is this repository."""
         if (source := self.find_source(reference, by)) is not None:
-            self.own.add(address(str(source.get("spec", "url"))))
+            self.own.add(normalize_repo_url(str(source.get("spec", "url"))))
 
-    def is_foreign(self, reference: Any, by: Object) -> bool:
+    def is_foreign(self, reference: Any, by: RenderedObject) -> bool:
         """Whether a source is known to be another repository."""
         source = self.find_source(reference, by)
-        return source is not None and address(str(source.get("spec", "url"))) not in self.own
+        return source is not None and normalize_repo_url(str(source.get("spec", "url"))) not in self.own
 
     def of_artifact(self, name: str, path: str) -> str | None:
         """Return the repository folder that an ArtifactGenerator copies to ``path`` in its artifact."""
         for generator in self._generators:
-            for artifact in maps(generator.get("spec", "artifacts")):
+            for artifact in iter_mappings(generator.get("spec", "artifacts")):
                 if artifact.get("name") == name:
-                    for copy in maps(artifact.get("copy")):
+                    for copy in iter_mappings(artifact.get("copy")):
                         if (folder := _find_copy_origin(copy, path)) is not None:
                             return folder
         return None
 
-    def path(self, obj: Object) -> str | None:
+    def path(self, obj: RenderedObject) -> str | None:
         """Return the repository folder that an unrendered Flux Kustomization applies, or None if it is not here."""
         reference = obj.get("spec", "sourceRef")
         if get(reference, "kind") == "ExternalArtifact":
-            return self.of_artifact(str(get(reference, "name")), path_of(obj))
-        return None if self.is_foreign(reference, obj) else path_of(obj)
+            return self.of_artifact(str(get(reference, "name")), get_source_path(obj))
+        return None if self.is_foreign(reference, obj) else get_source_path(obj)
 
 
 def _find_copy_origin(copy: Mapping[str, object], path: str) -> str | None:
@@ -100,7 +104,7 @@ def _find_copy_origin(copy: Mapping[str, object], path: str) -> str | None:
     origin = str(copy.get("from", "")).partition("/")[2].removesuffix("**")
     target = str(copy.get("to", "")).partition("/")[2].strip("/")
     if not target:
-        return join(origin, path)
+        return join_path(origin, path)
     if path == target or path.startswith(f"{target}/"):
-        return join(origin, path.removeprefix(target).lstrip("/"))
+        return join_path(origin, path.removeprefix(target).lstrip("/"))
     return None

@@ -60,7 +60,7 @@ class Variables:
                     value = None
             parts.append(text[match.start() : offset] if value is None else value)
             size += len(parts[-1])
-            if size > limits.LARGEST_RENDER:
+            if size > limits.MAX_RENDER_BYTES:
                 raise BadSubstitution(
                     "variable substitution grows the output above the limit for rendered manifests"
                 )
@@ -69,7 +69,7 @@ class Variables:
     def _expand_variable(self, text: str, offset: int, depth: int) -> tuple[str | None, int]:
         """Evaluate the variable at an offset. Return its value (None if unknown) and its end offset."""
         head = _NAME_AND_OPERATOR.match(text, offset)
-        if head is None or depth > limits.DEEPEST or (head[1] and head[3]):
+        if head is None or depth > limits.MAX_DEPTH or (head[1] and head[3]):
             raise BadSubstitution("a ${ does not start a valid Flux variable; write $${ to escape it")
         length, name, operator = head.groups()
         arguments: list[str | None] = []
@@ -148,6 +148,6 @@ def _replace_text(operator: str, value: str, old: str, new: str) -> str:
         return new + value.removeprefix(old) if new and value.startswith(old) else value
     if operator == "/%":
         return value.removesuffix(old) + new if new and value.endswith(old) else value
-    if value.count(old) * len(new) > limits.LARGEST_SOURCE:
+    if value.count(old) * len(new) > limits.MAX_SOURCE_BYTES:
         raise BadSubstitution("a variable grows above the limit of 1 MiB")
     return value.replace(old, new, -1 if operator == "//" else 1)

@@ -29,7 +29,7 @@ def parse_source(language: str, source: bytes) -> Node:
     parser = _load_parser(language)
     # Only chunked parsing can be interrupted, but its tree is slow to read. So a large file is parsed twice: in
     # chunks to check the time limit, and then as a whole.
-    if len(source) > limits.QUICK_SOURCE:
+    if len(source) > limits.SMALL_SOURCE_BYTES:
         parser.parse(read_chunk)
         if time.thread_time() >= deadline:
             raise limits.LimitExceeded(f"it was not parsed within {limits.PARSE_SECONDS} seconds")

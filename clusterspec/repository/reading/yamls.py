@@ -15,7 +15,7 @@ import yaml
 from yaml.composer import ComposerError
 
 from clusterspec.repository.reading import limits
-from clusterspec.repository.values import Document, Map, Place, Seq, Unread
+from clusterspec.repository.values import Document, FileLocation, Map, Seq, UnreadFile
 
 try:
     from yaml import CSafeLoader as Loader
@@ -31,7 +31,7 @@ _NON_STRING_TAGS = {f"tag:yaml.org,2002:{name}" for name in ("bool", "float", "i
 _MAX_NUMBER_LENGTH = 64
 _CHARS_PER_VALUE = 100
 """Number of string characters that count as one value towards the size limit."""
-_TOO_DEEP = f"it is nested too deeply: above the limit of {limits.DEEPEST} levels"
+_TOO_DEEP = f"it is nested too deeply: above the limit of {limits.MAX_DEPTH} levels"
 _NO_KEY, _MERGE = object(), object()
 _SCALAR_LOADER = yaml.SafeLoader("")
 
@@ -40,7 +40,7 @@ class _LimitError(yaml.MarkedYAMLError):
     """The YAML text exceeds a size or depth limit."""
 
 
-def documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[Unread, ...]]:
+def parse_documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[UnreadFile, ...]]:
     """Parse a file. Return the documents before the first error, and that error (if any) as an ``Unread``."""
     parsed: list[Document] = []
     try:
@@ -48,8 +48,8 @@ def documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[Unread,
             parsed.append(Document(file, line, body))
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
-        place = Place(file, mark.line + 1 if mark else 1)
-        return tuple(parsed), (Unread(place, "yaml", describe_error(text, error), text=text),)
+        place = FileLocation(file, mark.line + 1 if mark else 1)
+        return tuple(parsed), (UnreadFile(place, "yaml", describe_error(text, error), text=text),)
     return tuple(parsed), ()
 
 
@@ -107,7 +107,7 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
             container, key = (Map if kind is yaml.MappingStartEvent else Seq)(line), _NO_KEY
             count += 1
             deepest = len(stack)
-            if deepest > limits.DEEPEST:
+            if deepest > limits.MAX_DEPTH:
                 raise _limit_error(_TOO_DEEP, event)
             continue
         elif kind is yaml.MappingEndEvent or kind is yaml.SequenceEndEvent:
@@ -127,16 +127,16 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
                 aliased_count + size,
                 max(deepest, len(stack) + height),
             )
-            if aliased_count > limits.MOST_ALIASED:
+            if aliased_count > limits.MAX_ALIASED_VALUES:
                 raise _limit_error(
-                    f"its aliases are above the limit of {limits.MOST_ALIASED:,} values", event
+                    f"its aliases are above the limit of {limits.MAX_ALIASED_VALUES:,} values", event
                 )
-            if deepest > limits.DEEPEST:
+            if deepest > limits.MAX_DEPTH:
                 raise _limit_error(_TOO_DEEP, event)
         else:
             continue
-        if count > limits.MOST_VALUES:
-            raise _limit_error(f"it is above the limit of {limits.MOST_VALUES:,} values", event)
+        if count > limits.MAX_VALUES:
+            raise _limit_error(f"it is above the limit of {limits.MAX_VALUES:,} values", event)
         if container is None:
             if value is not None:
                 yield line, value

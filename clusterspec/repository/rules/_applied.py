@@ -6,28 +6,28 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.paths import NOT_APPLIED, folder_of
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, folder_of
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object, get, maps
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
 
 @dataclass(frozen=True, slots=True)
-class Applied:
+class AppliedObjects:
     """The objects and Helm releases of one cluster.
 
     ``name`` is the cluster's root folder, or "" if the whole repository is treated as a single cluster.
     """
 
     name: str
-    objects: tuple[Object, ...]
+    objects: tuple[RenderedObject, ...]
     releases: tuple[HelmRelease, ...]
 
 
-def by_cluster(repo: Repository) -> Iterator[Applied]:
+def applied_by_cluster(repo: Repository) -> Iterator[AppliedObjects]:
     """Yield the objects and releases of each cluster. Argo CD objects count for every cluster."""
     if len(repo.clusters) <= 1 or any(cluster.guessed for cluster in repo.clusters):
         objects = (obj for obj in (*repo.objects, *repo.charted) if not is_left_out(repo, obj))
-        yield Applied("", tuple(objects), repo.releases)
+        yield AppliedObjects("", tuple(objects), repo.releases)
         return
     for cluster in repo.clusters:
         other_cluster_ids = {
@@ -35,20 +35,20 @@ def by_cluster(repo: Repository) -> Iterator[Applied]:
         }
         releases = tuple(release for release in repo.releases if id(release.object) not in other_cluster_ids)
         chart_objects = (obj for release in releases for obj in release.rendered or ())
-        yield Applied(
+        yield AppliedObjects(
             cluster.name,
             (*(obj for obj in repo.objects if id(obj) not in other_cluster_ids), *chart_objects),
             releases,
         )
 
 
-def list_managed_objects(repo: Repository) -> list[Object]:
+def list_managed_objects(repo: Repository) -> list[RenderedObject]:
     """Return the objects that Flux or Argo CD is known to apply.
 
     ``repo.objects`` is not sufficient: in a repository without Flux, it also contains objects that nothing applies.
     """
 
-    def collect_objects() -> list[Object]:
+    def collect_objects() -> list[RenderedObject]:
         if repo.clusters:
             return [*repo.objects, *repo.charted]
         chart_objects = (
@@ -59,7 +59,7 @@ def list_managed_objects(repo: Repository) -> list[Object]:
     return repo.once("managed", collect_objects)
 
 
-def is_left_out(repo: Repository, obj: Object) -> bool:
+def is_left_out(repo: Repository, obj: RenderedObject) -> bool:
     """Whether an object is in an applied folder but is not listed in the kustomization.
 
     Unencrypted Secrets are exempt: they are templates, or are applied manually.
@@ -68,10 +68,10 @@ def is_left_out(repo: Repository, obj: Object) -> bool:
     folders = repo.once("managed folders", lambda: set(map(folder_of, files)))
     is_plain_secret = obj.kind == "Secret" and "sops" not in obj.body
     is_unlisted = obj.file not in files and folder_of(obj.file) in folders and not obj.template
-    return is_unlisted and not is_plain_secret and not NOT_APPLIED.search(obj.file)
+    return is_unlisted and not is_plain_secret and not NOT_APPLIED_PATH.search(obj.file)
 
 
-def written_secret(obj: Object) -> tuple[str, frozenset[str] | None] | None:
+def get_created_secret(obj: RenderedObject) -> tuple[str, frozenset[str] | None] | None:
     """Return the name of the Secret that an object is or creates, and its keys if all are known."""
     if (obj.group, obj.kind) == ("", "Secret"):
         # A controller may add keys to a Secret that is empty, holds a ServiceAccount token, or is annotated for
@@ -93,13 +93,13 @@ def written_secret(obj: Object) -> tuple[str, frozenset[str] | None] | None:
     return None
 
 
-def _has_controller_annotation(obj: Object) -> bool:
+def _has_controller_annotation(obj: RenderedObject) -> bool:
     """Whether an annotation may make a controller add keys. Annotations of deployment tools do not."""
     harmless = ("argocd.argoproj.io/", "kustomize.", "reloader.", "sealedsecrets.bitnami.com/cluster-wide")
     return any(not key.startswith(harmless) for key in obj.get("metadata", "annotations", default={}))
 
 
-def _external_keys(obj: Object) -> frozenset[str] | None:
+def _external_keys(obj: RenderedObject) -> frozenset[str] | None:
     """Return the keys of the Secret that an ExternalSecret creates, or None if they cannot all be determined."""
     target = obj.get("spec", "target", default={})
     template = get(target, "template", default={})
@@ -109,5 +109,5 @@ def _external_keys(obj: Object) -> frozenset[str] | None:
     if not keys or template.get("mergePolicy") == "Merge":
         if obj.get("spec", "dataFrom"):
             return None
-        keys |= {str(entry.get("secretKey")) for entry in maps(obj.get("spec", "data"))}
+        keys |= {str(entry.get("secretKey")) for entry in iter_mappings(obj.get("spec", "data"))}
     return None if any("{{" in key or "${" in key for key in keys) else frozenset(keys) or None

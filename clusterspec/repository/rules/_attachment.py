@@ -12,8 +12,8 @@ from dataclasses import dataclass
 
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _mentions
-from clusterspec.repository.rules._claims import Claim
-from clusterspec.repository.values import get, walk
+from clusterspec.repository.rules._claims import Pvc
+from clusterspec.repository.values import get, walk_values
 
 _NEVER_ATTACHED = re.compile(
     r"local|host-?path|nfs|smb|cifs|cephfs|filesystem|lvm|rawfile|no-provisioner|zfs\.csi\.openebs",
@@ -37,7 +37,7 @@ class _StorageClass:
     is_default: bool
 
 
-def is_never_attached(repo: Repository, claim: Claim) -> bool:
+def is_never_attached(repo: Repository, claim: Pvc) -> bool:
     """Whether the repository shows that a PVC's volume cannot block a second pod from starting."""
     if repo.once("one node", lambda: bool(_ONE_NODE.search(repo.files.begin("README.md")))):
         return True
@@ -84,8 +84,8 @@ def _find_storage_classes(repo: Repository) -> Iterator[_StorageClass]:
         if chart == "longhorn":
             is_default = get(release.values, "persistence", "defaultClass") is not False
             yield _StorageClass("longhorn", chart, is_default)
-        for path, value in walk(release.values):
-            is_class = any(str(step).lower() in _charts.KEYS_OF_CLASSES for step in path[-2:])
+        for path, value in walk_values(release.values):
+            is_class = any(str(step).lower() in _charts.STORAGE_CLASS_KEYS for step in path[-2:])
             if is_class and isinstance(value, dict) and ("name" in value or "defaultClass" in value):
                 driver = f"{chart} {path} {get(release.values, 'driver', 'config', 'driver', default='')}"
                 is_default = any(value.get(key) is True for key in _DEFAULT_CLASS_KEYS)

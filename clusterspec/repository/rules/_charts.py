@@ -12,9 +12,9 @@ from collections.abc import Iterable, Iterator
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import get, maps, walk
+from clusterspec.repository.values import get, iter_mappings, walk_values
 
-GROUPS: dict[str, tuple[str, ...]] = {
+API_GROUPS: dict[str, tuple[str, ...]] = {
     "actions-runner-controller": ("actions.summerwind.dev",),
     "cert-manager": ("cert-manager.io", "acme.cert-manager.io"),
     "cilium": ("cilium.io",),
@@ -72,7 +72,7 @@ GROUPS: dict[str, tuple[str, ...]] = {
 }
 """The API groups whose kinds each chart defines."""
 
-KEYS_OF_CLASSES = ("hostpathclass", "storageclass", "storageclassconfigs", "storageclasses")
+STORAGE_CLASS_KEYS = ("hostpathclass", "storageclass", "storageclassconfigs", "storageclasses")
 """Helm values keys, in lower case, under which storage driver charts define StorageClasses."""
 
 _GENERIC_WORDS = {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "storage"}
@@ -100,21 +100,21 @@ def full_name(release: HelmRelease) -> str:
     """Return the name prefix of a release's objects, as in the "fullname" template of ``helm create``."""
     if override := get(release.values, "fullnameOverride"):
         return str(override)
-    chart = str(get(release.values, "nameOverride") or base(release.chart))
+    chart = str(get(release.values, "nameOverride") or base_name(release.chart))
     return release.release_name if chart in release.release_name else f"{release.release_name}-{chart}"
 
 
-def base(chart: str) -> str:
+def base_name(chart: str) -> str:
     """The last part of a chart's address or folder, without a tag."""
     return chart.rstrip("/").rpartition("/")[2].partition(":")[0]
 
 
 def name_of(release: HelmRelease) -> str:
     """Return the name of a release's chart, without its URL or folder."""
-    return release.local.name if release.local else base(release.chart)
+    return release.local.name if release.local else base_name(release.chart)
 
 
-def workloads(release: HelmRelease) -> tuple[tuple[str, str], ...] | None:
+def list_workloads(release: HelmRelease) -> tuple[tuple[str, str], ...] | None:
     """Kind and name of each workload of a release; None when the chart is not known."""
     if (known := WORKLOADS.get(name_of(release))) is None:
         return None
@@ -123,9 +123,9 @@ def workloads(release: HelmRelease) -> tuple[tuple[str, str], ...] | None:
     return tuple((kind, stem + suffix) for kind, _, suffix in pairs)
 
 
-def groups(release: HelmRelease) -> tuple[str, ...]:
+def list_api_groups(release: HelmRelease) -> tuple[str, ...]:
     """The API groups that a release is known to define."""
-    return GROUPS.get(name_of(release), ())
+    return API_GROUPS.get(name_of(release), ())
 
 
 def infer_api_groups(chart: str, among: Iterable[str]) -> set[str]:
@@ -133,8 +133,8 @@ def infer_api_groups(chart: str, among: Iterable[str]) -> set[str]:
 
     For an unlisted chart, return the groups in ``among`` that are named after the chart, as keda.sh is after keda.
     """
-    if chart in GROUPS:
-        return set(GROUPS[chart])
+    if chart in API_GROUPS:
+        return set(API_GROUPS[chart])
     stem = re.sub(r"(-(?:crds?|controller|operator|helm|chart))+$", "", chart)
     names = {chart, stem, stem.replace("-", ""), chart.partition("-")[0]} - _GENERIC_WORDS
     return {group for group in among if names & set(group.split(".")[:-1])}
@@ -145,18 +145,18 @@ def list_preinstalled_charts(repo: Repository) -> Iterator[str]:
     for document in repo.documents:
         if get(document.body, "apiVersion"):
             continue  # A Kubernetes manifest or a Chart.yaml.
-        for path, value in walk(document.body):
+        for path, value in walk_values(document.body):
             if path and path[-1] in {"chart", "chart_ref"} and isinstance(value, str):
-                yield base(value)
+                yield base_name(value)
         # A release is usually named after its chart, whose URL may be templated elsewhere.
-        yield from (str(release.get("name")) for release in maps(get(document.body, "releases")))
+        yield from (str(release.get("name")) for release in iter_mappings(get(document.body, "releases")))
     yield from (chart for _, chart in list_terraform_releases(repo.blocks))
 
 
 def list_terraform_releases(blocks: Iterable[Block]) -> Iterator[tuple[Block, str]]:
     """Yield each Terraform ``helm_release`` block with the name of its chart."""
     return (
-        (block, base(str(block.body.get("chart", ""))))
+        (block, base_name(str(block.body.get("chart", ""))))
         for block in blocks
         if block.labels[:1] == ("helm_release",)
     )

@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import as_list, as_mapping, is_off
-from clusterspec.repository.values import Object, Place, get, maps, walk
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
 
 _VOLUME_KEYS = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
 
 
 @dataclass(frozen=True, slots=True)
-class Claim:
+class Pvc:
     """A PersistentVolumeClaim.
 
     Attributes:
@@ -33,35 +33,35 @@ class Claim:
     modes: tuple[str, ...]
     class_name: str | None
     volume: str
-    modes_place: Place
-    class_place: Place
+    modes_place: FileLocation
+    class_place: FileLocation
 
 
-def claims(repo: Repository) -> Iterator[Claim]:
+def list_pvcs(repo: Repository) -> Iterator[Pvc]:
     """Return the PVCs that are applied to a cluster, or all PVCs if the repository defines no cluster."""
     return iter(repo.once("claims", lambda: tuple(_collect_claims(repo))))
 
 
-def _collect_claims(repo: Repository) -> Iterator[Claim]:
+def _collect_claims(repo: Repository) -> Iterator[Pvc]:
     for obj in (*repo.objects, *repo.charted):
         yield from _claims_in_object(obj)
     for release in repo.releases:
         yield from _claims_in_values(release) if release.rendered is None else ()
 
 
-def _claims_in_object(obj: Object) -> Iterator[Claim]:
+def _claims_in_object(obj: RenderedObject) -> Iterator[Pvc]:
     if obj.kind == "PersistentVolumeClaim":
         yield _parse_claim(obj, (), str(obj), obj.name)
     if obj.kind == "StatefulSet":
-        for number, template in enumerate(maps(obj.get("spec", "volumeClaimTemplates", default=[]))):
+        for number, template in enumerate(iter_mappings(obj.get("spec", "volumeClaimTemplates", default=[]))):
             name = str(get(template, "metadata", "name", default=number))
             yield _parse_claim(obj, ("spec", "volumeClaimTemplates", number), str(obj), name)
 
 
-def _parse_claim(obj: Object, path: tuple[str | int, ...], owner: str, name: str) -> Claim:
+def _parse_claim(obj: RenderedObject, path: tuple[str | int, ...], owner: str, name: str) -> Pvc:
     spec = (*path, "spec")
     class_name = obj.get(*spec, "storageClassName")
-    return Claim(
+    return Pvc(
         owner,
         obj.namespace,
         name,
@@ -73,9 +73,9 @@ def _parse_claim(obj: Object, path: tuple[str | int, ...], owner: str, name: str
     )
 
 
-def _claims_in_values(release: HelmRelease) -> Iterator[Claim]:
+def _claims_in_values(release: HelmRelease) -> Iterator[Pvc]:
     """Yield a PVC for each section of a release's values that requests a volume."""
-    for path, section in walk(release.values):
+    for path, section in walk_values(release.values):
         value = as_mapping(section)
         if _VOLUME_KEYS.isdisjoint(value) or is_off(release.values, path):
             continue
@@ -89,7 +89,7 @@ def _claims_in_values(release: HelmRelease) -> Iterator[Claim]:
             "",
         )
         if modes or key:
-            yield Claim(
+            yield Pvc(
                 str(release),
                 release.namespace,
                 ".".join(map(str, path)),

@@ -11,12 +11,12 @@ from typing import Any
 
 from clusterspec.repository.decision import Violation
 from clusterspec.repository.reading import flux
-from clusterspec.repository.reading.deliveries import ARTIFACT, Delivery, Supply
-from clusterspec.repository.reading.paths import folder_of, join
-from clusterspec.repository.reading.sources import path_of
+from clusterspec.repository.reading.deliveries import ARTIFACT_KIND, ArtifactContent, ClusterSources
+from clusterspec.repository.reading.paths import folder_of, join_path
+from clusterspec.repository.reading.sources import get_source_path
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _spelling
-from clusterspec.repository.values import Object, get
+from clusterspec.repository.values import RenderedObject, get
 
 _EXPECTED = "a source that delivers it"
 _TERRAFORM_GROUP = "infra.contrib.fluxcd.io"
@@ -38,7 +38,7 @@ def find_missing_content(repo: Repository) -> Iterator[Violation]:
                 yield from _check_source_reference(repo, supply, obj, field_path)
 
 
-def _source_ref_path(obj: Object) -> tuple[str, ...]:
+def _source_ref_path(obj: RenderedObject) -> tuple[str, ...]:
     if obj.kind == "HelmRelease":
         return ("spec", "chartRef") if obj.get("spec", "chartRef") else ("spec", "chart", "spec", "sourceRef")
     has_source_ref = flux.is_kustomization(obj) or (obj.kind, obj.group) == ("Terraform", _TERRAFORM_GROUP)
@@ -46,11 +46,11 @@ def _source_ref_path(obj: Object) -> tuple[str, ...]:
 
 
 def _check_source_reference(
-    repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
+    repo: Repository, supply: ClusterSources, obj: RenderedObject, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
     """Check that the source referenced at ``field_path`` contains the object's chart or Terraform code."""
     reference: Any = obj.get(*field_path)
-    if get(reference, "kind") not in (ARTIFACT, "GitRepository"):
+    if get(reference, "kind") not in (ARTIFACT_KIND, "GitRepository"):
         return
     delivery = supply.deliveries.resolve_source(reference, obj)
     if delivery is None:
@@ -61,14 +61,14 @@ def _check_source_reference(
         yield from _check_terraform(repo, obj, delivery)
     elif (chart := obj.get("spec", "chart", "spec", "chart")) is not None:
         # A chart that is missing from the repository is already reported as unread.
-        path = join("", str(chart))
-        if path in repo.files.folders and delivery.lacks(join(path, "Chart.yaml")):
+        path = join_path("", str(chart))
+        if path in repo.files.folders and delivery.lacks(join_path(path, "Chart.yaml")):
             message = f"its source does not deliver the chart {path}"
             yield Violation(obj.at("spec", "chart", "spec", "chart"), str(obj), message, _EXPECTED)
 
 
 def _check_missing_generator(
-    repo: Repository, supply: Supply, obj: Object, field_path: tuple[str, ...]
+    repo: Repository, supply: ClusterSources, obj: RenderedObject, field_path: tuple[str, ...]
 ) -> Iterator[Violation]:
     """Report an artifact that no ArtifactGenerator produces.
 
@@ -88,9 +88,9 @@ def _check_missing_generator(
         yield Violation(place, str(obj), message, "the name of an artifact", cause=name, unread=unread)
 
 
-def _check_terraform(repo: Repository, obj: Object, delivery: Delivery) -> Iterator[Violation]:
+def _check_terraform(repo: Repository, obj: RenderedObject, delivery: ArtifactContent) -> Iterator[Violation]:
     """Check that the source contains a Terraform object's folder and the local modules that it calls."""
-    root = path_of(obj)
+    root = get_source_path(obj)
     pending_folders, seen = [root], {root}
     while pending_folders:
         folder = pending_folders.pop()
@@ -106,7 +106,7 @@ def _check_terraform(repo: Repository, obj: Object, delivery: Delivery) -> Itera
             )
             if (
                 module_source.startswith(("./", "../"))
-                and (module := join(folder, module_source)) not in seen
+                and (module := join_path(folder, module_source)) not in seen
             ):
                 seen.add(module)
                 pending_folders.append(module)

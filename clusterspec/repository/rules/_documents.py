@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from clusterspec.repository.reading.markdown import Line, Text
+from clusterspec.repository.reading.markdown import Line, MarkdownFile
 from clusterspec.repository.repository import Repository
 
-PAST = re.compile(
+HISTORICAL_PATH = re.compile(
     r"(^|/)(archived?|changelog|decisions|examples?|history|incidents?|node_modules|old|postmortems?|templates?)(/|\.md$)",
     re.IGNORECASE,
 )
@@ -21,16 +21,16 @@ NOT_CURRENT = re.compile(
 """Matches words that mark a line as historical or hypothetical, so it may name something that does not exist."""
 
 
-def current(repo: Repository) -> Iterator[Text]:
+def list_current(repo: Repository) -> Iterator[MarkdownFile]:
     """Yield the Markdown documents whose path does not mark them as history or examples."""
-    return (document for document in repo.texts if not PAST.search(document.file))
+    return (document for document in repo.texts if not HISTORICAL_PATH.search(document.file))
 
 
-def lines(text: Text) -> Iterator[Line]:
+def list_current_lines(text: MarkdownFile) -> Iterator[Line]:
     """Yield the lines of a document, except those that are worded as historical or hypothetical."""
     return (line for line in text.lines if not NOT_CURRENT.search(f"{line.heading} {line.text}"))
 
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about documents does not apply; an empty string when it does."""
-    return "" if next(current(repo), None) else "this repository has no current Markdown documents"
+    return "" if next(list_current(repo), None) else "this repository has no current Markdown documents"

@@ -15,19 +15,19 @@ from typing import Any
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.references import missing, policy_targets
-from clusterspec.health.references.index import References
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import parts
-from clusterspec.kube.objects import kind_of
+from clusterspec.jsonobjects import get_list
+from clusterspec.kube.objects import qualify_kind
 from clusterspec.repository.reading import argo
-from clusterspec.repository.reading.clusters import ENCRYPTED
+from clusterspec.repository.reading.clusters import SOPS_PREFIX
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.kustomizations import plain
-from clusterspec.repository.rules._applied import Applied, written_secret
+from clusterspec.repository.reading.kustomizations import to_builtin_types
+from clusterspec.repository.rules._applied import AppliedObjects, get_created_secret
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
-from clusterspec.repository.values import Object, Place, get, maps, walk
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
 
 OBJECT, KEY, PORT, LISTENER = "object", "key", "port", "listener"
 """The parts of a reference's target that can be missing."""
@@ -41,7 +41,7 @@ _SIMILARITY = 0.8
 
 
 @dataclass(frozen=True, slots=True)
-class Gap:
+class UnresolvedReference:
     """A reference that does not resolve.
 
     Attributes:
@@ -51,7 +51,7 @@ class Gap:
         offered: The keys, ports or listeners that the target does have.
     """
 
-    user: Object | HelmRelease
+    user: RenderedObject | HelmRelease
     reference: Reference
     lacks: str
     wanted: str = ""
@@ -69,7 +69,7 @@ class Gap:
         return where.removesuffix(_REFERENCE_SUFFIX) if where.startswith("its existing") else where
 
     @property
-    def place(self) -> Place:
+    def place(self) -> FileLocation:
         """The file and line of the unresolved name, key or port."""
         body = self.user.values if isinstance(self.user, HelmRelease) else self.user.body
         if self.target.kind == "Namespace":
@@ -82,7 +82,7 @@ class Gap:
 
 
 def _find_paths(body: Any, text: str) -> list[tuple[str | int, ...]]:
-    return [path for path, value in walk(body) if isinstance(value, str | int) and str(value) == text]
+    return [path for path, value in walk_values(body) if isinstance(value, str | int) and str(value) == text]
 
 
 def _score_path(path: tuple[str | int, ...], target: Ref, words: list[str]) -> int:
@@ -95,12 +95,12 @@ def _score_path(path: tuple[str | int, ...], target: Ref, words: list[str]) -> i
     return 2 * names_target - ("metadata" in steps or "labels" in str(steps) or "selector" in steps)
 
 
-def ref_of(obj: Object) -> Ref:
+def ref_of(obj: RenderedObject) -> Ref:
     """Return the kind, namespace and name that identify an object in a snapshot."""
-    return Ref(kind_of(obj.kind, obj.api_version), obj.namespace, obj.name)
+    return Ref(qualify_kind(obj.kind, obj.api_version), obj.namespace, obj.name)
 
 
-class Rendered:
+class RenderedCluster:
     """The rendered objects of one cluster, as a snapshot that the cluster rules can analyze.
 
     Attributes:
@@ -109,9 +109,9 @@ class Rendered:
         references: The index of all references between the objects.
     """
 
-    def __init__(self, applied: Applied) -> None:
-        self.users: dict[Ref, Object | HelmRelease] = {}
-        self.malformed: list[Object] = []
+    def __init__(self, applied: AppliedObjects) -> None:
+        self.users: dict[Ref, RenderedObject | HelmRelease] = {}
+        self.malformed: list[RenderedObject] = []
         manifests: dict[Ref, dict[str, Any]] = {}
         for obj in applied.objects:
             manifest = _to_manifest(obj)
@@ -133,21 +133,26 @@ class Rendered:
             }
             if release.rendered is None and release.local is None and _is_wellformed(manifest):
                 manifests[ref], self.users[ref] = manifest, release
-        kinds = {target.kind for target in _build_snapshot(list(manifests.values())).derived(References).to}
+        kinds = {
+            target.kind for target in _build_snapshot(list(manifests.values())).derived(ReferenceIndex).to
+        }
         self.snapshot = _build_snapshot(list(manifests.values()), kinds | {ref.kind for ref in manifests})
-        self.references = self.snapshot.derived(References)
+        self.references = self.snapshot.derived(ReferenceIndex)
 
-    def gaps(self) -> Iterator[Gap]:
+    def gaps(self) -> Iterator[UnresolvedReference]:
         """The required references that do not resolve."""
         yield from self._find_missing_targets()
         for finding in policy_targets.analyze(self.snapshot):
-            if isinstance(user := self.users.get(finding.object), Object):
-                yield from (Gap(user, Reference(target, "its target"), OBJECT) for target in finding.related)
+            if isinstance(user := self.users.get(finding.object), RenderedObject):
+                yield from (
+                    UnresolvedReference(user, Reference(target, "its target"), OBJECT)
+                    for target in finding.related
+                )
         for user in self.users.values():
-            if isinstance(user, Object):
+            if isinstance(user, RenderedObject):
                 yield from self._check_namespace_and_listeners(user)
 
-    def _find_missing_targets(self) -> Iterator[Gap]:
+    def _find_missing_targets(self) -> Iterator[UnresolvedReference]:
         for finding in missing.analyze(self.snapshot):
             target = finding.related[0] if finding.rule is SERVICE_PORT_NOT_FOUND else finding.object
             manifest = self.snapshot.get(target)
@@ -155,27 +160,31 @@ class Rendered:
                 if (user := self.users.get(ref)) is None or not _is_required(user, reference):
                     continue
                 if finding.rule is NOT_FOUND:
-                    yield Gap(user, reference, OBJECT)
+                    yield UnresolvedReference(user, reference, OBJECT)
                 elif finding.rule is KEY_NOT_FOUND and reference.key not in ("", *manifest["data"]):
-                    yield Gap(user, reference, KEY, reference.key, tuple(sorted(manifest["data"])))
+                    yield UnresolvedReference(
+                        user, reference, KEY, reference.key, tuple(sorted(manifest["data"]))
+                    )
                 elif finding.rule is SERVICE_PORT_NOT_FOUND and missing.lacks_port(manifest, reference):
                     ports = (port.get(key) for port in manifest["spec"]["ports"] for key in ("port", "name"))
-                    yield Gap(
+                    yield UnresolvedReference(
                         user, reference, PORT, str(reference.port), tuple(map(str, filter(None, ports)))
                     )
 
-    def _check_namespace_and_listeners(self, obj: Object) -> Iterator[Gap]:
+    def _check_namespace_and_listeners(self, obj: RenderedObject) -> Iterator[UnresolvedReference]:
         """Check namespaces and Gateway listeners. In a live cluster, the API server and route status cover these."""
         namespace = Ref("Namespace", "", obj.namespace)
-        if obj.namespace and ENCRYPTED not in obj.namespace and namespace not in self.snapshot.objects:
-            yield Gap(obj, Reference(namespace, "its namespace"), OBJECT)
-        for parent in maps(obj.get("spec", "parentRefs")) if obj.group == _GATEWAY_API else ():
+        if obj.namespace and SOPS_PREFIX not in obj.namespace and namespace not in self.snapshot.objects:
+            yield UnresolvedReference(obj, Reference(namespace, "its namespace"), OBJECT)
+        for parent in iter_mappings(obj.get("spec", "parentRefs")) if obj.group == _GATEWAY_API else ():
             kind, gateway_namespace = parent.get("kind", "Gateway"), parent.get("namespace") or obj.namespace
             gateway = Ref(str(kind), str(gateway_namespace), str(parent.get("name")))
-            listeners = maps(get(self.snapshot.get(gateway), "spec", "listeners"))
+            listeners = iter_mappings(get(self.snapshot.get(gateway), "spec", "listeners"))
             names = tuple(str(listener.get("name")) for listener in listeners)
             if names and (section := parent.get("sectionName")) and section not in names:
-                yield Gap(obj, Reference(gateway, "its parentRefs"), LISTENER, str(section), names)
+                yield UnresolvedReference(
+                    obj, Reference(gateway, "its parentRefs"), LISTENER, str(section), names
+                )
 
     def has(self, target: Ref) -> bool:
         """Whether there is such an object."""
@@ -192,7 +201,7 @@ class Rendered:
         return [*(Ref(target.kind, target.namespace, name) for name in similar), *self.find_same_name(target)]
 
 
-def _is_required(user: Object | HelmRelease, reference: Reference) -> bool:
+def _is_required(user: RenderedObject | HelmRelease, reference: Reference) -> bool:
     # "perhaps" marks a reference that may not be needed. A pod also starts if its image pull secret or its
     # StatefulSet's headless Service ("peers") is missing.
     return (
@@ -211,7 +220,7 @@ def _build_stub(ref: Ref) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": ref.kind, "metadata": {"name": ref.name, "namespace": ref.namespace}}
 
 
-def _to_manifest(obj: Object) -> dict[str, Any]:
+def _to_manifest(obj: RenderedObject) -> dict[str, Any]:
     manifest: dict[str, Any] = _build_stub(Ref(obj.kind, obj.namespace, obj.name)) | {
         "apiVersion": obj.api_version
     }
@@ -220,7 +229,9 @@ def _to_manifest(obj: Object) -> dict[str, Any]:
         return manifest
     annotations = obj.get("metadata", "annotations", default={})
     manifest["metadata"]["annotations"] = {key: str(value) for key, value in annotations.items()}
-    manifest |= {key: plain(obj.body[key]) for key in ("spec", "roleRef", "webhooks") if key in obj.body}
+    manifest |= {
+        key: to_builtin_types(obj.body[key]) for key in ("spec", "roleRef", "webhooks") if key in obj.body
+    }
     if obj.kind == "HelmRelease":
         get(manifest, "spec", default={}).pop("values", None)
     if obj.kind == "ConfigMap":
@@ -232,8 +243,8 @@ def _to_manifest(obj: Object) -> dict[str, Any]:
 def _is_wellformed(manifest: dict[str, Any]) -> bool:
     """Whether the cluster rules can process a manifest. They assume that the API server has validated it."""
     try:
-        references = _build_snapshot([manifest]).derived(References).to
-        ports = parts(manifest, "spec", "ports") if manifest["kind"] == "Service" else []
+        references = _build_snapshot([manifest]).derived(ReferenceIndex).to
+        ports = get_list(manifest, "spec", "ports") if manifest["kind"] == "Service" else []
         has_numbers = all(port["port"] for port in ports)
     except (KeyError, TypeError, AttributeError, ValueError):
         return False
@@ -242,11 +253,11 @@ def _is_wellformed(manifest: dict[str, Any]) -> bool:
     return has_numbers and all(type(text) is str for text in (*texts, *keys))
 
 
-def _collect_secrets(applied: Applied) -> dict[Ref, dict[str, Any]]:
+def _collect_secrets(applied: AppliedObjects) -> dict[Ref, dict[str, Any]]:
     """Return a stub for each Secret that is in Git or that a controller creates, with its keys if known."""
     secrets: dict[Ref, dict[str, Any]] = {}
     for obj in applied.objects:
-        if written := written_secret(obj):
+        if written := get_created_secret(obj):
             name, keys = written
             ref = Ref("Secret", obj.namespace, name)
             is_known = keys is not None and ref not in secrets
@@ -265,4 +276,4 @@ def _effective_values(values: Any) -> Any:
             if isinstance(values.get(key), str)
         }
         return {key: _effective_values(inner) for key, inner in values.items()} | existing
-    return list(map(_effective_values, values)) if isinstance(values, list) else plain(values)
+    return list(map(_effective_values, values)) if isinstance(values, list) else to_builtin_types(values)

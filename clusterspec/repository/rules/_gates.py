@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from clusterspec.repository.reading.shell import Command, Script
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import FileLocation
 
 LOOP = re.compile(r"\b(?:until|while)\b")
 KINDS = {
@@ -53,7 +53,7 @@ _OPTIONS_WITH_VALUE = {
 
 
 @dataclass(frozen=True, slots=True)
-class Wait:
+class KubectlWait:
     """One object that a kubectl command waits for.
 
     Attributes:
@@ -65,18 +65,18 @@ class Wait:
     kind: str
     namespace: str
     name: str
-    place: Place
+    place: FileLocation
     script: Script
 
 
-def line_of(script: Script, place: Place) -> str:
+def line_of(script: Script, place: FileLocation) -> str:
     """Return the text of the script line on which a command starts."""
     lines = script.text.splitlines()
     index = place.line - script.place.line
     return lines[index] if 0 <= index < len(lines) else ""
 
 
-def waits(repo: Repository) -> Iterator[Wait]:
+def find_waits(repo: Repository) -> Iterator[KubectlWait]:
     """Yield every named object that a script waits for."""
     for script in repo.scripts:
         for command in script.commands:
@@ -91,7 +91,7 @@ def _is_gate(script: Script, command: Command) -> bool:
     return "get" in words and bool(LOOP.search(line_of(script, command.place)))
 
 
-def _parse_wait_targets(script: Script, command: Command) -> Iterator[Wait]:
+def _parse_wait_targets(script: Script, command: Command) -> Iterator[KubectlWait]:
     positional: list[str] = []
     namespace, skip = "", False
     words = command.words[1:]
@@ -110,7 +110,7 @@ def _parse_wait_targets(script: Script, command: Command) -> Iterator[Wait]:
             positional.append(word)
     names = [argument for argument in positional if argument not in {"wait", "rollout", "status", "get"}]
     yield from (
-        Wait(kind, namespace, name, command.place, script)
+        KubectlWait(kind, namespace, name, command.place, script)
         for kind, name in _parse_resource_names(names)
         if "$" not in name + namespace
     )

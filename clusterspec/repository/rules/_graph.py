@@ -6,20 +6,20 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object
+from clusterspec.repository.values import RenderedObject
 
 Key = tuple[str, str]
 """The namespace and name of a Flux Kustomization."""
-Before = Mapping[Key, frozenset[Key]]
+Prerequisites = Mapping[Key, frozenset[Key]]
 """For each Kustomization, the Kustomizations that are ready before it is applied."""
 
 
-def by_key(cluster: Cluster) -> Mapping[Key, FluxKustomization]:
+def index_kustomizations(cluster: Cluster) -> Mapping[Key, FluxKustomization]:
     """The Kustomizations of a cluster by namespace and name."""
     return cluster.by_key
 
 
-def as_applied(cluster: Cluster, kustomization: FluxKustomization) -> Object:
+def get_applied_manifest(cluster: Cluster, kustomization: FluxKustomization) -> RenderedObject:
     """Return a Kustomization's manifest as Flux applies it.
 
     The root Kustomization manages its own manifest, so patches in the root folder may change that manifest.
@@ -52,7 +52,7 @@ def compute_prerequisites(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
 
     These are its dependencies, everything that they depend on or wait for, and the dependencies of its ancestors.
     """
-    kustomizations = by_key(cluster)
+    kustomizations = index_kustomizations(cluster)
     awaited_children: dict[Key, set[Key]] = {}
     dependencies = {
         key: {
@@ -73,7 +73,7 @@ def compute_prerequisites(cluster: Cluster) -> Mapping[Key, frozenset[Key]]:
     return {key: _closure(dependencies, awaited_children, key) for key in kustomizations}
 
 
-def waits_for(cluster: Cluster, ready_before: Before, later: Key, first: Key) -> bool:
+def waits_for(cluster: Cluster, ready_before: Prerequisites, later: Key, first: Key) -> bool:
     """Whether ``later`` is applied after ``first``, because ``first`` is its prerequisite or its ancestor."""
     if later == first or later not in cluster.by_key:
         return False
@@ -101,6 +101,6 @@ def parse_renderer_key(renderer: str) -> Key:
     return namespace, name
 
 
-def no_cluster(repo: Repository) -> str:
+def why_not_applicable(repo: Repository) -> str:
     """Why a rule about Flux does not apply, or ""."""
     return "" if repo.clusters else "this repository has no Flux root Kustomization"

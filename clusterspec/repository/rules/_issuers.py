@@ -10,14 +10,14 @@ from typing import Any
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object, Place, get, walk
+from clusterspec.repository.values import FileLocation, RenderedObject, get, walk_values
 
 GROUP = "cert-manager.io"
 ANNOTATIONS = {"cert-manager.io/cluster-issuer": "ClusterIssuer", "cert-manager.io/issuer": "Issuer"}
 
 
 @dataclass(frozen=True, slots=True)
-class Request:
+class IssuerReference:
     """A reference to an issuer.
 
     Attributes:
@@ -32,7 +32,7 @@ class Request:
     kind: str
     namespace: str
     name: str
-    place: Place
+    place: FileLocation
 
     @property
     def key(self) -> tuple[str, str, str]:
@@ -40,12 +40,12 @@ class Request:
         return self.kind, self.namespace if self.kind == "Issuer" else "", self.name
 
 
-def issuers(cluster: Cluster) -> dict[tuple[str, str, str], Object]:
+def index_cluster_issuers(cluster: Cluster) -> dict[tuple[str, str, str], RenderedObject]:
     """Return the issuers of a cluster, indexed by ``Request.key``."""
     return index_issuers(cluster.objects)
 
 
-def index_issuers(objects: Iterable[Object]) -> dict[tuple[str, str, str], Object]:
+def index_issuers(objects: Iterable[RenderedObject]) -> dict[tuple[str, str, str], RenderedObject]:
     """Index the issuers among the objects by ``Request.key``."""
     return {
         (obj.kind, obj.namespace if obj.kind == "Issuer" else "", obj.name): obj
@@ -54,19 +54,23 @@ def index_issuers(objects: Iterable[Object]) -> dict[tuple[str, str, str], Objec
     }
 
 
-def requests(repo: Repository, cluster: Cluster) -> Iterator[Request]:
+def find_references(repo: Repository, cluster: Cluster) -> Iterator[IssuerReference]:
     """Yield the issuer references in a cluster's Certificates, annotations and Helm values."""
     return find_issuer_references(cluster.objects, repo.releases_in(cluster))
 
 
-def find_issuer_references(objects: Iterable[Object], releases: Iterable[HelmRelease]) -> Iterator[Request]:
+def find_issuer_references(
+    objects: Iterable[RenderedObject], releases: Iterable[HelmRelease]
+) -> Iterator[IssuerReference]:
     """Yield the issuer references in these objects and Helm releases."""
     for obj in objects:
         if obj.kind == "Certificate" and obj.group == GROUP:
             reference = obj.get("spec", "issuerRef", default={})
             if (reference.get("group") or GROUP) == GROUP:
                 kind, name = str(reference.get("kind") or "Issuer"), str(reference.get("name") or "")
-                yield Request(str(obj), kind, obj.namespace, name, obj.at("spec", "issuerRef", "name"))
+                yield IssuerReference(
+                    str(obj), kind, obj.namespace, name, obj.at("spec", "issuerRef", "name")
+                )
         elif obj.kind != "CustomResourceDefinition":
             at = ("metadata", "annotations")
             yield from _find_annotation_references(
@@ -80,18 +84,18 @@ def find_issuer_references(objects: Iterable[Object], releases: Iterable[HelmRel
 
 
 def _find_annotation_references(
-    values: Any, locate: Callable[..., Place], referrer: str, namespace: str
-) -> Iterator[Request]:
-    for path, value in walk(values):
+    values: Any, locate: Callable[..., FileLocation], referrer: str, namespace: str
+) -> Iterator[IssuerReference]:
+    for path, value in walk_values(values):
         if path and (kind := ANNOTATIONS.get(str(path[-1]))) and isinstance(value, str):
             annotations = get(values, *path[:-1], default={})
             # A different group means an external issuer.
             if annotations.get(f"{GROUP}/issuer-group", GROUP) == GROUP:
                 explicit_kind = annotations.get(f"{GROUP}/issuer-kind") if kind == "Issuer" else None
-                yield Request(referrer, str(explicit_kind or kind), namespace, value, locate(*path))
+                yield IssuerReference(referrer, str(explicit_kind or kind), namespace, value, locate(*path))
 
 
-def environment(obj: Object) -> str:
+def acme_environment(obj: RenderedObject) -> str:
     """Return "staging" or "production" according to an issuer's ACME server URL, or "" if it does not use ACME."""
     server = str(obj.get("spec", "acme", "server", default=""))
     return "" if not server else "staging" if "staging" in server else "production"
@@ -99,5 +103,5 @@ def environment(obj: Object) -> str:
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about issuers does not apply; an empty string when it does."""
-    has_issuers = any(issuers(cluster) for cluster in repo.clusters)
+    has_issuers = any(index_cluster_issuers(cluster) for cluster in repo.clusters)
     return "" if has_issuers else "this repository deploys no cert-manager issuer"

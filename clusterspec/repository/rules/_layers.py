@@ -9,13 +9,13 @@ from pathlib import PurePosixPath
 
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import strings
+from clusterspec.repository.rules._words import walk_strings
 
 _NUMBERED = re.compile(r"(\d\d)-[a-z]")
 
 
 @dataclass(frozen=True, slots=True)
-class Layer:
+class TerraformLayer:
     """A Terraform root module in a numbered folder.
 
     ``blocks`` holds the Terraform blocks in the folder and in the local modules that the root module calls.
@@ -31,22 +31,22 @@ class Layer:
         return PurePosixPath(self.folder).name
 
 
-def layers(repo: Repository) -> tuple[Layer, ...]:
+def list_layers(repo: Repository) -> tuple[TerraformLayer, ...]:
     """Return the repository's layers in apply order."""
     folders: dict[str, list[Block]] = {}
     for block in repo.blocks:
         folders.setdefault(str(PurePosixPath(block.file).parent), []).append(block)
     unsorted = [
-        Layer(folder, int(numbered[1]), tuple(_collect_blocks(folder, folders, set())))
+        TerraformLayer(folder, int(numbered[1]), tuple(_collect_blocks(folder, folders, set())))
         for folder in folders
         if (numbered := _NUMBERED.match(PurePosixPath(folder).name))
     ]
     return tuple(sorted(unsorted, key=lambda layer: (layer.number, layer.folder)))
 
 
-def no_layers(repo: Repository) -> str:
+def why_not_applicable(repo: Repository) -> str:
     """Why a rule about layers does not apply; an empty string when it does."""
-    return "" if layers(repo) else "this repository has no numbered Terraform layers (01-…)"
+    return "" if list_layers(repo) else "this repository has no numbered Terraform layers (01-…)"
 
 
 def _collect_blocks(folder: str, folders: Mapping[str, list[Block]], seen: set[str]) -> Iterator[Block]:
@@ -72,9 +72,9 @@ def _resolve_path(folder: str, relative: str) -> str:
 
 def depends_on(block: Block) -> tuple[str, ...]:
     """Return the resource addresses in a block's ``depends_on``, such as "null_resource.wait"."""
-    return tuple(text.strip() for _, text in strings(block.body.get("depends_on", [])))
+    return tuple(text.strip() for _, text in walk_strings(block.body.get("depends_on", [])))
 
 
-def text_of(block: Block) -> str:
+def join_block_strings(block: Block) -> str:
     """Join all strings in a block and its nested blocks."""
-    return "\n".join(text for nested in all_blocks((block,)) for _, text in strings(nested.body))
+    return "\n".join(text for nested in all_blocks((block,)) for _, text in walk_strings(nested.body))

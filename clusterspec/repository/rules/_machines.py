@@ -8,22 +8,22 @@ from typing import Any
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import as_mapping
-from clusterspec.repository.values import Place, get, walk
+from clusterspec.repository.values import FileLocation, get, walk_values
 
 Path = tuple[str | int, ...]
 
 
-def values(repo: Repository) -> Iterator[tuple[Callable[..., Place], Path, Any]]:
+def find_config_values(repo: Repository) -> Iterator[tuple[Callable[..., FileLocation], Path, Any]]:
     """Yield (locator function, path, value) for each value that may be Talos machine configuration.
 
     Calling the locator function with the path returns the file and line of the value.
     """
     for document in repo.documents:
         if _is_machine_config(document.body):
-            for path, value in walk(document.body):
+            for path, value in walk_values(document.body):
                 yield document.at, path, value
     for block in all_blocks(repo.blocks):
-        for path, value in walk(block.body):
+        for path, value in walk_values(block.body):
             yield block.at, path, value
 
 
@@ -42,10 +42,10 @@ def _is_machine_config(body: Any) -> bool:
     return bool(talos_keys & fields.keys()) or fields.get("apiVersion") == "v1alpha1"
 
 
-def texts(repo: Repository) -> Iterator[tuple[Place, str]]:
+def find_config_texts(repo: Repository) -> Iterator[tuple[FileLocation, str]]:
     """Yield the multi-line strings in Terraform, which may contain machine configuration."""
     for block in all_blocks(repo.blocks):
-        for path, value in walk(block.body):
+        for path, value in walk_values(block.body):
             if isinstance(value, str) and "\n" in value:
                 yield block.at(*path), value
 

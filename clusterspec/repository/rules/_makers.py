@@ -13,13 +13,13 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from clusterspec.findings.ref import Ref
-from clusterspec.repository.reading.clusters import ENCRYPTED
+from clusterspec.repository.reading.clusters import SOPS_PREFIX
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _mentions, _unseen
-from clusterspec.repository.rules._applied import Applied, is_left_out, written_secret
-from clusterspec.repository.rules._gaps import Rendered, ref_of
-from clusterspec.repository.values import Object, get, maps, walk
+from clusterspec.repository.rules._applied import AppliedObjects, get_created_secret, is_left_out
+from clusterspec.repository.rules._gaps import RenderedCluster, ref_of
+from clusterspec.repository.values import RenderedObject, get, iter_mappings, walk_values
 
 CHART, OPERATOR, UNREAD, BY_HAND = (
     "an external chart",
@@ -47,7 +47,7 @@ _REPLICATION_ANNOTATION = re.compile(r"reflect|replicat|kubed|[./]sync\b")
 
 
 @dataclass(frozen=True, slots=True)
-class Maker:
+class Creator:
     """A possible creator of an object.
 
     Attributes:
@@ -63,14 +63,14 @@ class Maker:
     certain: bool = False
 
 
-class Makers:
+class CreatorFinder:
     """Finds the possible creators of objects in one cluster."""
 
-    def __init__(self, repo: Repository, applied: Applied, rendered: Rendered) -> None:
+    def __init__(self, repo: Repository, applied: AppliedObjects, rendered: RenderedCluster) -> None:
         self._repo, self._applied, self._rendered = repo, applied, rendered
         self._unrendered_releases = [release for release in applied.releases if release.rendered is None]
 
-    def find_creators(self, target: Ref) -> Iterator[Maker]:
+    def find_creators(self, target: Ref) -> Iterator[Creator]:
         """Yield the possible creators of an object lazily, because the later lookups are expensive."""
         referrer_ids = {
             id(self._rendered.users.get(ref))
@@ -91,59 +91,61 @@ class Makers:
         kind = target.kind.partition(".")[0]
         for written_as in (kind, "ExternalSecret", "SealedSecret") if kind == "Secret" else (kind,):
             yield from (
-                Maker(UNREAD, description)
+                Creator(UNREAD, description)
                 for description in _unseen.find_unrendered_creators(self._repo, written_as, target.name)
             )
         yield from self._find_manual_creators(target)
 
-    def _find_namespace_creators(self, name: str) -> Iterator[Maker]:
+    def _find_namespace_creators(self, name: str) -> Iterator[Creator]:
         for release in self._unrendered_releases:
             is_mentioned = release.namespace != name and name in _collect_strings(release.values)
             if is_mentioned and "namespace" in str(release.values).lower():
-                yield Maker(CHART, str(release), named=False)
+                yield Creator(CHART, str(release), named=False)
         for obj in self._custom_resources:
             if not obj.namespace and name in self._strings_by_id[id(obj)] and not _is_passive(obj):
-                yield Maker(OPERATOR, str(obj), named=False)
+                yield Creator(OPERATOR, str(obj), named=False)
 
-    def _find_charts(self, target: Ref, referrer_ids: set[int]) -> Iterator[Maker]:
+    def _find_charts(self, target: Ref, referrer_ids: set[int]) -> Iterator[Creator]:
         for release in self._unrendered_releases:
             is_in_scope = target.namespace in (release.namespace, "") or not release.namespace
             # Another release may mention the name only to use the object, but the values do not show which.
             has_name = id(release) not in referrer_ids and target.name in self._strings_by_id[id(release)]
             if is_in_scope and (has_name or any(stem in target.name for stem in _name_prefixes(release))):
-                yield Maker(CHART, str(release), named=id(release) not in referrer_ids)
+                yield Creator(CHART, str(release), named=id(release) not in referrer_ids)
             elif _charts.name_of(release) in _VALUES_ONLY_CHARTS:
                 continue
             elif (is_in_scope and (target.kind in _COMMON_KINDS or id(release) in referrer_ids)) or (
                 has_name and target.namespace in self._strings_by_id[id(release)] and target.kind != "Gateway"
             ):
-                yield Maker(CHART, str(release), named=False)
+                yield Creator(CHART, str(release), named=False)
 
-    def _find_requested_controllers(self, target: Ref) -> Iterator[Maker]:
+    def _find_requested_controllers(self, target: Ref) -> Iterator[Creator]:
         """Yield the controllers that create the object because of an annotation or a template."""
         for ref, reference in self._rendered.references.to.get(target, ()):
             user = self._rendered.users.get(ref)
             body = user.values if isinstance(user, HelmRelease) else user and user.get("metadata")
             if reference.role == "certificate" and any(key in str(body) for key in _CERTIFICATE_ANNOTATIONS):
-                yield Maker(OPERATOR, "cert-manager", certain=True)
+                yield Creator(OPERATOR, "cert-manager", certain=True)
         for obj in self._applied.objects:
-            if obj.name == target.name or (written_secret(obj) or ("",))[0] == target.name:
-                annotation_maps = [get(inner, "annotations", default={}) for _, inner in walk(obj.body)]
+            if obj.name == target.name or (get_created_secret(obj) or ("",))[0] == target.name:
+                annotation_maps = [
+                    get(inner, "annotations", default={}) for _, inner in walk_values(obj.body)
+                ]
                 if _REPLICATION_ANNOTATION.search(
                     " ".join(key for annotations in annotation_maps for key in annotations)
                 ):
-                    yield Maker(OPERATOR, f"a copy of {obj}")
+                    yield Creator(OPERATOR, f"a copy of {obj}")
             if (target.kind, target.namespace) == ("PersistentVolumeClaim", obj.namespace) and _creates_pvc(
                 obj, target
             ):
-                yield Maker(OPERATOR, str(obj), certain=True)
+                yield Creator(OPERATOR, str(obj), certain=True)
             annotations = obj.get("metadata", "annotations", default={})
             # Reloader annotations only name objects that a workload reads.
             named = (value for key, value in annotations.items() if "reloader" not in key)
             if obj.namespace == target.namespace and target.name in named:
-                yield Maker(OPERATOR, f"an annotation of {obj}", named=False)
+                yield Creator(OPERATOR, f"an annotation of {obj}", named=False)
 
-    def _find_operators(self, target: Ref, referrer_ids: set[int]) -> Iterator[Maker]:
+    def _find_operators(self, target: Ref, referrer_ids: set[int]) -> Iterator[Creator]:
         for obj in self._custom_resources:
             is_in_scope = obj.namespace in (target.namespace, "") or not target.namespace
             is_passive = _is_passive(obj)
@@ -151,23 +153,23 @@ class Makers:
                 target.name in self._strings_by_id[id(obj)] or obj.name == target.name
             )
             if (has_name and not is_passive) or (is_in_scope and not is_passive and obj.name in target.name):
-                yield Maker(OPERATOR, str(obj))
+                yield Creator(OPERATOR, str(obj))
             elif (
                 target.namespace in self._strings_by_id[id(obj)]
                 and not is_passive
                 and target.kind in _COMMON_KINDS
             ):
-                yield Maker(OPERATOR, str(obj), named=False)
+                yield Creator(OPERATOR, str(obj), named=False)
             elif (
                 obj.kind == "Gateway" and is_in_scope and target.kind == "Service" and obj.name in target.name
             ):
-                yield Maker(OPERATOR, str(obj))
+                yield Creator(OPERATOR, str(obj))
         for account in self._accounts_that_may_create.get((target.namespace, f"{target.kind.lower()}s"), ()):
-            yield Maker(OPERATOR, account, named=False)
+            yield Creator(OPERATOR, account, named=False)
 
     @cached_property
-    def _custom_resources(self) -> list[Object]:
-        return [obj for obj in self._applied.objects if "." in obj.group and obj.kind != _unseen.DEFINITION]
+    def _custom_resources(self) -> list[RenderedObject]:
+        return [obj for obj in self._applied.objects if "." in obj.group and obj.kind != _unseen.CRD_KIND]
 
     @cached_property
     def _strings_by_id(self) -> dict[int, set[str]]:
@@ -191,58 +193,58 @@ class Makers:
             role = roles.get(Ref(kind, binding.namespace * (kind == "Role"), name))
             resources = {
                 str(resource)
-                for rule in maps(role and role.get("rules"))
+                for rule in iter_mappings(role and role.get("rules"))
                 if any(verb in ("create", "*") for verb in get(rule, "verbs", default=[]))
                 for resource in get(rule, "resources", default=[])
             }
             if "*" in resources or (role is None and name in ("admin", "cluster-admin", "edit")):
                 resources = {f"{kind.lower()}s" for kind in _COMMON_KINDS}
-            for subject in maps(binding.get("subjects")):
+            for subject in iter_mappings(binding.get("subjects")):
                 namespace = binding.namespace or str(subject.get("namespace"))
                 for resource in resources if subject.get("kind") == "ServiceAccount" else ():
                     accounts[namespace, resource].append(f"a pod of the ServiceAccount {subject.get('name')}")
         return accounts
 
-    def _find_manual_creators(self, target: Ref) -> Iterator[Maker]:
+    def _find_manual_creators(self, target: Ref) -> Iterator[Creator]:
         kind = target.kind.partition(".")[0]
         if target.namespace.startswith("kube-") and kind in _COMMON_KINDS:
-            yield Maker(BY_HAND, "the distribution", named=False)
+            yield Creator(BY_HAND, "the distribution", named=False)
         if target.name.startswith("argocd") and self._repo.synced:
-            yield Maker(BY_HAND, "the installation of Argo CD", named=False)
+            yield Creator(BY_HAND, "the installation of Argo CD", named=False)
         for obj in self._applied.objects if kind in ("ConfigMap", "Secret") else ():
-            if ENCRYPTED in obj.kind + obj.name:
-                yield Maker(UNREAD, f"{obj.file}, whose names are encrypted too", named=False)
+            if SOPS_PREFIX in obj.kind + obj.name:
+                yield Creator(UNREAD, f"{obj.file}, whose names are encrypted too", named=False)
         for file in (
             _mentions.find_installs_into(self._repo, target.namespace) if kind in _COMMON_KINDS else ()
         ):
-            yield Maker(CHART, f"what {file} installs", named=False)
+            yield Creator(CHART, f"what {file} installs", named=False)
         for obj in self._unapplied_objects:
             is_target = (obj.kind, obj.name) == (kind, target.name) or (
-                kind == "Secret" and (written_secret(obj) or ("",))[0] == target.name
+                kind == "Secret" and (get_created_secret(obj) or ("",))[0] == target.name
             )
             if is_target and obj.namespace in (target.namespace, "") and not is_left_out(self._repo, obj):
-                yield Maker(BY_HAND, f"somebody who applies {obj.file}", named=False)
+                yield Creator(BY_HAND, f"somebody who applies {obj.file}", named=False)
         yield from (
-            Maker(BY_HAND, f"what {file} describes", named=False)
+            Creator(BY_HAND, f"what {file} describes", named=False)
             for file in _mentions.find_files_creating(self._repo, kind, target.name)
         )
 
     @cached_property
-    def _unapplied_objects(self) -> list[Object]:
+    def _unapplied_objects(self) -> list[RenderedObject]:
         applied = {obj.file for obj in self._applied.objects}
         applied |= {obj.file for cluster in self._repo.clusters for obj in cluster.objects}
         return [obj for obj in (*self._repo.manifests, *self._repo.written) if obj.file not in applied]
 
 
-def _creates_pvc(obj: Object, claim: Ref) -> bool:
+def _creates_pvc(obj: RenderedObject, claim: Ref) -> bool:
     """Whether a StatefulSet creates this PVC for one of its pods."""
-    templates = maps(obj.get("spec", "volumeClaimTemplates"))
+    templates = iter_mappings(obj.get("spec", "volumeClaimTemplates"))
     return claim.name.rpartition("-")[0] in (
         f"{get(template, 'metadata', 'name')}-{obj.name}" for template in templates
     )
 
 
-def _is_passive(obj: Object) -> bool:
+def _is_passive(obj: RenderedObject) -> bool:
     """Whether an object's controller creates nothing except the objects that the manifest names."""
     may_create_anything = obj.kind.startswith(
         ("Cluster", "Bundle", "ArgoCD", "Rollout")
@@ -262,7 +264,7 @@ def _name_prefixes(release: HelmRelease) -> set[str]:
 
 def _collect_strings(value: object) -> set[str]:
     """Return all keys and strings in a value."""
-    entries = list(walk(value))
+    entries = list(walk_values(value))
     return {text for _, text in entries if isinstance(text, str)} | {
         str(path[-1]) for path, _ in entries if path
     }

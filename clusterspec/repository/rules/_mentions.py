@@ -58,9 +58,9 @@ def _read_non_manifests(repo: Repository) -> dict[str, str]:
     manifests = {obj.file for obj in repo.written} | {
         layer.at().file for release in repo.releases for layer in release.layers
     }
-    own_charts = [folder for folder in charts.folders(repo.files.names) if folder]
+    own_charts = [folder for folder in charts.find_chart_folders(repo.files.names) if folder]
     return {
-        file: repo.files.begin(file, limits.LARGEST_SOURCE)
+        file: repo.files.begin(file, limits.MAX_SOURCE_BYTES)
         for file in repo.files.names
         if file not in manifests
         and not file.endswith((*_SKIPPED_SUFFIXES, "kustomization.yaml"))

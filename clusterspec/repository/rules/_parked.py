@@ -7,12 +7,18 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 
-from clusterspec.repository.decision import Unsure, Violation
+from clusterspec.repository.decision import Undetermined, Violation
 from clusterspec.repository.reading import argo, flux, history, limits
-from clusterspec.repository.reading.kustomizations import NAMES
-from clusterspec.repository.reading.paths import NOT_APPLIED, base_of, folder_of, join, parents
+from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
+from clusterspec.repository.reading.paths import (
+    NOT_APPLIED_PATH,
+    file_name_of,
+    folder_of,
+    join_path,
+    walk_parents,
+)
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import get, walk
+from clusterspec.repository.values import get, walk_values
 
 _COMMENTED_ENTRY = re.compile(r"^[ \t]*(?:#[ \t#]*-|-[ \t]*#)[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
 _COMMENTED_PATH = re.compile(r"^[ \t]*#[ \t#-]*path:[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
@@ -23,13 +29,13 @@ _SAMPLE_PATH = re.compile(
     r"(?:^|[/._-])(?:debug|example|sample|scaffold|skeleton|template|test|testing)[/._-]"
 )
 
-Check = Callable[[Repository], Iterable[Violation | Unsure]]
+Check = Callable[[Repository], Iterable[Violation | Undetermined]]
 
 
 def is_parked(repo: Repository, file: str) -> bool:
     """Whether a file is deliberately not applied: it is commented out, named as unused, or long unreferenced."""
     parked = repo.once("parked", lambda: _list_parked_paths(repo))
-    is_deliberate = not parked.isdisjoint((file, *parents(file))) or bool(_SAMPLE_PATH.search(file))
+    is_deliberate = not parked.isdisjoint((file, *walk_parents(file))) or bool(_SAMPLE_PATH.search(file))
     return is_deliberate and not is_applied(repo, file)
 
 
@@ -50,10 +56,10 @@ def is_left_over(repo: Repository, file: str) -> bool:
     return has_applier and file in repo.once("files of manifests", files) and not is_applied(repo, file)
 
 
-def only_applied(check: Check) -> Check:
+def downgrade_unapplied(check: Check) -> Check:
     """Wrap a check so that its findings are minor in files that are not applied to a cluster."""
 
-    def run_check(repo: Repository) -> Iterator[Violation | Unsure]:
+    def run_check(repo: Repository) -> Iterator[Violation | Undetermined]:
         for finding in check(repo):
             file = finding.place.file
             yield (
@@ -80,11 +86,11 @@ def _list_parked_paths(repo: Repository) -> set[str]:
     parked = {
         *_list_commented_paths(repo),
         *_list_excluded_folders(repo),
-        *(folder for folder in repo.files.folders if _DISABLED_FOLDER.fullmatch(base_of(folder))),
+        *(folder for folder in repo.files.folders if _DISABLED_FOLDER.fullmatch(file_name_of(folder))),
     }
     for kustomization in (kustomization for kustomization in repo.kustomizations if not kustomization.rooted):
         file = kustomization.object.file
-        if not parked.isdisjoint((file, *parents(file))) or _is_abandoned(repo, file):
+        if not parked.isdisjoint((file, *walk_parents(file))) or _is_abandoned(repo, file):
             parked.update(filter(None, (file, kustomization.path)))
     return parked
 
@@ -95,24 +101,24 @@ def _is_abandoned(repo: Repository, file: str) -> bool:
     Such a file is probably disabled on purpose: the owner would soon notice that a new application is not deployed.
     """
     is_new = repo.earlier is not None and file not in repo.earlier.files
-    return not is_new and not NOT_APPLIED.search(file) and history.is_settled(repo.root, file)
+    return not is_new and not NOT_APPLIED_PATH.search(file) and history.is_settled(repo.root, file)
 
 
 def _list_excluded_folders(repo: Repository) -> Iterator[str]:
     """The folders that a generator of an ApplicationSet leaves out."""
     for obj in filter(argo.is_application, repo.written):
-        for _, entry in walk(obj.get("spec", "generators")):
+        for _, entry in walk_values(obj.get("spec", "generators")):
             if get(entry, "exclude") is True:
                 yield from fnmatch.filter(repo.files.folders, str(get(entry, "path")))
 
 
 def _list_commented_paths(repo: Repository) -> Iterator[str]:
-    for file in (file for file in repo.files.names if base_of(file) in NAMES):
+    for file in (file for file in repo.files.names if file_name_of(file) in KUSTOMIZATION_FILE_NAMES):
         for entry in _COMMENTED_ENTRY.findall(repo.files.read_lossy(file) or ""):
-            if (path := join(folder_of(file), entry)) not in (folder_of(file), ""):
+            if (path := join_path(folder_of(file), entry)) not in (folder_of(file), ""):
                 yield path
     # An Application or a Kustomization that is commented out as a whole.
     for file in repo.files.with_suffixes(".yaml", ".yml"):
-        text = repo.files.begin(file, limits.LARGEST_SOURCE)
+        text = repo.files.begin(file, limits.MAX_SOURCE_BYTES)
         if "argoproj.io/" in text or flux.GROUP in text:
-            yield from filter(None, (join("", path) for path in _COMMENTED_PATH.findall(text)))
+            yield from filter(None, (join_path("", path) for path in _COMMENTED_PATH.findall(text)))

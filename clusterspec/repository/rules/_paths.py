@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from clusterspec.repository.decision import Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _spelling
-from clusterspec.repository.values import Object, Place
+from clusterspec.repository.values import FileLocation, RenderedObject
 
 
 def find_wrong_paths(repo: Repository) -> Iterator[Violation]:
@@ -28,7 +28,7 @@ def find_wrong_paths(repo: Repository) -> Iterator[Violation]:
             yield Violation(place, str(referrer), message, "the path of a folder", cause=path, unread=unread)
 
 
-def _list_referenced_paths(repo: Repository) -> Iterator[tuple[Object, str, Place]]:
+def _list_referenced_paths(repo: Repository) -> Iterator[tuple[RenderedObject, str, FileLocation]]:
     for kustomization in repo.kustomizations:
         if kustomization.rooted and kustomization.path:
             yield kustomization.object, kustomization.path, kustomization.object.at("spec", "path")

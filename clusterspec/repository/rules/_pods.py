@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from clusterspec.repository.values import Object, maps
+from clusterspec.repository.values import RenderedObject, iter_mappings
 
 Path = tuple[str | int, ...]
 
@@ -21,16 +21,16 @@ _TEMPLATES: dict[str, Path] = {
 KINDS = tuple(_TEMPLATES)
 
 
-def template(workload: Object) -> Path | None:
+def find_template_path(workload: RenderedObject) -> Path | None:
     """Return the field path of an object's pod template, or None if it has none."""
     return _TEMPLATES.get(workload.kind) if workload.group in {"", "apps", "batch"} else None
 
 
-def containers(workload: Object) -> Iterator[tuple[Path, dict[str, Any]]]:
+def list_containers(workload: RenderedObject) -> Iterator[tuple[Path, dict[str, Any]]]:
     """Yield each container and init container of a workload, with its field path."""
-    if (template_path := template(workload)) is None:
+    if (template_path := find_template_path(workload)) is None:
         return
     for kind in ("initContainers", "containers"):
         path = (*template_path, "spec", kind)
-        for number, container in enumerate(maps(workload.get(*path, default=[]))):
+        for number, container in enumerate(iter_mappings(workload.get(*path, default=[]))):
             yield (*path, number), container

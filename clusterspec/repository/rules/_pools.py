@@ -9,7 +9,7 @@ from ipaddress import IPv4Address
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _words
-from clusterspec.repository.values import Object, Place, maps
+from clusterspec.repository.values import FileLocation, RenderedObject, iter_mappings
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,9 +22,9 @@ class AddressRange:
         ends: The first and last address, or None if the text is not a valid IPv4 range.
     """
 
-    pool: Object
+    pool: RenderedObject
     said: str
-    place: Place
+    place: FileLocation
     ends: tuple[IPv4Address, IPv4Address] | None
 
     @property
@@ -38,7 +38,7 @@ class AddressRange:
         return self.ends is not None and self.ends[0] == self.ends[1]
 
 
-def pools(objects: tuple[Object, ...]) -> tuple[Object, ...]:
+def list_pools(objects: tuple[RenderedObject, ...]) -> tuple[RenderedObject, ...]:
     """Return the MetalLB and Cilium address pools among the objects."""
     return tuple(
         obj
@@ -48,7 +48,7 @@ def pools(objects: tuple[Object, ...]) -> tuple[Object, ...]:
     )
 
 
-def parts(pool: Object) -> Iterator[AddressRange]:
+def list_ranges(pool: RenderedObject) -> Iterator[AddressRange]:
     """Yield the address ranges of a pool."""
     if pool.kind == "IPAddressPool":
         addresses = pool.get("spec", "addresses")
@@ -61,7 +61,7 @@ def parts(pool: Object) -> Iterator[AddressRange]:
             )
         return
     for key in ("blocks", "cidrs"):
-        for number, block in enumerate(maps(pool.get("spec", key, default=[]))):
+        for number, block in enumerate(iter_mappings(pool.get("spec", key, default=[]))):
             first, last = block.get("start"), block.get("stop")
             text = f"{first}-{last or first}" if first else str(block.get("cidr"))
             yield AddressRange(pool, text, pool.at("spec", key, number), _words.parse_address_range(text))
@@ -71,13 +71,15 @@ def why_not_applicable(repo: Repository) -> str:
     """Why a rule about pools does not apply; an empty string when it does."""
     return (
         ""
-        if any(pools(cluster.objects) for cluster in repo.clusters)
+        if any(list_pools(cluster.objects) for cluster in repo.clusters)
         else "this repository deploys no load balancer address pool"
     )
 
 
-def clusters(repo: Repository) -> Iterator[tuple[Cluster, tuple[Object, ...]]]:
+def group_by_cluster(repo: Repository) -> Iterator[tuple[Cluster, tuple[RenderedObject, ...]]]:
     """Yield each cluster that has pools, together with its pools."""
     return (
-        (cluster, cluster_pools) for cluster in repo.clusters if (cluster_pools := pools(cluster.objects))
+        (cluster, cluster_pools)
+        for cluster in repo.clusters
+        if (cluster_pools := list_pools(cluster.objects))
     )

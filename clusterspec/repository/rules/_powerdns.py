@@ -9,7 +9,7 @@ from typing import Any
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _pods
-from clusterspec.repository.values import Object, Place, get, line, maps
+from clusterspec.repository.values import FileLocation, RenderedObject, find_line, get, iter_mappings
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,11 +25,11 @@ class Server:
 
     said: str
     namespace: str
-    place: Place
-    pods: Object | None = None
+    place: FileLocation
+    pods: RenderedObject | None = None
     release: HelmRelease | None = None
 
-    def value(self, *path: str) -> tuple[Any, Place]:
+    def value(self, *path: str) -> tuple[Any, FileLocation]:
         """Return a Helm value and its location. Release values override chart defaults.
 
         If the server is not a Helm release, return None and the server's location.
@@ -41,15 +41,17 @@ class Server:
             return override, self.release.object.at("spec", "values", *path)
         local = self.release.local
         if local and local.values:
-            return get(local.values.body, *path), Place(local.values.file, line(local.values.body, *path))
+            return get(local.values.body, *path), FileLocation(
+                local.values.file, find_line(local.values.body, *path)
+            )
         return get(self.release.values, *path), self.release.object.at("spec", "values")
 
 
-def servers(repo: Repository) -> Iterator[Server]:
+def find_servers(repo: Repository) -> Iterator[Server]:
     """Yield the authoritative PowerDNS servers that the repository deploys."""
     for obj in repo.objects:
-        if _pods.template(obj) is not None and any(
-            _is_server(container) for _, container in _pods.containers(obj)
+        if _pods.find_template_path(obj) is not None and any(
+            _is_server(container) for _, container in _pods.list_containers(obj)
         ):
             yield Server(str(obj), obj.namespace, obj.at("metadata", "name"), pods=obj)
     for release in repo.releases:
@@ -68,12 +70,12 @@ def _is_server(container: dict[str, Any]) -> bool:
 
 def why_not_applicable(repo: Repository) -> str:
     """Why a rule about PowerDNS does not apply; an empty string when it does."""
-    return "" if next(servers(repo), None) else "this repository deploys no authoritative PowerDNS"
+    return "" if next(find_servers(repo), None) else "this repository deploys no authoritative PowerDNS"
 
 
-def services(repo: Repository, server: Server) -> Iterator[Object]:
+def find_dns_services(repo: Repository, server: Server) -> Iterator[RenderedObject]:
     """Yield the Services in a server's namespace that expose port 53."""
     for service in repo.kinds("Service"):
-        ports = [port.get("port") for port in maps(service.get("spec", "ports", default=[]))]
+        ports = [port.get("port") for port in iter_mappings(service.get("spec", "ports", default=[]))]
         if service.namespace == server.namespace and 53 in ports:  # noqa: PLR2004 - DNS
             yield service

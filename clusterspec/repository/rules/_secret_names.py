@@ -50,7 +50,9 @@ def is_key_in_git(repo: Repository, value: str) -> bool:
     keys = repo.once(
         "keys of Secrets",
         lambda: {
-            key for _, keys in filter(None, map(_applied.written_secret, repo.written)) for key in keys or ()
+            key
+            for _, keys in filter(None, map(_applied.get_created_secret, repo.written))
+            for key in keys or ()
         },
     )
     return value in keys and not (value.isalpha() and value.islower())

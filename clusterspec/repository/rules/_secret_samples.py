@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from clusterspec.repository.reading.paths import base_of
+from clusterspec.repository.reading.paths import file_name_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import Place, walk
+from clusterspec.repository.values import FileLocation, walk_values
 
 _NAMED_AS_SAMPLE = re.compile(r"(?:^|[._-])(?:dist|example|sample|template|tmpl|tpl)[._-]", re.IGNORECASE)
 _FILLER = re.compile(
@@ -16,7 +16,9 @@ _FILLER = re.compile(
     r"|n/?a|none|null|empty|ignored|disabled|0?123456789abcdef.*",
     re.IGNORECASE,
 )
-TO_CHANGE = re.compile(r".*change.?(?:me|this).*|(?:my[a-z_-]*)?(?:password|secret|token)", re.IGNORECASE)
+CHANGE_ME_PATTERN = re.compile(
+    r".*change.?(?:me|this).*|(?:my[a-z_-]*)?(?:password|secret|token)", re.IGNORECASE
+)
 """Matches placeholders such as "changeme"."""
 _ALLOWLIST_COMMENT = re.compile(r"#\s*(?:pragma: allowlist secret|gitleaks:allow|trufflehog:ignore|ggignore)")
 _PEM = re.compile(r"-----BEGIN [A-Z ]+-----(.*?)(?:-----END|\Z)", re.DOTALL)
@@ -35,10 +37,10 @@ _MIN_EMPTY_VALUES_IN_COPY = 20
 
 def is_named_as_sample(file: str) -> bool:
     """Whether a file name marks the file as an example or template."""
-    return bool(_NAMED_AS_SAMPLE.search(base_of(file)))
+    return bool(_NAMED_AS_SAMPLE.search(file_name_of(file)))
 
 
-def is_allowed(repo: Repository, place: Place) -> bool:
+def is_allowed(repo: Repository, place: FileLocation) -> bool:
     """Whether a line has a secret scanner's allowlist comment."""
     lines = repo.once(f"lines of {place.file}", lambda: (repo.files.read_lossy(place.file) or "").split("\n"))
     return any(map(_ALLOWLIST_COMMENT.search, lines[place.line - 1 : place.line]))
@@ -61,7 +63,7 @@ def is_filler(value: str) -> bool:
 
 def _is_copy_of_defaults(values: Any) -> bool:
     """Whether Helm values were copied from the chart's values.yaml, as many empty settings suggest."""
-    return sum(value in ("", [], {}) for _, value in walk(values)) >= _MIN_EMPTY_VALUES_IN_COPY
+    return sum(value in ("", [], {}) for _, value in walk_values(values)) >= _MIN_EMPTY_VALUES_IN_COPY
 
 
 def is_default(values: Any, path: tuple[str | int, ...], value: str) -> bool:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object, Place, get, maps
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings
 
 GROUP = "external-secrets.io"
 KINDS = {"ClusterExternalSecret", "ExternalSecret", "PushSecret"}
@@ -20,44 +20,44 @@ class SourceReference:
     ``owner`` is the external secret, and ``place`` is the file and line of the reference.
     """
 
-    owner: Object
+    owner: RenderedObject
     kind: str
     name: str
-    place: Place
+    place: FileLocation
 
 
-def list_external_secrets(repo: Repository) -> Iterator[Object]:
+def list_external_secrets(repo: Repository) -> Iterator[RenderedObject]:
     """Yield the deployed external secrets, or all external secrets if the repository defines no cluster."""
     objects = (*repo.objects, *repo.charted)
     return (obj for obj in objects if obj.kind in KINDS and obj.group == GROUP)
 
 
-def spec_path(obj: Object) -> tuple[str, ...]:
+def spec_path(obj: RenderedObject) -> tuple[str, ...]:
     """Return the field path of the ExternalSecret spec within an object."""
     return ("spec", "externalSecretSpec") if obj.kind == "ClusterExternalSecret" else ("spec",)
 
 
-def stores(obj: Object) -> Iterator[SourceReference]:
+def list_store_refs(obj: RenderedObject) -> Iterator[SourceReference]:
     """Every store that an external secret refers to."""
     spec = spec_path(obj)
     yield from _read_store_reference(obj, (*spec, "secretStoreRef"))
-    for number, _ in enumerate(maps(obj.get("spec", "secretStoreRefs", default=[]))):
+    for number, _ in enumerate(iter_mappings(obj.get("spec", "secretStoreRefs", default=[]))):
         yield from _read_store_reference(obj, ("spec", "secretStoreRefs", number))
     for key in ("data", "dataFrom"):
-        for number, _ in enumerate(maps(obj.get(*spec, key, default=[]))):
+        for number, _ in enumerate(iter_mappings(obj.get(*spec, key, default=[]))):
             yield from _read_store_reference(obj, (*spec, key, number, "sourceRef", "storeRef"))
 
 
-def _read_store_reference(obj: Object, path: tuple[str | int, ...]) -> Iterator[SourceReference]:
+def _read_store_reference(obj: RenderedObject, path: tuple[str | int, ...]) -> Iterator[SourceReference]:
     reference: dict[str, Any] = obj.get(*path, default={})
     if name := reference.get("name"):
         yield SourceReference(obj, str(reference.get("kind") or "SecretStore"), str(name), obj.at(*path))
 
 
-def generators(obj: Object) -> Iterator[SourceReference]:
+def list_generator_refs(obj: RenderedObject) -> Iterator[SourceReference]:
     """Every generator that an external secret takes values from."""
     spec = spec_path(obj)
-    for number, entry in enumerate(maps(obj.get(*spec, "dataFrom", default=[]))):
+    for number, entry in enumerate(iter_mappings(obj.get(*spec, "dataFrom", default=[]))):
         path = (*spec, "dataFrom", number, "sourceRef", "generatorRef")
         if reference := get(entry, "sourceRef", "generatorRef"):
             yield SourceReference(
@@ -65,13 +65,13 @@ def generators(obj: Object) -> Iterator[SourceReference]:
             )
 
 
-def list_remote_keys(obj: Object) -> Iterator[tuple[str, str, Place]]:
+def list_remote_keys(obj: RenderedObject) -> Iterator[tuple[str, str, FileLocation]]:
     """Yield (Secret key, remote key, location) for each fetched value. The Secret key is "" for ``dataFrom``."""
     spec = spec_path(obj)
-    for number, entry in enumerate(maps(obj.get(*spec, "data", default=[]))):
+    for number, entry in enumerate(iter_mappings(obj.get(*spec, "data", default=[]))):
         key = str(get(entry, "remoteRef", "key", default=""))
         yield str(get(entry, "secretKey", default="")), key, obj.at(*spec, "data", number)
-    for number, entry in enumerate(maps(obj.get(*spec, "dataFrom", default=[]))):
+    for number, entry in enumerate(iter_mappings(obj.get(*spec, "dataFrom", default=[]))):
         if key := get(entry, "extract", "key"):
             yield "", str(key), obj.at(*spec, "dataFrom", number)
 

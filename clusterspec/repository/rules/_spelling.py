@@ -45,7 +45,7 @@ def _files_with(repo: Repository, text: str) -> set[str]:
     word_pattern = re.compile(rf"(?<![a-z0-9]){re.escape(text)}(?![a-z0-9])")
     texts = repo.once(
         "texts in lower case",
-        lambda: {file: repo.files.begin(file, limits.LARGEST_SOURCE).lower() for file in repo.files.names},
+        lambda: {file: repo.files.begin(file, limits.MAX_SOURCE_BYTES).lower() for file in repo.files.names},
     )
     return {file for file, content in texts.items() if text in content and word_pattern.search(content)}
 

@@ -14,16 +14,16 @@ from collections.abc import Iterator
 from functools import cached_property
 
 from clusterspec.findings.ref import Ref
-from clusterspec.repository.decision import Unsure, Violation
+from clusterspec.repository.decision import Undetermined, Violation
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.sources import SYSTEM, address
+from clusterspec.repository.reading.sources import FLUX_SYSTEM, normalize_repo_url
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _applied, _gaps, _pods, _spelling
-from clusterspec.repository.rules._applied import Applied
-from clusterspec.repository.rules._gaps import Gap, Rendered
-from clusterspec.repository.rules._makers import BY_HAND, Maker, Makers
+from clusterspec.repository.rules._applied import AppliedObjects
+from clusterspec.repository.rules._gaps import RenderedCluster, UnresolvedReference
+from clusterspec.repository.rules._makers import BY_HAND, Creator, CreatorFinder
 from clusterspec.repository.rules._words import PLACEHOLDER
-from clusterspec.repository.values import Object, get
+from clusterspec.repository.values import RenderedObject, get
 from clusterspec.text import join_with_and
 
 _KINDS_OF_OTHER_RULES = re.compile(r"(?:Cluster)?(?:Issuer|SecretStore)|StorageClass")
@@ -45,9 +45,9 @@ _STRICT_GROUPS = re.compile(r"|apps|batch|.*\.k8s\.io|.*\.fluxcd\.io|traefik\..*
 class ReferenceChecker:
     """Evaluates the unresolved references of one cluster."""
 
-    def __init__(self, repo: Repository, applied: Applied) -> None:
+    def __init__(self, repo: Repository, applied: AppliedObjects) -> None:
         self._repo, self._applied = repo, applied
-        self._rendered = Rendered(applied)
+        self._rendered = RenderedCluster(applied)
         # A manifest that no Argo CD Application applies may be a leftover, a patch or a base.
         managed = set(map(id, _applied.list_managed_objects(repo)))
         self._gaps = [
@@ -55,14 +55,14 @@ class ReferenceChecker:
             for gap in self._rendered.gaps()
             if not (managed or repo.synced) or isinstance(gap.user, HelmRelease) or id(gap.user) in managed
         ]
-        self._makers = Makers(repo, applied, self._rendered)
-        self._known_makers: dict[Ref, Maker | None] = {}
+        self._makers = CreatorFinder(repo, applied, self._rendered)
+        self._known_makers: dict[Ref, Creator | None] = {}
         self._missing_counts: dict[str, int] = {}
 
-    def findings(self) -> Iterator[Violation | Unsure]:
+    def findings(self) -> Iterator[Violation | Undetermined]:
         """Yield at most one finding per unresolved reference."""
         for obj in self._rendered.malformed:
-            yield Unsure(
+            yield Undetermined(
                 obj.at(),
                 str(obj),
                 "cannot determine its references: a field is missing or has the wrong type",
@@ -78,7 +78,7 @@ class ReferenceChecker:
                 if isinstance(finding, Violation) or (finding and not isinstance(gap.user, HelmRelease)):
                     yield finding
 
-    def _detect_typo(self, gap: Gap) -> Violation | None:
+    def _detect_typo(self, gap: UnresolvedReference) -> Violation | None:
         """Return a violation if the target's name is a typo of another defined or referenced name."""
         target = gap.target
         if (
@@ -111,14 +111,14 @@ class ReferenceChecker:
             names.setdefault((ref.kind, ref.namespace), set()).add(ref.name)
         return names
 
-    def _is_in_scope(self, gap: Gap) -> bool:
+    def _is_in_scope(self, gap: UnresolvedReference) -> bool:
         """Whether this rule covers a reference, and its target is neither built in nor declared as provided."""
         target = gap.target
         if _KINDS_OF_OTHER_RULES.fullmatch(target.kind) or gap.reference.role in _ROLES_OF_OTHER_RULES:
             return False
         return not (_BUILT_IN.fullmatch(str(target)) or self._repo.is_provided(str(target)))
 
-    def _should_be_defined(self, gap: Gap) -> bool:
+    def _should_be_defined(self, gap: UnresolvedReference) -> bool:
         """Whether the target is missing and this repository is expected to define it."""
         target, snapshot = gap.target, self._rendered.snapshot
         if not self._is_in_scope(gap) or self._is_created_by_bootstrap(gap):
@@ -135,7 +135,7 @@ class ReferenceChecker:
         # If the repository defines no object of some other kind, assume that the cluster provides that kind.
         return target.kind in _NAMESPACED or bool(snapshot.of(target.kind))
 
-    def _is_created_by_bootstrap(self, gap: Gap) -> bool:
+    def _is_created_by_bootstrap(self, gap: UnresolvedReference) -> bool:
         """Whether the bootstrap, Flux or Argo CD creates the target before the manifests are applied."""
         target, user = gap.target, gap.user
         if target.kind == "Namespace":
@@ -143,7 +143,7 @@ class ReferenceChecker:
         if isinstance(user, HelmRelease):
             return False
         if target.kind == "Secret":
-            is_own_source = address(str(user.get("spec", "url"))) in self._repo.addresses
+            is_own_source = normalize_repo_url(str(user.get("spec", "url"))) in self._repo.addresses
             is_decryption_key = get(user.body, "spec", "decryption", "secretRef", "name") == target.name
             return (
                 is_own_source
@@ -158,14 +158,16 @@ class ReferenceChecker:
         """The names of the Flux sources that the bootstrap creates."""
         roots = [cluster.root for cluster in self._repo.clusters]
         instances = (obj for obj in self._repo.written if obj.kind == "FluxInstance")
-        names = {SYSTEM, *(root.source.name for root in roots if root.source)}
+        names = {FLUX_SYSTEM, *(root.source.name for root in roots if root.source)}
         names |= {str(obj.get("spec", "sync", "name") or obj.namespace) for obj in instances}
         names |= {str(get(document.body, "instance", "sync", "name")) for document in self._repo.documents}
         names |= {str(get(release.values, "instance", "sync", "name")) for release in self._repo.releases}
         # An unapplied source manifest that points to this repository is assumed to be applied manually.
         applied = {obj.name for obj in self._repo.objects if obj.kind == "GitRepository"}
         own_sources = (
-            obj for obj in self._repo.written if address(str(obj.get("spec", "url"))) in self._repo.addresses
+            obj
+            for obj in self._repo.written
+            if normalize_repo_url(str(obj.get("spec", "url"))) in self._repo.addresses
         )
         return names | ({obj.name for obj in own_sources} - applied)
 
@@ -173,7 +175,7 @@ class ReferenceChecker:
     def _created_namespaces(self) -> set[str]:
         """The namespaces that exist without a manifest, because the bootstrap, Helm or Argo CD creates them."""
         repo = self._repo
-        names = {SYSTEM, *(cluster.root.key[0] for cluster in repo.clusters)}
+        names = {FLUX_SYSTEM, *(cluster.root.key[0] for cluster in repo.clusters)}
         names |= {
             release.namespace
             for release in self._applied.releases
@@ -200,24 +202,24 @@ class ReferenceChecker:
     @cached_property
     def _earlier(self) -> set[Ref]:
         """The objects that this cluster's manifests defined before the change."""
-        clusters = _applied.by_cluster(self._repo.earlier) if self._repo.earlier else ()
+        clusters = _applied.applied_by_cluster(self._repo.earlier) if self._repo.earlier else ()
         objects = [
             obj for applied in clusters if applied.name == self._applied.name for obj in applied.objects
         ]
         secrets = (
             Ref("Secret", obj.namespace, secret[0])
             for obj in objects
-            if (secret := _applied.written_secret(obj))
+            if (secret := _applied.get_created_secret(obj))
         )
         return {*map(_gaps.ref_of, objects), *secrets}
 
-    def _check_missing_object(self, gap: Gap) -> Violation | Unsure | None:
+    def _check_missing_object(self, gap: UnresolvedReference) -> Violation | Undetermined | None:
         target, user = gap.target, str(gap.user)
         same_kind = self._rendered.snapshot.of(target.kind)
         if any(
             _may_become(ref, target) for ref in (target, *same_kind) if PLACEHOLDER.search(f"{ref} {target}")
         ):
-            return Unsure(
+            return Undetermined(
                 gap.place,
                 user,
                 f"cannot determine whether {target} will exist: a name contains a variable",
@@ -231,7 +233,7 @@ class ReferenceChecker:
             reason = (
                 f"cannot determine whether {maker.sort} creates the {target}: not rendered here: {maker.said}"
             )
-            return None if maker.certain else Unsure(gap.place, user, reason, "maker")
+            return None if maker.certain else Undetermined(gap.place, user, reason, "maker")
         return _report_missing_object(
             gap,
             join_with_and(similar)
@@ -239,7 +241,7 @@ class ReferenceChecker:
             else "",
         )
 
-    def _find_creator(self, gap: Gap) -> Maker | None:
+    def _find_creator(self, gap: UnresolvedReference) -> Creator | None:
         """Return a plausible creator of the missing object, or None if the reference should count as broken."""
         target = gap.target
         was_defined = self._was_defined(target)
@@ -255,9 +257,9 @@ class ReferenceChecker:
             ref for ref in self._rendered.find_similar(target) if ref not in self._rendered.references.to
         )
         is_misspelt = any(unused) and (target.kind != "Secret" or not self._is_in_values(target))
-        return None if is_misspelt else Maker(BY_HAND, "nothing in the repository")
+        return None if is_misspelt else Creator(BY_HAND, "nothing in the repository")
 
-    def _is_redirected(self, gap: Gap) -> bool:
+    def _is_redirected(self, gap: UnresolvedReference) -> bool:
         """Whether the change redirects a reference from an object in Git to a name that no other file mentions."""
         user = next((ref for ref, user in self._rendered.users.items() if user is gap.user), None)
         return any(
@@ -266,14 +268,14 @@ class ReferenceChecker:
             and user not in dict(self._rendered.references.to.get(former, ()))
             for earlier in self._earlier_rendered
             for former, uses in earlier.references.to.items()
-            if former.kind == gap.target.kind and isinstance(gap.user, Object)
+            if former.kind == gap.target.kind and isinstance(gap.user, RenderedObject)
             for ref, reference in uses
         ) and _spelling.is_only_in(self._repo, gap.target.name, gap.place.file)
 
     @cached_property
-    def _earlier_rendered(self) -> list[Rendered]:
-        clusters = _applied.by_cluster(self._repo.earlier) if self._repo.earlier else ()
-        return [Rendered(applied) for applied in clusters if applied.name == self._applied.name]
+    def _earlier_rendered(self) -> list[RenderedCluster]:
+        clusters = _applied.applied_by_cluster(self._repo.earlier) if self._repo.earlier else ()
+        return [RenderedCluster(applied) for applied in clusters if applied.name == self._applied.name]
 
     def _is_at_most_one_missing(self, kind: str) -> bool:
         """Whether at most one object of a kind is missing. Several suggest that the kind is managed outside Git."""
@@ -292,7 +294,7 @@ class ReferenceChecker:
             any(ref.name in str(release.values) for release in self._applied.releases) for ref in similar
         )
 
-    def _may_be_created_manually(self, gap: Gap) -> bool:
+    def _may_be_created_manually(self, gap: UnresolvedReference) -> bool:
         target, snapshot, repo = gap.target, self._rendered.snapshot, self._repo
         has_same_kind_in_namespace = bool(snapshot.of(target.kind, target.namespace))
         if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):
@@ -328,12 +330,12 @@ class ReferenceChecker:
         has_workloads = any(snapshot.of(kind, namespace) for kind in (*_pods.KINDS, "HelmRelease"))
         return (
             has_workloads
-            or namespace in ("default", SYSTEM)
+            or namespace in ("default", FLUX_SYSTEM)
             or self._rendered.has(Ref("Namespace", "", namespace))
         )
 
 
-def _report_missing_object(gap: Gap, similar: str) -> Violation:
+def _report_missing_object(gap: UnresolvedReference, similar: str) -> Violation:
     message = (
         f"it needs {gap.target} for {gap.where}, which nothing defines"
         + f"; similar name: {similar}" * bool(similar)
@@ -350,7 +352,7 @@ def _may_become(ref: Ref, target: Ref) -> bool:
     return bool(re.fullmatch(pattern, str(target)))
 
 
-def _report_missing_part(gap: Gap) -> Iterator[Violation]:
+def _report_missing_part(gap: UnresolvedReference) -> Iterator[Violation]:
     if PLACEHOLDER.search(" ".join((gap.wanted, *gap.offered))):
         return
     yield Violation(

@@ -9,26 +9,28 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Unsure, Violation
+from clusterspec.repository.decision import Undetermined, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _layers, _spelling
-from clusterspec.repository.values import Unread
+from clusterspec.repository.values import UnreadFile
 
-DEFINITION = "CustomResourceDefinition"
+CRD_KIND = "CustomResourceDefinition"
 _CRD_ONLY_URL = re.compile(r"crd|gateway-api", re.IGNORECASE)
 """Matches URLs that contain only CRDs."""
 _EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 """Kinds that hold the manifests of other objects."""
 
 
-def unless_source_unread(repo: Repository, violation: Violation, kind: str, name: str) -> Violation | Unsure:
+def unless_source_unread(
+    repo: Repository, violation: Violation, kind: str, name: str
+) -> Violation | Undetermined:
     """Return a missing-object violation, or ``Unsure`` if an unrendered input may define the object."""
     if (creator := next(find_unrendered_creators(repo, kind, name), None)) is None:
         return violation
     if _spelling.find_intended_name(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):
         return violation
     reason = f"cannot determine whether {creator} creates the {kind} {name}"
-    return Unsure(violation.place, violation.object, reason, cause=f"{kind} {name}")
+    return Undetermined(violation.place, violation.object, reason, cause=f"{kind} {name}")
 
 
 def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator[str]:
@@ -47,7 +49,7 @@ def find_unrendered_creators(repo: Repository, kind: str, name: str) -> Iterator
             yield f"the unread input at {unread.place.file}"
 
 
-def may_define(unread: Unread, kind: str, name: str) -> bool:
+def may_define(unread: UnreadFile, kind: str, name: str) -> bool:
     """Whether an unreadable input could define an object.
 
     ``unread.text`` is the input's content, or None if unknown. For a remote input (``elsewhere``), it is the URL.
@@ -57,7 +59,7 @@ def may_define(unread: Unread, kind: str, name: str) -> bool:
     if unread.text is None:
         return True
     if unread.elsewhere:
-        return kind == DEFINITION or not _CRD_ONLY_URL.search(unread.text)
+        return kind == CRD_KIND or not _CRD_ONLY_URL.search(unread.text)
     return kind in unread.text and (name in unread.text or bool(re.search(r"name: .?[{$]", unread.text)))
 
 
@@ -65,7 +67,7 @@ def _list_unrendered_texts(repo: Repository) -> Iterator[tuple[str, str]]:
     yield from ((str(release), str(release.values)) for release in repo.releases if release.rendered is None)
     yield from ((str(obj), str(obj.body)) for obj in repo.objects if obj.kind in _EMBEDDING_KINDS)
     yield from (
-        (str(block), f"{block.body} {_layers.text_of(block)}")
+        (str(block), f"{block.body} {_layers.join_block_strings(block)}")
         for block in repo.blocks
         if block.kind == "resource"
     )

@@ -8,11 +8,11 @@ from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
 from clusterspec.repository.reading.hcl import all_blocks
-from clusterspec.repository.reading.paths import NOT_APPLIED
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Place, get, walk
+from clusterspec.repository.values import FileLocation, get, walk_values
 
-__all__ = ["ADDRESS", "NOT_APPLIED", "PLACEHOLDER"]
+__all__ = ["ADDRESS", "NOT_APPLIED_PATH", "PLACEHOLDER"]
 
 ADDRESS = re.compile(r"(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.]*\d)")
 PLACEHOLDER = re.compile(r"\$\{|\$\(|\{\{|^\$[A-Za-z_]|^ENC\[|<path:|^ref\+|\bop://")
@@ -34,7 +34,7 @@ def is_off(values: Any, path: tuple[str | int, ...]) -> bool:
     return any(get(values, *path[:at], "enabled") is False for at in range(len(path) + 1))
 
 
-def variable(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
+def parse_setting(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
     """Return the name and value of a setting, which is a mapping entry or a container ``env`` item."""
     fields = as_mapping(value)
     if "name" in fields and "value" in fields:
@@ -42,29 +42,29 @@ def variable(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
     return str(path[-1]) if path else "", value
 
 
-def strings(value: Any) -> Iterator[tuple[tuple[str | int, ...], str]]:
+def walk_strings(value: Any) -> Iterator[tuple[tuple[str | int, ...], str]]:
     """Yield every nested string with its path."""
-    return ((path, text) for path, text in walk(value) if isinstance(text, str))
+    return ((path, text) for path, text in walk_values(value) if isinstance(text, str))
 
 
-def list_all_strings(repo: Repository) -> tuple[tuple[Place, str], ...]:
+def list_all_strings(repo: Repository) -> tuple[tuple[FileLocation, str], ...]:
     """Return every string in the repository's YAML, Terraform and script commands, with its location."""
     return repo.once("everywhere", lambda: tuple(_collect_strings(repo)))
 
 
-def _collect_strings(repo: Repository) -> Iterator[tuple[Place, str]]:
+def _collect_strings(repo: Repository) -> Iterator[tuple[FileLocation, str]]:
     for document in repo.documents:
-        for path, text in strings(document.body):
+        for path, text in walk_strings(document.body):
             yield document.at(*path), text
     for block in all_blocks(repo.blocks):
-        for path, text in strings(block.body):
+        for path, text in walk_strings(block.body):
             yield block.at(*path), text
     for script in repo.scripts:
         for command in script.commands:
             yield command.place, " ".join(command.words)
 
 
-def addresses(text: str) -> Iterator[IPv4Address]:
+def find_ipv4_addresses(text: str) -> Iterator[IPv4Address]:
     """Yield the valid IPv4 addresses in a string."""
     for candidate in ADDRESS.findall(text):
         try:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import FileLocation
 
 BIND_ADDRESS = re.compile(r"[\"']?bind-address[\"']?\s*[=:]\s*[\"']([^\"'\s]*)[\"']")
 
@@ -21,13 +21,13 @@ def check(repo: Repository) -> Iterator[Violation]:
             yield Violation(place, "bind-address of the API server", message, "bind-address: 0.0.0.0")
 
 
-def _find_bind_addresses(repo: Repository) -> Iterator[tuple[Place, str]]:
-    for locate, path, value in _machines.values(repo):
+def _find_bind_addresses(repo: Repository) -> Iterator[tuple[FileLocation, str]]:
+    for locate, path, value in _machines.find_config_values(repo):
         other_components = {"controllerManager", "proxy", "scheduler"} & set(path)
         is_address = path[-1:] == ("bind-address",) and isinstance(value, str)
         if is_address and not other_components:
             yield locate(*path), value
-    for place, text in _machines.texts(repo):
+    for place, text in _machines.find_config_texts(repo):
         yield from ((place, address) for address in BIND_ADDRESS.findall(text.partition("apiServer")[2]))
 
 

@@ -12,44 +12,48 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _pods, _powerdns, _words
 from clusterspec.repository.rules._powerdns import Server
-from clusterspec.repository.values import Place, maps, walk
+from clusterspec.repository.values import FileLocation, iter_mappings, walk_values
 
 SYSCTL = "net.ipv4.tcp_mtu_probing"
 DENYLIST = "io.cilium.proxy.denylist"
-CLUSTER = "externalTrafficPolicy: Cluster"
-PRIVILEGED = "pod-security.kubernetes.io/enforce"
+CLUSTER_TRAFFIC_POLICY = "externalTrafficPolicy: Cluster"
+POD_SECURITY_LABEL = "pod-security.kubernetes.io/enforce"
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report each AXFR requirement that a PowerDNS server does not meet."""
-    for server in _powerdns.servers(repo):
+    for server in _powerdns.find_servers(repo):
         yield from _check_sysctl(server)
         if _has_cilium(repo):
             yield from _check_denylist(server)
         yield from _check_traffic_policy(repo, server)
         yield from _check_pod_security(repo, server)
         yield from _check_transfer_settings(repo, server)
-    yield from _check_kubelet(repo, next(_powerdns.servers(repo)))
+    yield from _check_kubelet(repo, next(_powerdns.find_servers(repo)))
 
 
 def _check_sysctl(server: Server) -> Iterator[Violation]:
     sysctls, place = _get_pod_setting(
         server, ("spec", "securityContext", "sysctls"), "podSecurityContext", "sysctls"
     )
-    if {str(sysctl.get("value")) for sysctl in maps(sysctls) if sysctl.get("name") == SYSCTL} != {"1"}:
+    if {str(sysctl.get("value")) for sysctl in iter_mappings(sysctls) if sysctl.get("name") == SYSCTL} != {
+        "1"
+    }:
         yield Violation(
             place, server.said, f"its pods do not set the sysctl {SYSCTL}", f"the sysctl {SYSCTL} = 1"
         )
 
 
-def _get_pod_setting(server: Server, template_path: tuple[str, ...], *values_path: str) -> tuple[Any, Place]:
+def _get_pod_setting(
+    server: Server, template_path: tuple[str, ...], *values_path: str
+) -> tuple[Any, FileLocation]:
     """Return a setting of the server's pods, with its file and line.
 
     The setting is read from the pod template if the server is a workload, and otherwise from the Helm values.
     """
     if server.pods is None:
         return server.value(*values_path)
-    path = (*(_pods.template(server.pods) or ()), *template_path)
+    path = (*(_pods.find_template_path(server.pods) or ()), *template_path)
     return server.pods.get(*path), server.pods.at(*path)
 
 
@@ -70,13 +74,17 @@ def _has_cilium(repo: Repository) -> bool:
 
 def _check_traffic_policy(repo: Repository, server: Server) -> Iterator[Violation]:
     message = "externalTrafficPolicy is Local, so the VIP only responds on the node that runs the pod"
-    for service in _powerdns.services(repo, server):
+    for service in _powerdns.find_dns_services(repo, server):
         if (
             service.get("spec", "externalTrafficPolicy") == "Local"
             and service.get("spec", "type") == "LoadBalancer"
         ):
             yield Violation(
-                service.at("spec", "externalTrafficPolicy"), str(service), message, CLUSTER, "policy"
+                service.at("spec", "externalTrafficPolicy"),
+                str(service),
+                message,
+                CLUSTER_TRAFFIC_POLICY,
+                "policy",
             )
     local = server.release.local if server.release else None
     bodies = [server.release.values] if server.release else []
@@ -84,11 +92,13 @@ def _check_traffic_policy(repo: Repository, server: Server) -> Iterator[Violatio
     paths = [
         path
         for body in bodies
-        for path, value in walk(body)
+        for path, value in walk_values(body)
         if path[-1:] == ("externalTrafficPolicy",) and value == "Local"
     ]
     if paths:
-        yield Violation(server.value(*map(str, paths[0]))[1], server.said, message, CLUSTER, "policy")
+        yield Violation(
+            server.value(*map(str, paths[0]))[1], server.said, message, CLUSTER_TRAFFIC_POLICY, "policy"
+        )
 
 
 def _check_pod_security(repo: Repository, server: Server) -> Iterator[Violation]:
@@ -97,14 +107,14 @@ def _check_pod_security(repo: Repository, server: Server) -> Iterator[Violation]
     }.values():
         if (
             namespace.name == server.namespace
-            and namespace.get("metadata", "labels", PRIVILEGED) != "privileged"
+            and namespace.get("metadata", "labels", POD_SECURITY_LABEL) != "privileged"
         ):
-            message = f"pod security is {namespace.get('metadata', 'labels', PRIVILEGED, default='not set')}"
+            message = f"pod security is {namespace.get('metadata', 'labels', POD_SECURITY_LABEL, default='not set')}"
             yield Violation(
                 namespace.at("metadata", "labels"),
                 str(namespace),
                 f"{message}, but the sysctl requires the privileged level",
-                f"{PRIVILEGED}: privileged",
+                f"{POD_SECURITY_LABEL}: privileged",
             )
 
 
@@ -120,8 +130,8 @@ def _check_transfer_settings(repo: Repository, server: Server) -> Iterator[Viola
         )
 
 
-def _read_settings(repo: Repository, server: Server) -> Iterator[tuple[Place, str, Any]]:
-    bodies: list[tuple[Any, Callable[..., Place]]] = []
+def _read_settings(repo: Repository, server: Server) -> Iterator[tuple[FileLocation, str, Any]]:
+    bodies: list[tuple[Any, Callable[..., FileLocation]]] = []
     if server.release:
         release = server.release.object
         bodies.append((server.release.values, partial(release.at, "spec", "values")))
@@ -136,8 +146,8 @@ def _read_settings(repo: Repository, server: Server) -> Iterator[tuple[Place, st
             if config_map.namespace == server.namespace
         ]
     for body, at in bodies:
-        for path, entry in walk(body):
-            name, value = _words.variable(path, entry)
+        for path, entry in walk_values(body):
+            name, value = _words.parse_setting(path, entry)
             yield at(*path), name.lower().removeprefix("pdns_").replace("_", "-"), value
             if isinstance(value, str) and "\n" in value:
                 for key, setting in re.findall(r"^\s*([a-z-]+)\s*=\s*(\S*)", value, re.MULTILINE):
@@ -149,7 +159,7 @@ def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
     configures_machines = any(
         "machine_configuration" in text for block in repo.blocks for text in block.labels
     ) or any("talos" in document.file for document in repo.documents)
-    keys = (str(path) for source in (*repo.documents, *repo.blocks) for path, _ in walk(source.body))
+    keys = (str(path) for source in (*repo.documents, *repo.blocks) for path, _ in walk_values(source.body))
     texts = (text for _, text in _words.list_all_strings(repo))
     if configures_machines and not any("allowed-unsafe-sysctls" in text for text in chain(texts, keys)):
         message = f"no kubelet allows the sysctl {SYSCTL}, so its pods are rejected"

@@ -13,9 +13,9 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _layers, _words
-from clusterspec.repository.rules.cni_not_by_flux import CHARTS
-from clusterspec.repository.rules.gates_wait_for_what_exists import vips
-from clusterspec.repository.values import Place
+from clusterspec.repository.rules.cni_not_by_flux import CNI_CHARTS
+from clusterspec.repository.rules.gates_wait_for_what_exists import find_api_vips
+from clusterspec.repository.values import FileLocation
 
 VIP = re.compile(r"\b(?:cluster_vip|cluster_endpoint|api_vip|vip_endpoint|cluster_vip_endpoint)\b")
 """Common Terraform variable names for the API server VIP."""
@@ -24,7 +24,7 @@ WAITS = re.compile(r"\b(?:until|while|sleep|kubectl|curl|wait)\b")
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report CNI releases that do not wait for the API server, or that wait for it on the VIP."""
-    for layer in _layers.layers(repo):
+    for layer in _layers.list_layers(repo):
         resources = {
             f"{block.labels[0]}.{block.labels[1]}": block for block in layer.blocks if len(block.labels) > 1
         }
@@ -32,8 +32,10 @@ def check(repo: Repository) -> Iterator[Violation]:
             yield from _check_release(repo, release, resources)
 
 
-def _find_cni_releases(layer: _layers.Layer) -> Iterator[Block]:
-    return (release for release, chart in _charts.list_terraform_releases(layer.blocks) if chart in CHARTS)
+def _find_cni_releases(layer: _layers.TerraformLayer) -> Iterator[Block]:
+    return (
+        release for release, chart in _charts.list_terraform_releases(layer.blocks) if chart in CNI_CHARTS
+    )
 
 
 def _check_release(repo: Repository, release: Block, resources: dict[str, Block]) -> Iterator[Violation]:
@@ -52,8 +54,8 @@ def _check_release(repo: Repository, release: Block, resources: dict[str, Block]
             "depends_on with a resource that waits for the API server on the first control-plane node",
         )
     for gate in gates:
-        gate_text = _layers.text_of(gate)
-        if VIP.search(gate_text) or vips(repo) & set(_words.addresses(gate_text)):
+        gate_text = _layers.join_block_strings(gate)
+        if VIP.search(gate_text) or find_api_vips(repo) & set(_words.find_ipv4_addresses(gate_text)):
             yield Violation(
                 gate.at(),
                 str(gate),
@@ -75,7 +77,7 @@ def _walk_dependencies(block: Block, resources: dict[str, Block]) -> Iterator[Bl
 
 def _provisioner_text(repo: Repository, block: Block) -> str:
     """Return the text of a block that has a provisioner, including the scripts that it runs."""
-    block_text = _layers.text_of(block)
+    block_text = _layers.join_block_strings(block)
     called = [
         script.text
         for script in repo.scripts
@@ -84,14 +86,14 @@ def _provisioner_text(repo: Repository, block: Block) -> str:
     return "\n".join((block_text, *called)) if "provisioner" in {child.kind for child in block.blocks} else ""
 
 
-def _script_name(place: Place) -> str:
+def _script_name(place: FileLocation) -> str:
     name = place.file.rpartition("/")[2]
     return name if name.endswith(".sh") else ""
 
 
 def _skip_reason(repo: Repository) -> str:
-    installs = any(release for layer in _layers.layers(repo) for release in _find_cni_releases(layer))
-    return _layers.no_layers(repo) or ("" if installs else "Terraform does not install a CNI here")
+    installs = any(release for layer in _layers.list_layers(repo) for release in _find_cni_releases(layer))
+    return _layers.why_not_applicable(repo) or ("" if installs else "Terraform does not install a CNI here")
 
 
 DECISION = Decision(

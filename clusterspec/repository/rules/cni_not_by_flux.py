@@ -11,7 +11,7 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph
 
-CHARTS = {
+CNI_CHARTS = {
     "antrea",
     "calico",
     "canal",
@@ -41,7 +41,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report CNI releases and workloads that Flux applies."""
     for cluster in repo.clusters:
         for release in repo.releases_in(cluster):
-            if (chart := _charts.name_of(release)) in CHARTS:
+            if (chart := _charts.name_of(release)) in CNI_CHARTS:
                 message = f"Flux installs the chart {chart}"
                 yield Violation(release.object.at("spec"), str(release), message, SATISFIES)
         for workload in cluster.kinds("DaemonSet", "Deployment"):
@@ -59,8 +59,8 @@ DECISION = Decision(
     optional=True,
     of_flux=True,  # Checks only objects that Flux applies.
     # An unreadable file that matches this pattern could hide a violation.
-    signs="|".join(sorted(CHARTS | PROGRAMS)),
+    signs="|".join(sorted(CNI_CHARTS | PROGRAMS)),
     incident="flux-manages-cni",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
 )

@@ -34,6 +34,6 @@ DECISION = Decision(
     # An unreadable file that matches this pattern could hide a violation.
     signs="coredns|kube-dns",
     incident="coredns-two-masters",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
 )

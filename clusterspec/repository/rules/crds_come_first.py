@@ -10,12 +10,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph, _mentions, _unseen
-from clusterspec.repository.values import Object
+from clusterspec.repository.values import RenderedObject
 
 BUILTIN = (
     "",
@@ -54,7 +54,7 @@ PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com":
 _OPERATOR = "flux-operator"
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report custom resources that are applied before their CRD, once per Kustomization and API group."""
     preinstalled = set(_charts.list_preinstalled_charts(repo))
     for cluster in repo.clusters:
@@ -88,9 +88,9 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                     f"some dependencies of Kustomization {renderer} could not be read; they may define "
                     f"the CRDs of {group}"
                 )
-                yield Unsure(place, subject, reason, group)
+                yield Undetermined(place, subject, reason, group)
             elif not any(provider.is_certain for provider in providers.get(group, ())) or cluster.guessed:
-                yield Unsure(
+                yield Undetermined(
                     place,
                     subject,
                     f"no manifest in the repository is known to define the CRDs of {group}",
@@ -101,7 +101,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                     "cannot determine whether the bootstrap, which is not in the repository, installs "
                     f"the CRDs of {group}"
                 )
-                yield Unsure(place, subject, reason, group, outside=True)
+                yield Undetermined(place, subject, reason, group, outside=True)
             else:
                 provider_name = min(
                     provider.display_name for provider in providers[group] if provider.is_certain
@@ -133,7 +133,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 def _is_bootstrapped(repo: Repository, group: str) -> bool:
     """Whether a script, playbook or guide installs the CRDs of an API group."""
     names = "|".join(map(re.escape, {group, PROJECTS.get(group, group)}))
-    charts = [chart for chart, groups in _charts.GROUPS.items() if group in groups]
+    charts = [chart for chart, groups in _charts.API_GROUPS.items() if group in groups]
     # Editor schemas have similar URLs, but end in .json.
     files = _mentions.find_matching_files(repo, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
     return (
@@ -150,7 +150,7 @@ def _is_in_bootstrap(repo: Repository, group: str) -> bool:
         names = (
             file for file in repo.files.names if "bootstrap" in file.lower() and not file.endswith(".md")
         )
-        texts = (repo.files.begin(file, limits.LARGEST_SOURCE) for file in names)
+        texts = (repo.files.begin(file, limits.MAX_SOURCE_BYTES) for file in names)
         return [line for text in texts for line in text.splitlines() if "https://" in line and ".y" in line]
 
     return any(group in line or PROJECTS.get(group, group) in line for line in repo.once("bootstrap", lines))
@@ -178,7 +178,7 @@ def _may_have_unread_crds(repo: Repository, keys: set[_graph.Key], group: str) -
     """Whether one of these Kustomizations has unreadable input that may define the API group."""
     return any(
         _graph.parse_renderer_key(unread.renderer) in keys
-        and _unseen.may_define(unread, _unseen.DEFINITION, group)
+        and _unseen.may_define(unread, _unseen.CRD_KIND, group)
         for unread in repo.unread
     )
 
@@ -219,7 +219,7 @@ def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dic
     for release in repo.releases_in(cluster):
         key = _graph.parse_renderer_key(release.object.renderer)
         crds = (obj for obj in release.rendered or () if obj.kind == "CustomResourceDefinition")
-        certain_groups = {*_charts.groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
+        certain_groups = {*_charts.list_api_groups(release), *(str(obj.get("spec", "group")) for obj in crds)}
         for group in certain_groups | _charts.infer_api_groups(_charts.name_of(release), groups):
             providers[group].append(
                 _Provider(key, str(release), is_plain_crd=False, is_certain=group in certain_groups)
@@ -227,8 +227,8 @@ def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dic
     return providers
 
 
-def _group_custom_resources(cluster: Cluster) -> Mapping[tuple[str, str], list[Object]]:
-    used: dict[tuple[str, str], list[Object]] = defaultdict(list)
+def _group_custom_resources(cluster: Cluster) -> Mapping[tuple[str, str], list[RenderedObject]]:
+    used: dict[tuple[str, str], list[RenderedObject]] = defaultdict(list)
     for obj in cluster.objects:
         if obj.group not in (*BUILTIN, *KUBERNETES_GROUPS, *PREINSTALLED_GROUPS) and not obj.group.endswith(
             FLUX_GROUPS
@@ -242,6 +242,6 @@ DECISION = Decision(
     of_flux=True,  # Checks only objects that Flux applies.
     warns=True,  # Violations are warnings by default.
     incident="crd-before-cr",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
 )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph, _unseen
-from clusterspec.repository.values import Object, Place, maps
+from clusterspec.repository.values import FileLocation, RenderedObject, iter_mappings
 
 WITH_DEPENDENCIES = {"HelmRelease": "helm.toolkit.fluxcd.io", "Terraform": "infra.contrib.fluxcd.io"}
 """Kinds beside Kustomization whose ``spec.dependsOn`` names others of the same kind."""
@@ -16,7 +16,7 @@ WITH_DEPENDENCIES = {"HelmRelease": "helm.toolkit.fluxcd.io", "Terraform": "infr
 Key = tuple[str, str]
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report missing dependencies and cycles among Kustomizations, HelmReleases and Terraform objects."""
     for cluster in repo.clusters:
         yield from _check_kustomizations(repo, cluster)
@@ -24,9 +24,9 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             yield from _check_kind(repo, cluster, kind)
 
 
-def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violation | Unsure]:
-    objects_by_key = _graph.by_key(cluster)
-    edges: dict[Key, list[tuple[Key, Place]]] = {}
+def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violation | Undetermined]:
+    objects_by_key = _graph.index_kustomizations(cluster)
+    edges: dict[Key, list[tuple[Key, FileLocation]]] = {}
     for key, kustomization in objects_by_key.items():
         dependencies = [
             ((dependency.namespace, dependency.name), dependency.place)
@@ -45,11 +45,11 @@ def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violat
     yield from _find_cycles("Kustomization", edges)
 
 
-def _check_kind(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Violation | Unsure]:
+def _check_kind(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Violation | Undetermined]:
     objects_by_key = {
         (obj.namespace, obj.name): obj for obj in cluster.kinds(kind) if obj.group == WITH_DEPENDENCIES[kind]
     }
-    edges: dict[Key, list[tuple[Key, Place]]] = {key: [] for key in objects_by_key}
+    edges: dict[Key, list[tuple[Key, FileLocation]]] = {key: [] for key in objects_by_key}
     for key, obj in objects_by_key.items():
         for dependency, place in _dependencies(obj):
             if dependency in objects_by_key:
@@ -59,21 +59,21 @@ def _check_kind(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Viola
     yield from _find_cycles(kind, edges)
 
 
-def _dependencies(obj: Object) -> Iterator[tuple[Key, Place]]:
-    for number, dependency in enumerate(maps(obj.get("spec", "dependsOn", default=[]))):
+def _dependencies(obj: RenderedObject) -> Iterator[tuple[Key, FileLocation]]:
+    for number, dependency in enumerate(iter_mappings(obj.get("spec", "dependsOn", default=[]))):
         key = str(dependency.get("namespace") or obj.namespace), str(dependency.get("name", ""))
         if "${" not in "".join(key):
             yield key, obj.at("spec", "dependsOn", number)
 
 
 def _report_missing(
-    repo: Repository, cluster: Cluster, place: Place, dependent: str, kind: str, dependency: str
-) -> Violation | Unsure:
+    repo: Repository, cluster: Cluster, place: FileLocation, dependent: str, kind: str, dependency: str
+) -> Violation | Undetermined:
     name = dependency.partition("/")[2]
     if "${" in dependency or (
         cluster.guessed and any((obj.kind, obj.name) == (kind, name) for obj in repo.written)
     ):
-        return Unsure(
+        return Undetermined(
             place,
             dependent,
             f"cannot determine whether the cluster of {cluster.name} has the {kind} {dependency}",
@@ -90,7 +90,7 @@ def _report_missing(
     return _unseen.unless_source_unread(repo, violation, kind, name)
 
 
-def _find_cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Iterator[Violation]:
+def _find_cycles(kind: str, edges: Mapping[Key, list[tuple[Key, FileLocation]]]) -> Iterator[Violation]:
     """Report one violation for each back edge in a depth-first search."""
     visited: set[Key] = set()
     for start in edges:
@@ -99,7 +99,7 @@ def _find_cycles(kind: str, edges: Mapping[Key, list[tuple[Key, Place]]]) -> Ite
 
 def _walk(
     kind: str,
-    edges: Mapping[Key, list[tuple[Key, Place]]],
+    edges: Mapping[Key, list[tuple[Key, FileLocation]]],
     key: Key,
     path: tuple[Key, ...],
     visited: set[Key],
@@ -128,6 +128,6 @@ DECISION = Decision(
     # An unreadable file that matches this pattern could hide a violation.
     signs="dependsOn",
     incident="dependson-cycle",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
 )

@@ -9,7 +9,7 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _documents, _words
 from clusterspec.repository.rules.gates_wait_for_what_exists import list_configured_networks
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import FileLocation
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -22,9 +22,9 @@ def check(repo: Repository) -> Iterator[Violation]:
         {network.network_address for network in networks if network.prefixlen == network.max_prefixlen}
     )
     hosts = {_host_octets(host): host for host in configured_addresses if host.is_private and host.packed[2]}
-    for document in _documents.current(repo):
-        for line in _documents.lines(document):
-            for address in dict.fromkeys(_words.addresses(line.text)):
+    for document in _documents.list_current(repo):
+        for line in _documents.list_current_lines(document):
+            for address in dict.fromkeys(_words.find_ipv4_addresses(line.text)):
                 current_address = hosts.get(_host_octets(address))
                 if (
                     current_address
@@ -33,7 +33,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                     and _is_same_private_range(address, current_address)
                 ):
                     yield Violation(
-                        Place(document.file, line.number),
+                        FileLocation(document.file, line.number),
                         f"address {address}",
                         f"this address is not in the configuration, which uses {current_address}",
                         str(current_address),

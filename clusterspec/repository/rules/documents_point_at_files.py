@@ -11,7 +11,7 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.markdown import Line
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _documents
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import FileLocation
 
 LINK = re.compile(r"\[[^\]]*\]\(<?([^)\s>]+)>?(?:\s+[\"'][^)]*)?\)")
 QUOTED = re.compile(r"`((?:\./)?[\w.-]+(?:/[\w.-]+)+\.(?:md|py|sh))`")
@@ -22,9 +22,9 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report links and inline code paths whose target does not exist in the repository."""
     names = set(repo.files.names)
     folders = {parent for name in names for parent in _parents(name)}
-    for document in _documents.current(repo):
+    for document in _documents.list_current(repo):
         document_folder = posixpath.dirname(document.file)
-        for line in _documents.lines(document):
+        for line in _documents.list_current_lines(document):
             for link_text, target in _extract_links(line, document_folder, folders):
                 is_known_target = (
                     names & _candidate_files(target, link_text, document.file) or target in folders
@@ -34,7 +34,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                         (candidate for candidate in sorted(names) if candidate.lower() == target.lower()), ""
                     )
                     hint = f"; there is {similar}" if similar else ""
-                    place = Place(document.file, line.number)
+                    place = FileLocation(document.file, line.number)
                     message = f"{target} does not exist{hint}"
                     yield Violation(place, f"link to {link_text}", message, similar or "a file that exists")
 

@@ -9,22 +9,22 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _layers
-from clusterspec.repository.values import Expression, Place, get, maps
+from clusterspec.repository.values import Expression, FileLocation, get, iter_mappings
 
 COUNT = re.compile(r"get\s+nodes?\b.*?(?:-eq|-ge|==|=)\s*[\"']?(\d+)\b")
 CONTROLLERS = re.compile(r"(control|master).*count|num_(control|master)")
 WORKERS = re.compile(r"worker.*count|num_worker")
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report gates whose expected node count differs from the configured count."""
     configured_count = _count_configured_nodes(repo)
     for place, count in _find_count_gates(repo):
         if configured_count is None:
-            yield Unsure(
+            yield Undetermined(
                 place,
                 "gate for the nodes",
                 f"it waits for {count} nodes, but the configured node count is not a literal value",
@@ -38,26 +38,26 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             )
 
 
-def _find_count_gates(repo: Repository) -> Iterator[tuple[Place, int]]:
+def _find_count_gates(repo: Repository) -> Iterator[tuple[FileLocation, int]]:
     for script in repo.scripts:
         for number, line in enumerate(script.text.splitlines()):
             if not line.lstrip().startswith("#") and (match := COUNT.search(line)):
-                yield Place(script.place.file, script.place.line + number), int(match[1])
+                yield FileLocation(script.place.file, script.place.line + number), int(match[1])
 
 
 def _count_configured_nodes(repo: Repository) -> int | None:
     """Return the node count from the Terraform layers or from a Talos configuration, or None if it is unknown."""
-    for layer in _layers.layers(repo):
+    for layer in _layers.list_layers(repo):
         counts = _count_by_role(layer)
         if counts:
             return sum(counts.values())
     for document in repo.documents:
-        if get(document.body, "clusterName") and (nodes := list(maps(get(document.body, "nodes")))):
+        if get(document.body, "clusterName") and (nodes := list(iter_mappings(get(document.body, "nodes")))):
             return len(nodes)
     return None
 
 
-def _count_by_role(layer: _layers.Layer) -> dict[str, int]:
+def _count_by_role(layer: _layers.TerraformLayer) -> dict[str, int]:
     """Return the node count per role, from a layer's module arguments or variable defaults."""
     counts: dict[str, int] = {}
     for block in layer.blocks:

@@ -10,14 +10,14 @@ import re
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.shell import Command, Script
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _gates, _pods, _words
-from clusterspec.repository.rules._gates import Wait
-from clusterspec.repository.values import get, maps, walk
+from clusterspec.repository.rules._gates import KubectlWait
+from clusterspec.repository.values import get, iter_mappings, walk_values
 
 BUILTIN = {"default", "flux-system", "kube-node-lease", "kube-public", "kube-system"}
 """Namespaces that exist without a manifest."""
@@ -35,10 +35,10 @@ API_PORTS = {"", "6443", "50000"}
 """Ports on which the API VIP serves the Kubernetes and Talos APIs."""
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report objects, namespaces and addresses that a script waits for but no manifest creates."""
     namespaces = _list_namespaces(repo)
-    for wait in _gates.waits(repo):
+    for wait in _gates.find_waits(repo):
         if wait.namespace and wait.namespace not in namespaces:
             yield Violation(
                 wait.place,
@@ -58,12 +58,12 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
     yield from _check_addresses(repo)
 
 
-def _display_name(wait: Wait) -> str:
+def _display_name(wait: KubectlWait) -> str:
     name = f"{wait.namespace}/{wait.name}" if wait.namespace else wait.name
     return f"{wait.kind or 'object'} {name}"
 
 
-def _suggest_namespaces(repo: Repository, wait: Wait) -> str:
+def _suggest_namespaces(repo: Repository, wait: KubectlWait) -> str:
     others = sorted(
         {obj.namespace for obj in repo.objects if obj.name == wait.name and obj.kind == wait.kind}
     )
@@ -85,11 +85,13 @@ def _list_namespaces(repo: Repository) -> set[str]:
         if block.labels[:1] in {("kubernetes_namespace",), ("kubernetes_namespace_v1",)}:
             namespaces |= {str(get(metadata.body, "name")) for metadata in block.inner("metadata")}
     for document in repo.documents:
-        namespaces |= {str(release.get("namespace")) for release in maps(get(document.body, "releases"))}
+        namespaces |= {
+            str(release.get("namespace")) for release in iter_mappings(get(document.body, "releases"))
+        }
     return namespaces
 
 
-def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
+def _check_object(repo: Repository, wait: KubectlWait) -> Iterator[Violation | Undetermined]:
     if any(obj.kind == wait.kind and obj.name == wait.name for obj in (*repo.objects, *repo.written)):
         return
     if wait.namespace == "kube-system" or (not wait.namespace and wait.kind != "Namespace"):
@@ -97,7 +99,7 @@ def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
     unknown_releases: list[HelmRelease] = []
     workloads: list[str] = []
     for release in (candidate for candidate in repo.releases if candidate.namespace == wait.namespace):
-        chart_workloads = _charts.workloads(release)
+        chart_workloads = _charts.list_workloads(release)
         if chart_workloads is None:
             unknown_releases.append(release)
         else:
@@ -106,7 +108,7 @@ def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
         return
     if unknown_releases or wait.kind == "Service":
         charts = ", ".join(sorted({candidate.chart for candidate in unknown_releases})) or "its charts"
-        yield Unsure(
+        yield Undetermined(
             wait.place,
             _display_name(wait),
             f"cannot determine whether it will exist: not rendered here: {charts}",
@@ -123,11 +125,11 @@ def _check_object(repo: Repository, wait: Wait) -> Iterator[Violation | Unsure]:
 
 def _check_addresses(repo: Repository) -> Iterator[Violation]:
     configured_networks = list_configured_networks(repo)
-    api_vips = vips(repo)
+    api_vips = find_api_vips(repo)
     uses_host_network = any(
         obj.get(*template_path, "spec", "hostNetwork")
         for obj in repo.objects
-        if (template_path := _pods.template(obj)) is not None
+        if (template_path := _pods.find_template_path(obj)) is not None
     )
     for script in repo.scripts:
         for command in script.commands:
@@ -155,17 +157,17 @@ def _find_polled_urls(script: Script, command: Command) -> Iterator[tuple[IPv4Ad
     ):
         return
     for address, port in URL.findall(" ".join(command.words)):
-        for ip in _words.addresses(address):
+        for ip in _words.find_ipv4_addresses(address):
             yield ip, port
 
 
 def list_configured_networks(repo: Repository) -> tuple[IPv4Network, ...]:
     """Return every IPv4 address in the manifests and Terraform, and every network up to the size of a /16."""
     networks: set[IPv4Network] = set()
-    texts = [text for document in repo.documents for _, text in _words.strings(document.body)]
-    texts += [text for block in all_blocks(repo.blocks) for _, text in _words.strings(block.body)]
+    texts = [text for document in repo.documents for _, text in _words.walk_strings(document.body)]
+    texts += [text for block in all_blocks(repo.blocks) for _, text in _words.walk_strings(block.body)]
     for text in texts:
-        networks |= {IPv4Network(address) for address in _words.addresses(text)}
+        networks |= {IPv4Network(address) for address in _words.find_ipv4_addresses(text)}
         for part in re.findall(r"(?:\d{1,3}\.){3}\d{1,3}(?:/\d{1,2}|\s*-\s*(?:\d{1,3}\.){3}\d{1,3})", text):
             if (bounds := _words.parse_address_range(part)) and int(bounds[1]) - int(bounds[0]) < 2**16:
                 networks |= (
@@ -176,23 +178,23 @@ def list_configured_networks(repo: Repository) -> tuple[IPv4Network, ...]:
     return tuple(networks)
 
 
-def vips(repo: Repository) -> set[IPv4Address]:
+def find_api_vips(repo: Repository) -> set[IPv4Address]:
     """Return the API server VIPs, from Terraform variables and Talos network interfaces."""
     addresses: set[IPv4Address] = set()
     for block in all_blocks(repo.blocks):
         if block.kind == "variable" and block.labels and re.search(r"cluster_vip|api_vip", block.labels[0]):
-            addresses |= set(_words.addresses(str(block.body.get("default", ""))))
+            addresses |= set(_words.find_ipv4_addresses(str(block.body.get("default", ""))))
     for document in repo.documents:
-        for path, value in walk(document.body):
+        for path, value in walk_values(document.body):
             if path[-2:] == ("vip", "ip") and isinstance(value, str):
-                addresses |= set(_words.addresses(value))
+                addresses |= set(_words.find_ipv4_addresses(value))
     return addresses
 
 
 def _skip_reason(repo: Repository) -> str:
     if not repo.scripts:
         return "this repository has no shell scripts"
-    waits = next(_gates.waits(repo), None) or next(
+    waits = next(_gates.find_waits(repo), None) or next(
         (
             url
             for script in repo.scripts

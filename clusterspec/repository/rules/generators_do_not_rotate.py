@@ -8,35 +8,41 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.durations import parse_go
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _secrets
 
 YEAR = 8760 * 3600.0
-DEFAULT = 3600.0
+DEFAULT_REFRESH_SECONDS = 3600.0
 """The default refreshInterval of an ExternalSecret, in seconds."""
-RANDOM = {"Password", "SSHKey", "UUID"}
+RANDOM_GENERATORS = {"Password", "SSHKey", "UUID"}
 """Generator kinds that produce random values. Other generators fetch expiring tokens, which must be refreshed."""
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
 """The expected state, which is shown with a violation."""
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report ExternalSecrets that regenerate a random value more often than once a year."""
     for secret in _secrets.list_external_secrets(repo):
         spec = _secrets.spec_path(secret)
         random_generators = [
-            generator for generator in _secrets.generators(secret) if generator.kind in RANDOM
+            generator
+            for generator in _secrets.list_generator_refs(secret)
+            if generator.kind in RANDOM_GENERATORS
         ]
         if not random_generators or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
         configured = secret.get(*spec, "refreshInterval")
         interval = (
-            DEFAULT if configured is None else 0.0 if str(configured) == "0" else parse_go(str(configured))
+            DEFAULT_REFRESH_SECONDS
+            if configured is None
+            else 0.0
+            if str(configured) == "0"
+            else parse_go(str(configured))
         )
         place = secret.at(*spec, "refreshInterval")
         if interval is None:
-            yield Unsure(place, str(secret), f"cannot parse the duration {configured}")
+            yield Undetermined(place, str(secret), f"cannot parse the duration {configured}")
         elif 0 < interval < YEAR:
             frequency = f"every {configured}" if configured else "every hour, which is the default"
             yield Violation(
@@ -54,8 +60,12 @@ DECISION = Decision(
     incident="eso-generator-rotates",
     applies=lambda repo: (
         ""
-        if any(True for secret in _secrets.list_external_secrets(repo) for _ in _secrets.generators(secret))
+        if any(
+            True
+            for secret in _secrets.list_external_secrets(repo)
+            for _ in _secrets.list_generator_refs(secret)
+        )
         else "no ExternalSecret takes its value from a generator"
     ),
-    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
+    check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.
 )

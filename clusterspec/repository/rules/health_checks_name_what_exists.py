@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization, Reference
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph, _unseen
-from clusterspec.repository.values import Object, get
+from clusterspec.repository.values import RenderedObject, get
 
 WORKLOADS = {"DaemonSet", "Deployment", "StatefulSet"}
 MAKES_SECRETS = {"Certificate", "ExternalSecret", "SealedSecret", "VaultStaticSecret"}
@@ -18,7 +18,7 @@ BUILTIN = {"", "apps", "batch", "autoscaling", "networking.k8s.io", "policy", "r
 """Built-in API groups, whose objects a chart or operator may create. Other objects are expected in manifests."""
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report health checks on objects that do not exist, or that are created only after the check."""
     for cluster in repo.clusters:
         prerequisites = _graph.compute_prerequisites(cluster)
@@ -39,7 +39,7 @@ def _check_target(
     kustomization: FluxKustomization,
     target: Reference,
     prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
-) -> Iterator[Violation | Unsure]:
+) -> Iterator[Violation | Undetermined]:
     owners = {
         _graph.parse_renderer_key(obj.renderer) for obj in cluster.objects if _matches_target(obj, target)
     }
@@ -75,13 +75,13 @@ def _check_target(
         )
     elif unknown_releases:
         names = ", ".join(sorted({candidate.chart for candidate in unknown_releases}))
-        yield Unsure(
+        yield Undetermined(
             target.place,
             str(kustomization),
             f"cannot determine whether {target} will exist: not rendered here: {names}",
         )
     elif _may_come_from_operator(cluster, target):
-        yield Unsure(
+        yield Undetermined(
             target.place, str(kustomization), f"cannot determine whether an operator creates the {target}"
         )
     elif kustomization.path is not None:
@@ -94,7 +94,7 @@ def _check_target(
         yield _unseen.unless_source_unread(repo, violation, target.kind, target.name)
 
 
-def _matches_target(obj: Object, target: Reference) -> bool:
+def _matches_target(obj: RenderedObject, target: Reference) -> bool:
     group = target.api_version.rpartition("/")[0]
     if obj.kind == target.kind and (obj.group == group or not target.api_version):
         namespace_matches = (
@@ -115,9 +115,9 @@ def _is_created_by(release: HelmRelease, target: Reference) -> bool | None:  # n
         release.local and release.local.document.body, "dependencies"
     ):
         return False
-    chart_workloads = _charts.workloads(release)
+    chart_workloads = _charts.list_workloads(release)
     if target.kind == "CustomResourceDefinition":
-        defined = _charts.groups(release)
+        defined = _charts.list_api_groups(release)
         return target.name.partition(".")[2] in defined if defined or chart_workloads is not None else None
     if release.namespace != target.namespace:
         return False
@@ -152,7 +152,7 @@ DECISION = Decision(
     warns=True,  # Violations are warnings by default.
     incident="health-check-of-nothing",
     applies=lambda repo: (
-        _graph.no_cluster(repo)
+        _graph.why_not_applicable(repo)
         or (
             ""
             if any(member.health_checks for member in repo.kustomizations)

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _issuers, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
-from clusterspec.repository.values import Object, walk
+from clusterspec.repository.values import RenderedObject, walk_values
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report Certificates, annotations and Helm values that refer to an undefined issuer."""
     for objects, releases in _group_by_cluster(repo):
         defined_issuers = _issuers.index_issuers(objects)
@@ -28,14 +28,14 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             if not reference.namespace and (reference.kind, reference.name) in kinds_and_names:
                 continue
             if PLACEHOLDER.search(reference.name) or any("${" in name for _, name in kinds_and_names):
-                yield Unsure(
+                yield Undetermined(
                     reference.place,
                     reference.by,
                     f"cannot determine which issuer {reference.name} resolves to",
                     cause,
                 )
             elif creating_release := _find_creating_release(repo, reference.name):
-                yield Unsure(
+                yield Undetermined(
                     reference.place,
                     reference.by,
                     f"cannot determine whether {creating_release} creates the {cause}",
@@ -48,7 +48,9 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 yield _unseen.unless_source_unread(repo, violation, reference.kind, reference.name)
 
 
-def _group_by_cluster(repo: Repository) -> Iterator[tuple[tuple[Object, ...], tuple[HelmRelease, ...]]]:
+def _group_by_cluster(
+    repo: Repository,
+) -> Iterator[tuple[tuple[RenderedObject, ...], tuple[HelmRelease, ...]]]:
     """Yield the objects and releases of each cluster. Assume one cluster if the Flux roots are missing or guessed."""
     if not repo.clusters or any(candidate.guessed for candidate in repo.clusters):
         yield (*repo.objects, *repo.charted), repo.releases
@@ -66,7 +68,7 @@ def _skip_reason(repo: Repository) -> str:
 def _find_creating_release(repo: Repository, name: str) -> str:
     """Return a release whose values mention an issuer with this name, and so may create it. Otherwise ""."""
     for release in repo.releases:
-        for path, value in walk(release.values):
+        for path, value in walk_values(release.values):
             if value == name and any("issuers" in str(key).lower() for key in path):
                 return str(release)
     return ""
@@ -78,5 +80,5 @@ DECISION = Decision(
     signs=r"issuerRef|cert-manager\.io/(?:cluster-)?issuer",
     incident="issuer-missing",
     applies=_skip_reason,
-    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
+    check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Violation, kinds
+from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph
 
@@ -28,9 +28,9 @@ DECISION = Decision(
     slug="jobs-run-once",
     of_flux=True,  # Checks only objects that Flux applies.
     # An unreadable file that matches this pattern could hide a violation.
-    signs=kinds("Job", "Restore"),
+    signs=build_kind_pattern("Job", "Restore"),
     incident="restore-lives-in-git",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
     optional=True,
 )

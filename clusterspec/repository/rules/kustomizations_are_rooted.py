@@ -8,32 +8,32 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
-from clusterspec.repository.decision import FLUX, Decision, Unsure, Violation
+from clusterspec.repository.decision import FLUX_API_PATTERN, Decision, Undetermined, Violation
 from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph, _parked
-from clusterspec.repository.rules._words import NOT_APPLIED
-from clusterspec.repository.values import Place, Unread
+from clusterspec.repository.rules._words import NOT_APPLIED_PATH
+from clusterspec.repository.values import FileLocation, UnreadFile
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report Flux Kustomizations that no cluster applies."""
     for kustomization in repo.kustomizations:
         # A Kustomization without a sourceRef is a patch.
         if (
             kustomization.rooted
             or kustomization.source is None
-            or NOT_APPLIED.search(kustomization.object.file)
+            or NOT_APPLIED_PATH.search(kustomization.object.file)
         ):
             continue
         if _parked.is_parked(repo, kustomization.object.file):
             continue
         if folder := _find_unrooted_cluster(repo, kustomization):
             reason = f"cannot determine what applies {folder}, which is next to a cluster folder"
-            yield Unsure(Place(folder), f"cluster {folder}", reason)
+            yield Undetermined(FileLocation(folder), f"cluster {folder}", reason)
         elif unread := next((candidate for candidate in repo.unread if _may_include(candidate)), None):
             reason = f"cannot determine whether the unread input at {unread.place.file} includes it"
-            yield Unsure(
+            yield Undetermined(
                 kustomization.object.at("metadata", "name"),
                 str(kustomization),
                 reason,
@@ -50,9 +50,13 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             )
 
 
-def _may_include(unread: Unread) -> bool:
+def _may_include(unread: UnreadFile) -> bool:
     """Whether an input that Flux applies, but that could not be rendered here, may include a Flux Kustomization."""
-    return bool(unread.renderer) and not unread.elsewhere and (unread.text is None or FLUX in unread.text)
+    return (
+        bool(unread.renderer)
+        and not unread.elsewhere
+        and (unread.text is None or FLUX_API_PATTERN in unread.text)
+    )
 
 
 def _find_unrooted_cluster(repo: Repository, kustomization: FluxKustomization) -> str:
@@ -74,6 +78,6 @@ DECISION = Decision(
     # An unreadable file that matches this pattern could hide a violation.
     signs="kustomize.toolkit",
     incident="orphan-kustomization",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
 )

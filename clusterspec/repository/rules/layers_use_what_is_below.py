@@ -12,8 +12,8 @@ from pathlib import PurePosixPath
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._layers import Layer, layers, no_layers
-from clusterspec.repository.rules._words import strings
+from clusterspec.repository.rules._layers import TerraformLayer, list_layers, why_not_applicable
+from clusterspec.repository.rules._words import walk_strings
 
 SERVICE_PROVIDERS = {
     "authentik",
@@ -36,7 +36,7 @@ _LAYER = re.compile(r"\.\./(\d\d)-[a-z0-9-]+")
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report providers that need a later layer, and paths that point into a later layer."""
-    all_layers = layers(repo)
+    all_layers = list_layers(repo)
     gitops_layer = min(
         (candidate.number for candidate in all_layers if _is_bootstrap_layer(candidate, gitops=True)),
         default=None,
@@ -51,7 +51,7 @@ def check(repo: Repository) -> Iterator[Violation]:
             yield from _check_paths(layer, block)
 
 
-def _is_bootstrap_layer(layer: Layer, *, gitops: bool) -> bool:
+def _is_bootstrap_layer(layer: TerraformLayer, *, gitops: bool) -> bool:
     """Whether a layer installs Flux or Argo CD (if ``gitops`` is true), or creates the cluster (if it is false)."""
     for block in layer.blocks:
         if block.kind != "resource" or not block.labels:
@@ -67,7 +67,7 @@ def _is_bootstrap_layer(layer: Layer, *, gitops: bool) -> bool:
 
 
 def _check_providers(
-    layer: Layer, block: Block, gitops_layer: int | None, cluster_layer: int | None
+    layer: TerraformLayer, block: Block, gitops_layer: int | None, cluster_layer: int | None
 ) -> Iterator[Violation]:
     if block.kind != "terraform":
         return
@@ -98,11 +98,11 @@ def _check_providers(
                 )
 
 
-def _check_paths(layer: Layer, block: Block) -> Iterator[Violation]:
+def _check_paths(layer: TerraformLayer, block: Block) -> Iterator[Violation]:
     if not PurePosixPath(block.file).is_relative_to(layer.folder):
         return
     for nested in all_blocks((block,)):
-        for path, text in strings(nested.body):
+        for path, text in walk_strings(nested.body):
             for number in _LAYER.findall(text):
                 if int(number) > layer.number:
                     message = f"it reads {text.strip()[:80]} from a later layer"
@@ -116,6 +116,6 @@ DECISION = Decision(
     optional=True,
     incident="layer2-needs-vault",
     reads=("hcl",),
-    applies=no_layers,
+    applies=why_not_applicable,
     check=check,
 )

@@ -10,7 +10,7 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
 from clusterspec.repository.rules._words import as_list, as_mapping
-from clusterspec.repository.values import Place, get
+from clusterspec.repository.values import FileLocation, get
 
 UPSTREAMS = {"docker.io": ("registry-1.docker.io", "docker.io", "index.docker.io", "mirror.gcr.io")}
 """Upstream hosts of registries whose hostname differs from their name."""
@@ -21,7 +21,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
     Talos, like containerd, falls back to the upstream registry unless ``skipFallback`` is set.
     """
-    for registry, mirror, place in mirrors(repo):
+    for registry, mirror, place in find_registry_mirrors(repo):
         endpoints = [
             str(get(endpoint, "url", default=endpoint)) for endpoint in as_list(mirror.get("endpoints"))
         ]
@@ -36,9 +36,9 @@ def check(repo: Repository) -> Iterator[Violation]:
             )
 
 
-def mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], Place]]:
+def find_registry_mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], FileLocation]]:
     """Yield the name, mirror configuration, and file and line of each registry that Talos mirrors."""
-    for locate, path, value in _machines.values(repo):
+    for locate, path, value in _machines.find_config_values(repo):
         fields = as_mapping(value)
         if path and path[-1] == "mirrors":
             for registry, mirror in fields.items():
@@ -55,6 +55,8 @@ DECISION = Decision(
     signs=r"(?i)mirror",
     incident="mirror-without-fallback",
     reads=("yaml", "hcl"),
-    applies=lambda repo: "" if next(mirrors(repo), None) else "no registry mirror is configured here",
+    applies=lambda repo: (
+        "" if next(find_registry_mirrors(repo), None) else "no registry mirror is configured here"
+    ),
     check=check,
 )

@@ -8,16 +8,16 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.flux import Cluster
-from clusterspec.repository.reading.sources import SYSTEM
+from clusterspec.repository.reading.sources import FLUX_SYSTEM
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph, _mentions, _unseen
 
-_BUILTIN_NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system", SYSTEM)
+_BUILTIN_NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system", FLUX_SYSTEM)
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report objects whose namespace is created only by Kustomizations that wait for the object's Kustomization."""
     for cluster in repo.clusters:
         prerequisites, creators = (
@@ -38,7 +38,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             creator = "/".join(min(creators[namespace]))
             place, cause = obj.at("metadata", "namespace"), f"{obj.renderer} {namespace}"
             if file := next(_mentions.find_files_creating(repo, "Namespace", namespace), None):
-                yield Unsure(
+                yield Undetermined(
                     place,
                     str(obj),
                     f"cannot determine whether the steps in {file} create its namespace first",
@@ -76,7 +76,7 @@ DECISION = Decision(
     signs="namespace",
     warns=True,  # Violations are warnings by default.
     incident="namespace-after-its-objects",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
     check=check,
 )

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts
-from clusterspec.repository.values import get, maps
+from clusterspec.repository.values import get, iter_mappings
 
 CHARTS = re.compile(r"^(?:longhorn|openebs|localpv-provisioner|mayastor|rook-ceph|rook-ceph-cluster)$")
 PROVISIONERS = re.compile(r"longhorn\.io|openebs\.io|^rook-ceph\.")
@@ -31,8 +31,8 @@ def check(repo: Repository) -> Iterator[Violation]:
         if "crd" in document.file.rpartition("/")[2].lower():
             continue  # A helmfile that only extracts CRDs from the charts.
         for key in ("dependencies", "releases"):
-            for number, entry in enumerate(maps(get(document.body, key))):
-                name = _charts.base(str(entry.get("chart") or entry.get("name") or ""))
+            for number, entry in enumerate(iter_mappings(get(document.body, key))):
+                name = _charts.base_name(str(entry.get("chart") or entry.get("name") or ""))
                 if CHARTS.match(name) and (entry.get("chart") or entry.get("repository")):
                     yield Violation(
                         document.at(key, number), document.file, f"it installs the chart {name}", SATISFIES

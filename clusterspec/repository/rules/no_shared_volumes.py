@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _claims
-from clusterspec.repository.rules._claims import Claim
+from clusterspec.repository.rules._claims import Pvc
 
 SHARING = re.compile(r"nfs|smb|cifs|cephfs|\.file\.|glusterfs", re.IGNORECASE)
 """Provisioners and drivers whose volumes may be shared."""
@@ -18,7 +18,7 @@ SATISFIES = "ReadWriteOnce, or a StorageClass that supports sharing, such as NFS
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report ReadWriteMany PVCs whose StorageClass does not support that access mode."""
-    for pvc in _claims.claims(repo):
+    for pvc in _claims.list_pvcs(repo):
         shared_modes = [mode for mode in pvc.modes if mode in {"ReadWriteMany", "RWX"}]
         if shared_modes and not _can_share(repo, pvc):
             class_description = f"the class {pvc.class_name}" if pvc.class_name else "the default class"
@@ -26,7 +26,7 @@ def check(repo: Repository) -> Iterator[Violation]:
             yield Violation(pvc.modes_place, pvc.owner, message, SATISFIES)
 
 
-def _can_share(repo: Repository, pvc: Claim) -> bool:
+def _can_share(repo: Repository, pvc: Pvc) -> bool:
     """Whether a PVC binds to a static PersistentVolume, or uses a shared filesystem StorageClass."""
     volumes = [manifest for manifest in repo.written if manifest.kind == "PersistentVolume"]
     for volume in volumes:
@@ -46,6 +46,6 @@ DECISION = Decision(
     # An unreadable file that matches this pattern could hide a violation.
     signs=r"ReadWriteMany|RWX",
     incident="rwx-not-available",
-    applies=lambda repo: "" if next(_claims.claims(repo), None) else "this repository has no PVCs",
+    applies=lambda repo: "" if next(_claims.list_pvcs(repo), None) else "this repository has no PVCs",
     check=check,
 )

@@ -9,8 +9,8 @@ from typing import Any
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _powerdns
-from clusterspec.repository.rules._words import variable
-from clusterspec.repository.values import Document, Place, get, line, walk
+from clusterspec.repository.rules._words import parse_setting
+from clusterspec.repository.values import Document, FileLocation, find_line, get, walk_values
 
 LINE = re.compile(r"^\s*(also-notify|master|primary)\s*=\s*(\S+)", re.MULTILINE)
 ON = {"yes", "true", "on", "1"}
@@ -37,7 +37,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 def _is_server_config(repo: Repository, document: Document) -> bool:
     """Whether a YAML document belongs to a PowerDNS server's manifests, Helm release or local chart."""
-    for server in _powerdns.servers(repo):
+    for server in _powerdns.find_servers(repo):
         local_chart = server.release.local if server.release else None
         if (
             local_chart
@@ -55,9 +55,9 @@ def _is_server_config(repo: Repository, document: Document) -> bool:
 
 
 def _check_settings(document: Document) -> Iterator[Violation]:
-    for path, entry in walk(document.body):
-        place = Place(document.file, line(document.body, *path))
-        name, value = variable(path, entry)
+    for path, entry in walk_values(document.body):
+        place = FileLocation(document.file, find_line(document.body, *path))
+        name, value = parse_setting(path, entry)
         for setting, setting_value in _extract_notify_settings(name, value):
             if (setting == "also-notify" and setting_value) or setting_value.lower() in ON:
                 yield Violation(

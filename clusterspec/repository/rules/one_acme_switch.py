@@ -9,7 +9,7 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _issuers
-from clusterspec.repository.values import Object
+from clusterspec.repository.values import RenderedObject
 
 CHOICE = re.compile(r"(?:^|/)(staging|production|prod)/?$")
 SATISFIES = "a single setting that selects the ACME environment for both issuers and trust bundles"
@@ -24,10 +24,10 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def _check_mixed_environments(repo: Repository, cluster: Cluster) -> Iterator[Violation]:
-    issuers = _issuers.issuers(cluster)
-    requests: dict[str, list[tuple[_issuers.Request, Object]]] = {}
-    for request in _issuers.requests(repo, cluster):
-        if (issuer := issuers.get(request.key)) and (environment := _issuers.environment(issuer)):
+    issuers = _issuers.index_cluster_issuers(cluster)
+    requests: dict[str, list[tuple[_issuers.IssuerReference, RenderedObject]]] = {}
+    for request in _issuers.find_references(repo, cluster):
+        if (issuer := issuers.get(request.key)) and (environment := _issuers.acme_environment(issuer)):
             requests.setdefault(environment, []).append((request, issuer))
     if len(requests) > 1:
         minority = min(requests, key=lambda name: len(requests[name]))
@@ -61,7 +61,8 @@ def _check_selections(cluster: Cluster) -> Iterator[Violation]:
 
 def _has_acme_objects(cluster: Cluster, kustomization_name: str) -> bool:
     return any(
-        (obj.kind in {"ClusterIssuer", "Issuer"} and bool(_issuers.environment(obj))) or obj.kind == "Bundle"
+        (obj.kind in {"ClusterIssuer", "Issuer"} and bool(_issuers.acme_environment(obj)))
+        or obj.kind == "Bundle"
         for obj in cluster.objects
         if obj.renderer == kustomization_name
     )
@@ -78,9 +79,9 @@ DECISION = Decision(
         or (
             ""
             if any(
-                _issuers.environment(issuer)
+                _issuers.acme_environment(issuer)
                 for cluster in repo.clusters
-                for issuer in _issuers.issuers(cluster).values()
+                for issuer in _issuers.index_cluster_issuers(cluster).values()
             )
             else "this repository deploys no ACME issuer"
         )

@@ -13,16 +13,16 @@ from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.paths import is_within
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph
-from clusterspec.repository.values import Object
+from clusterspec.repository.values import RenderedObject
 
-SHARED = {"IfNotPresent", "Ignore", "Merge"}
+SHARED_SSA_POLICIES = {"IfNotPresent", "Ignore", "Merge"}
 """Values of ``kustomize.toolkit.fluxcd.io/ssa`` with which Flux does not overwrite another owner."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report objects that several Kustomizations of a cluster apply, once for each additional owner."""
     for cluster in repo.clusters:
-        owners: dict[tuple[str, str, str, str], list[Object]] = defaultdict(list)
+        owners: dict[tuple[str, str, str, str], list[RenderedObject]] = defaultdict(list)
         for obj in cluster.objects:
             if not _is_shared(obj) and "${" not in obj.namespace + obj.name:
                 owners[obj.key].append(obj)
@@ -58,14 +58,16 @@ def _build_grouping_key(cluster: Cluster, *renderers: str) -> str:
     )
 
 
-def _is_shared(obj: Object) -> bool:
-    return obj.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa", default="") in tuple(SHARED)
+def _is_shared(obj: RenderedObject) -> bool:
+    return obj.get("metadata", "annotations", "kustomize.toolkit.fluxcd.io/ssa", default="") in tuple(
+        SHARED_SSA_POLICIES
+    )
 
 
 DECISION = Decision(
     slug="one-owner",
     of_flux=True,  # Checks only objects that Flux applies.
     incident="duplicate-owner-war",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
 )

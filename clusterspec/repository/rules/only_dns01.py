@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import Object, maps, walk
+from clusterspec.repository.values import RenderedObject, iter_mappings, walk_values
 
 SATISFIES = "a dns01 solver"
 """The expected state, which is shown with a violation."""
@@ -16,7 +16,7 @@ ISSUERS = {"ClusterIssuer", "Issuer"}
 def check(repo: Repository) -> Iterator[Violation]:
     """Report http01 solvers in issuers and Helm values, and ACME issuers without a solver."""
     for issuer in _find_acme_issuers(repo):
-        solvers = list(maps(issuer.get("spec", "acme", "solvers", default=[])))
+        solvers = list(iter_mappings(issuer.get("spec", "acme", "solvers", default=[])))
         for number, solver in enumerate(solvers):
             if "http01" in solver:
                 place = issuer.at("spec", "acme", "solvers", number, "http01")
@@ -24,13 +24,13 @@ def check(repo: Repository) -> Iterator[Violation]:
         if not any("dns01" in entry or "http01" in entry for entry in solvers):
             yield Violation(issuer.at("spec", "acme"), str(issuer), "it has no usable solver", SATISFIES)
     for release in repo.releases:
-        for path, value in walk(release.values):
+        for path, value in walk_values(release.values):
             if path and path[-1] == "http01" and isinstance(value, dict) and "solvers" in path:
                 place = release.at(*path)
                 yield Violation(place, str(release), "its values configure an http01 solver", SATISFIES)
 
 
-def _find_acme_issuers(repo: Repository) -> Iterator[Object]:
+def _find_acme_issuers(repo: Repository) -> Iterator[RenderedObject]:
     objects = {obj.at(): obj for obj in (*repo.objects, *repo.written)}.values()
     return (
         obj

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Violation, kinds
+from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked
-from clusterspec.repository.values import maps
+from clusterspec.repository.values import iter_mappings
 
 _CILIUM_RULES = (
     ("ingress", "ingressDeny", "egress", "egressDeny"),
@@ -29,7 +29,7 @@ def check(repo: Repository) -> Iterator[Violation]:
         if (requirement := _RULES.get((policy.group, policy.kind))) is None:
             continue
         fields, expected = requirement
-        paths = [("specs", number) for number, _ in enumerate(maps(policy.get("specs")))]
+        paths = [("specs", number) for number, _ in enumerate(iter_mappings(policy.get("specs")))]
         for path in [*paths, ("spec",)] if "spec" in policy.body or not paths else paths:
             if not any(policy.get(*path, field) for field in fields):
                 yield Violation(
@@ -40,7 +40,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="policies-have-rules",
     # An unreadable file that matches this pattern could hide a violation.
-    signs=kinds(*(kind for _, kind in _RULES)),
+    signs=build_kind_pattern(*(kind for _, kind in _RULES)),
     incident="policy-without-rule",
-    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
+    check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -16,7 +16,7 @@ from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _pools, _words
 from clusterspec.repository.rules._pools import AddressRange
-from clusterspec.repository.values import Object, Place, walk
+from clusterspec.repository.values import FileLocation, RenderedObject, walk_values
 
 ADDRESSES = {
     "metallb.universe.tf/loadBalancerIPs",
@@ -33,9 +33,9 @@ _RANGES, _AUTO_ASSIGN = "ranges", "auto-assign"
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report invalid or overlapping ranges, auto-assigned reserved addresses, and requests outside all pools."""
-    for cluster, pools in _pools.clusters(repo):
+    for cluster, pools in _pools.group_by_cluster(repo):
         pool_ranges = [
-            pool_range for pool in pools for pool_range in _pools.parts(pool) if not pool_range.is_other
+            pool_range for pool in pools for pool_range in _pools.list_ranges(pool) if not pool_range.is_other
         ]
         for pool_range in pool_ranges:
             yield from _check_range(pool_range)
@@ -88,7 +88,7 @@ def _check_auto_assign(
     repo: Repository, cluster: Cluster, pool_ranges: list[AddressRange]
 ) -> Iterator[Violation]:
     """Report single-address pools that one Service requests explicitly but that are auto-assigned to any Service."""
-    if not any(obj.kind == "IPAddressPool" for obj in _pools.pools(cluster.objects)):
+    if not any(obj.kind == "IPAddressPool" for obj in _pools.list_pools(cluster.objects)):
         return
     requested_ips = {str(ip) for _, _, ip, _ in _list_requests(repo, cluster) if ip}
     for pool_range in pool_ranges:
@@ -115,7 +115,9 @@ def _check_services(
 ) -> Iterator[Violation]:
     names = {address_range.pool.name for address_range in pool_ranges}
     has_all_ranges = not any(
-        pool_range.is_other for pool in _pools.pools(cluster.objects) for pool_range in _pools.parts(pool)
+        pool_range.is_other
+        for pool in _pools.list_pools(cluster.objects)
+        for pool_range in _pools.list_ranges(pool)
     )
     for requester, place, ip, pool in _list_requests(repo, cluster):
         if pool and pool not in names and "${" not in pool:
@@ -126,7 +128,7 @@ def _check_services(
                 "the name of a pool",
                 _RANGES,
             )
-        for address in _words.addresses(ip):
+        for address in _words.find_ipv4_addresses(ip):
             containing_ranges = [
                 address_range
                 for address_range in pool_ranges
@@ -142,7 +144,7 @@ def _check_services(
                 )
 
 
-def _list_requests(repo: Repository, cluster: Cluster) -> Iterator[tuple[str, Place, str, str]]:
+def _list_requests(repo: Repository, cluster: Cluster) -> Iterator[tuple[str, FileLocation, str, str]]:
     """Yield (requester, location, address, pool name) for each Service or release that requests an address or pool.
 
     Either the address or the pool name is "".
@@ -154,9 +156,9 @@ def _list_requests(repo: Repository, cluster: Cluster) -> Iterator[tuple[str, Pl
 
 
 def _find_requests_in(
-    obj: Object, requester: str, prefix: tuple[str, ...]
-) -> Iterator[tuple[str, Place, str, str]]:
-    for path, value in walk(obj.get(*prefix, default={})):
+    obj: RenderedObject, requester: str, prefix: tuple[str, ...]
+) -> Iterator[tuple[str, FileLocation, str, str]]:
+    for path, value in walk_values(obj.get(*prefix, default={})):
         key = str(path[-1]) if path else ""
         if isinstance(value, str) and not re.search(r"\$\{", value):
             if key in ADDRESSES or (key == "loadBalancerIP" and value):

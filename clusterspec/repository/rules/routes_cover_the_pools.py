@@ -10,8 +10,8 @@ from ipaddress import IPv4Network
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _pools, _words
-from clusterspec.repository.rules.gates_wait_for_what_exists import vips
-from clusterspec.repository.values import Place, walk
+from clusterspec.repository.rules.gates_wait_for_what_exists import find_api_vips
+from clusterspec.repository.values import FileLocation, walk_values
 
 ROUTES = re.compile(r"(?:--advertise-routes|TS_ROUTES|advertise_routes)[=\s]+[\"']?([0-9./,]+)")
 KEYS = {"advertiseRoutes", "advertise_routes", "TS_ROUTES"}
@@ -28,13 +28,13 @@ class Route:
     """
 
     said: str
-    place: Place
+    place: FileLocation
     network: IPv4Network | None
 
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report invalid routes, and address pools and VIPs that no route covers."""
-    advertised = list(dict.fromkeys(routes(repo)))
+    advertised = list(dict.fromkeys(find_advertised_routes(repo)))
     for route in advertised:
         if route.network is None:
             message = f"{route.said} is not a valid CIDR: it is malformed or has host bits set"
@@ -43,9 +43,9 @@ def check(repo: Repository) -> Iterator[Violation]:
     if not networks or len(networks) < len(advertised):
         return
     route_list = ", ".join(sorted(map(str, networks)))
-    for _, pools in _pools.clusters(repo):
+    for _, pools in _pools.group_by_cluster(repo):
         for pool_range in (
-            pool_range for pool in pools for pool_range in _pools.parts(pool) if not pool_range.is_other
+            pool_range for pool in pools for pool_range in _pools.list_ranges(pool) if not pool_range.is_other
         ):
             if pool_range.ends and not all(
                 any(end in network for network in networks) for end in pool_range.ends
@@ -54,7 +54,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                 yield Violation(
                     pool_range.place, str(pool_range.pool), message, "a route that covers the pool"
                 )
-    for vip in sorted(vips(repo)):
+    for vip in sorted(find_api_vips(repo)):
         if not any(vip in network for network in networks):
             message = f"the API server VIP {vip} is outside the advertised routes: {route_list}"
             yield Violation(
@@ -62,7 +62,7 @@ def check(repo: Repository) -> Iterator[Violation]:
             )
 
 
-def routes(repo: Repository) -> Iterator[Route]:
+def find_advertised_routes(repo: Repository) -> Iterator[Route]:
     """The routes that machines advertise."""
     for place, route_text in _find_route_settings(repo):
         yield from (
@@ -72,11 +72,11 @@ def routes(repo: Repository) -> Iterator[Route]:
         )
 
 
-def _find_route_settings(repo: Repository) -> Iterator[tuple[Place, str]]:
+def _find_route_settings(repo: Repository) -> Iterator[tuple[FileLocation, str]]:
     for place, text in _words.list_all_strings(repo):
         yield from ((place, match) for match in ROUTES.findall(text))
     for document in repo.documents:
-        for path, value in walk(document.body):
+        for path, value in walk_values(document.body):
             if path and path[-1] in KEYS:
                 entries = _words.as_list(value) or [value]
                 yield from (
@@ -99,7 +99,9 @@ DECISION = Decision(
     incident="tailscale-bad-cidr",
     reads=("yaml", "rendered", "hcl", "shell"),
     applies=lambda repo: (
-        "" if any(True for _ in routes(repo)) else "this repository advertises no Tailscale subnet route"
+        ""
+        if any(True for _ in find_advertised_routes(repo))
+        else "this repository advertises no Tailscale subnet route"
     ),
     check=check,
 )

@@ -10,14 +10,14 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
-from clusterspec.repository.reading.charts import CHART
+from clusterspec.repository.decision import Decision, Undetermined, Violation
+from clusterspec.repository.reading.charts import CHART_FILE
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.paths import base_of, folder_of, join
+from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _attachment, _charts, _claims, _parked, _pods
 from clusterspec.repository.rules._words import as_mapping, is_off
-from clusterspec.repository.values import Object, get, maps, walk
+from clusterspec.repository.values import RenderedObject, get, iter_mappings, walk_values
 
 SATISFIES = "strategy Recreate"
 """The expected state, which is shown with a violation."""
@@ -44,7 +44,7 @@ def _make_enabled_test(*path: str, default: bool) -> Callable[[HelmRelease], boo
     return lambda release: get(release.values, *path, "enabled", default=default) is True
 
 
-KNOWN: dict[str, ChartStrategy] = {
+CHART_STRATEGIES: dict[str, ChartStrategy] = {
     "gitea": ChartStrategy(("strategy", "type"), _make_enabled_test("persistence", default=True)),
     "grafana": ChartStrategy(
         ("deploymentStrategy", "type"), _make_enabled_test("persistence", default=False)
@@ -56,7 +56,7 @@ KNOWN: dict[str, ChartStrategy] = {
 }
 GRAFANA_INSIDE = "kube-prometheus-stack"
 """A chart that includes Grafana as a subchart, with the same values under ``grafana``."""
-COMMON = {"app-template"}
+COMMON_LIBRARY_CHARTS = {"app-template"}
 """Charts based on the bjw-s common library, where ``controllers.NAME.strategy`` defaults to Recreate."""
 NO_DEPLOYMENT_WITH_VOLUME = {
     "authentik",
@@ -96,9 +96,9 @@ NO_DEPLOYMENT_WITH_VOLUME = {
 """Charts whose Deployments have no PVC: they are stateless, or use a StatefulSet."""
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report Deployments and Helm releases that combine rolling updates with a ReadWriteOnce volume."""
-    pvcs = {(pvc.namespace, pvc.name): pvc for pvc in _claims.claims(repo)}
+    pvcs = {(pvc.namespace, pvc.name): pvc for pvc in _claims.list_pvcs(repo)}
     for workload in (*repo.objects, *repo.charted):
         if (workload.group, workload.kind) == ("apps", "Deployment"):
             yield from _check_deployment(repo, workload, pvcs)
@@ -109,16 +109,18 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
 
 def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
     """Whether a release is a vendored dependency, whose Deployments were rendered with the parent chart."""
-    prefix = join(folder_of(release.object.file), f"charts/{release.chart}")
+    prefix = join_path(folder_of(release.object.file), f"charts/{release.chart}")
     names = (
-        repo.files.names if release.object.kind == "Chart" and base_of(release.object.file) == CHART else ()
+        repo.files.names
+        if release.object.kind == "Chart" and file_name_of(release.object.file) == CHART_FILE
+        else ()
     )
     return any(name.startswith((f"{prefix}-", f"{prefix}/")) for name in names)
 
 
 def _check_deployment(
-    repo: Repository, workload: Object, pvcs: dict[tuple[str, str], _claims.Claim]
-) -> Iterator[Violation | Unsure]:
+    repo: Repository, workload: RenderedObject, pvcs: dict[tuple[str, str], _claims.Pvc]
+) -> Iterator[Violation | Undetermined]:
     if (
         workload.get("spec", "strategy", "type") == "Recreate"
         or str(workload.get("spec", "replicas", default=1)) == "0"
@@ -129,15 +131,15 @@ def _check_deployment(
         get(limits, "maxSurge"), get(limits, "maxUnavailable"), workload.get("spec", "replicas")
     ):
         return
-    path = (*(_pods.template(workload) or ()), "spec", "volumes")
-    for volume in maps(workload.get(*path, default=[])):
+    path = (*(_pods.find_template_path(workload) or ()), "spec", "volumes")
+    for volume in iter_mappings(workload.get(*path, default=[])):
         name = get(volume, "persistentVolumeClaim", "claimName")
         if not name:
             continue
         pvc = pvcs.get((workload.namespace, str(name))) or pvcs.get(("", str(name)))
         place = workload.at("spec", "strategy") if workload.get("spec", "strategy") else workload.at("spec")
         if pvc is None:
-            yield Unsure(
+            yield Undetermined(
                 place,
                 str(workload),
                 f"cannot determine whether PVC {name} can be mounted twice: no manifest defines it",
@@ -158,24 +160,24 @@ def _stops_old_pod_first(surge: object, unavailable: object, replicas: object) -
     return str(surge) in ("0", "0%") or str(unavailable) in ("100%", str(replicas or 1))
 
 
-def _check_release(release: HelmRelease) -> Iterator[Violation | Unsure]:
+def _check_release(release: HelmRelease) -> Iterator[Violation | Undetermined]:
     chart = _charts.name_of(release)
     if release.local:
         return  # A local chart is checked through its rendered Deployments, or is reported as unreadable.
-    if chart in KNOWN:
-        yield from _check_known_chart(release, KNOWN[chart])
+    if chart in CHART_STRATEGIES:
+        yield from _check_known_chart(release, CHART_STRATEGIES[chart])
     elif chart == GRAFANA_INSIDE:
-        yield from _check_known_chart(release, KNOWN["grafana"], "grafana")
-    elif chart in COMMON:
+        yield from _check_known_chart(release, CHART_STRATEGIES["grafana"], "grafana")
+    elif chart in COMMON_LIBRARY_CHARTS:
         yield from _check_app_template(release)
     elif chart not in NO_DEPLOYMENT_WITH_VOLUME and (path := _find_volume_path(release)):
         reason = f"cannot determine how the external chart {chart} updates the pod with {_format_path(path)}"
-        yield Unsure(release.at(*path), str(release), reason)
+        yield Undetermined(release.at(*path), str(release), reason)
 
 
 def _find_volume_path(release: HelmRelease) -> tuple[str | int, ...]:
     """Return the values path that may give a Deployment a PVC, or () if there is none or Recreate is set."""
-    entries = list(walk(release.values))
+    entries = list(walk_values(release.values))
     if any(value == "Recreate" for _, value in entries):
         return ()
     for path, value in entries:
@@ -215,7 +217,7 @@ def _check_known_chart(
     if _stops_old_pod_first(get(limits, "maxSurge"), get(limits, "maxUnavailable"), values.get("replicas")):
         return
     misplaced_setting = next(
-        (_format_path(at) for at, value in walk(release.values) if value == "Recreate"), ""
+        (_format_path(at) for at, value in walk_values(release.values) if value == "Recreate"), ""
     )
     ignored = f"; {misplaced_setting} says Recreate, which the chart ignores" if misplaced_setting else ""
     yield Violation(
@@ -272,5 +274,5 @@ DECISION = Decision(
         if repo.releases or repo.kinds("Deployment")
         else "this repository has no Deployments or Helm releases"
     ),
-    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
+    check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -11,11 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from clusterspec.repository.decision import Decision, Violation, kinds
+from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph, _layers, _secrets
-from clusterspec.repository.values import Object
+from clusterspec.repository.values import RenderedObject
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -35,8 +35,8 @@ def check(repo: Repository) -> Iterator[Violation]:
 def _read_layer_00(repo: Repository) -> str:
     """Return all text in Terraform layer 00, which names the files that the layer seals."""
     texts = [
-        _layers.text_of(block)
-        for layer in _layers.layers(repo)
+        _layers.join_block_strings(block)
+        for layer in _layers.list_layers(repo)
         if layer.number == 0
         for block in layer.blocks
     ]
@@ -45,7 +45,7 @@ def _read_layer_00(repo: Repository) -> str:
 
 
 def _check_sealed_secret(
-    secret: Object,
+    secret: RenderedObject,
     prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
     stores: Mapping[tuple[str, str], _graph.Key],
     layer_00_text: str,
@@ -76,7 +76,7 @@ def _check_external_secrets(
     cluster_objects = set(map(id, cluster.objects))
     for secret in (obj for obj in _secrets.list_external_secrets(repo) if id(obj) in cluster_objects):
         secret_owner = _graph.parse_renderer_key(secret.renderer)
-        for store_reference in _secrets.stores(secret):
+        for store_reference in _secrets.list_store_refs(secret):
             store_owner = stores.get((store_reference.kind, store_reference.name))
             if store_owner is not None and secret_owner in prerequisites.get(store_owner, ()):
                 yield Violation(
@@ -93,14 +93,14 @@ def _check_external_secrets(
 def _skip_reason(repo: Repository) -> str:
     if any(cluster.kinds("SealedSecret", "ExternalSecret") for cluster in repo.clusters):
         return ""
-    return _graph.no_cluster(repo) or "neither SealedSecrets nor ExternalSecrets are used here"
+    return _graph.why_not_applicable(repo) or "neither SealedSecrets nor ExternalSecrets are used here"
 
 
 DECISION = Decision(
     slug="sealed-are-for-bootstrap",
     optional=True,
     # An unreadable file that matches this pattern could hide a violation.
-    signs=kinds("SealedSecret"),
+    signs=build_kind_pattern("SealedSecret"),
     incident="sealed-at-runtime",
     reads=("yaml", "rendered", "hcl"),
     applies=_skip_reason,

@@ -5,30 +5,32 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading import clusters
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph
-from clusterspec.repository.values import Object, walk
+from clusterspec.repository.values import RenderedObject, walk_values
 
 _CIPHERTEXT = "ENC[AES256_GCM,"
 _DECRYPTED_IN_THE_CLUSTER = "SopsSecret"
 _PLUGIN = re.compile(r"ConfigManagementPlugin|configManagementPlugins|argocd-cmp-server|helm-secrets|\bcmp\b")
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report encrypted objects in a Kustomization without decryption, or in an Application without a plugin."""
     for cluster in repo.clusters:
         for obj in filter(_is_encrypted, cluster.objects):
             owner = cluster.by_key.get(_graph.parse_renderer_key(obj.renderer))
-            if owner is None or _graph.as_applied(cluster, owner).get("spec", "decryption", "provider"):
+            if owner is None or _graph.get_applied_manifest(cluster, owner).get(
+                "spec", "decryption", "provider"
+            ):
                 continue
             if owner is cluster.root and _bootstrap_decrypts(repo, cluster):
                 continue
             if owner is cluster.root and owner.source is None:
-                yield Unsure(
+                yield Undetermined(
                     obj.at(), str(obj), f"cannot determine whether the root {owner} decrypts it", str(owner)
                 )
                 continue
@@ -42,7 +44,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         for obj in filter(_is_encrypted, synced.objects) if "plugin" not in source.body else ():
             name = f"Application {source.name}"
             if any(_PLUGIN.search(str(document.body)) for document in repo.documents):
-                yield Unsure(
+                yield Undetermined(
                     source.at(), name, f"cannot determine whether an Argo CD plugin decrypts {obj}", "plugin"
                 )
             else:
@@ -62,19 +64,19 @@ def _bootstrap_decrypts(repo: Repository, cluster: Cluster) -> bool:
         return False
     siblings = (document for document in repo.documents if folder_of(document.file) == folder_of(root.file))
     patches = (
-        value for document in siblings for path, value in walk(document.body) if "patches" in path[-1:]
+        value for document in siblings for path, value in walk_values(document.body) if "patches" in path[-1:]
     )
     return any("decryption" in str(value) for value in patches)
 
 
-def _is_encrypted(obj: Object) -> bool:
+def _is_encrypted(obj: RenderedObject) -> bool:
     if obj.kind == _DECRYPTED_IN_THE_CLUSTER:
         return False
     if obj.get("sops", "mac"):
         return True
     # A secretGenerator may have embedded encrypted data. An application may decrypt a mounted file itself, so only
     # encrypted variables and Helm values count.
-    values = clusters.data(obj).items() if obj.kind == "Secret" else ()
+    values = clusters.decode_data(obj).items() if obj.kind == "Secret" else ()
     return any(
         key == "sops_mac"
         or (value is None and str(obj.get("stringData", key)).startswith(_CIPHERTEXT))

@@ -11,17 +11,25 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeGuard
 
-from clusterspec.probes.secret_stores.forms import IN_URL, find_captures, holds_secret
-from clusterspec.repository.decision import Decision, Violation, kinds
+from clusterspec.probes.secret_stores.forms import SECRET_IN_URL, find_captures, holds_secret
+from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
-from clusterspec.repository.reading.helm import HelmRelease, Layer
-from clusterspec.repository.reading.kustomizations import NAMES as KUSTOMIZATIONS
-from clusterspec.repository.reading.paths import base_of
+from clusterspec.repository.reading.helm import HelmRelease, ValuesLayer
+from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES as KUSTOMIZATIONS
+from clusterspec.repository.reading.paths import file_name_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _pods, _secret_names, _secret_samples
-from clusterspec.repository.rules._words import NOT_APPLIED, PLACEHOLDER, as_mapping
-from clusterspec.repository.values import Expression, Map, Object, Place, get, maps, walk
+from clusterspec.repository.rules._words import NOT_APPLIED_PATH, PLACEHOLDER, as_mapping
+from clusterspec.repository.values import (
+    Expression,
+    FileLocation,
+    Map,
+    RenderedObject,
+    get,
+    iter_mappings,
+    walk_values,
+)
 
 _HMAC_KEY = os.urandom(32)
 SECRET = re.compile(
@@ -66,7 +74,7 @@ LINE = re.compile(
     re.IGNORECASE | re.MULTILINE,
 )
 """Matches a line that assigns a secret in an embedded configuration file, and captures the value."""
-SHORT = 3
+MIN_SECRET_LENGTH = 3
 """The minimum length of a value that counts as a secret."""
 _CREDENTIAL_LOOKALIKE = re.compile(r"trustStorePassword=\S+|^(?:mailto|static):[^\s:@]+@")
 """Text that only resembles credentials: a Java trust store password, or an email address."""
@@ -80,7 +88,7 @@ EXAMPLE_SECRET = re.compile(
 )
 """Typical example passwords. In a manifest that may be applied, they count as real secrets."""
 SIGNS = (
-    kinds("Secret")
+    build_kind_pattern("Secret")
     + r"|secretGenerator|(?i:passw(?:or)?d|secret|token|api_?key)"
     + r"[\"']?\s{0,40}(?:value)?[:=] *[\"']?(?!op://|ref\+)[\w+/]"
 )
@@ -125,9 +133,9 @@ def _scan_repository(repo: Repository) -> Iterator[Violation]:
 def _scan_objects(repo: Repository) -> Iterator[Violation]:
     rendered = {obj.at(): obj for obj in reversed(repo.manifests) if obj.source}
     reported: set[tuple[str, str, str]] = set()
-    reported_secret_places: set[Place] = set()
+    reported_secret_places: set[FileLocation] = set()
     for obj in (*repo.written, *_build_generated_secrets(repo)):
-        is_sample = obj.at() not in rendered and bool(NOT_APPLIED.search(obj.file))
+        is_sample = obj.at() not in rendered and bool(NOT_APPLIED_PATH.search(obj.file))
         for violation in _scan_object(repo, obj, str(rendered.get(obj.at(), obj)), is_sample=is_sample):
             reported.add((obj.kind, obj.name, violation.found))
             reported_secret_places.update([obj.at()] if obj.kind == "Secret" and obj.source else [])
@@ -141,7 +149,7 @@ def _scan_objects(repo: Repository) -> Iterator[Violation]:
             )
 
 
-def _scan_object(repo: Repository, obj: Object, name: str, *, is_sample: bool) -> Iterator[Violation]:
+def _scan_object(repo: Repository, obj: RenderedObject, name: str, *, is_sample: bool) -> Iterator[Violation]:
     is_real_secret = partial(_is_hardcoded, obj.template, is_sample=is_sample)
     if obj.kind == "Secret" and not obj.group:
         yield from _scan_secret(repo, obj, name, is_real_secret)
@@ -157,15 +165,19 @@ def _scan_object(repo: Repository, obj: Object, name: str, *, is_sample: bool) -
     yield from _scan_environment(repo, obj, name, is_real_secret)
 
 
-def _build_generated_secrets(repo: Repository) -> Iterator[Object]:
+def _build_generated_secrets(repo: Repository) -> Iterator[RenderedObject]:
     """Yield the Secrets that the secretGenerator literals of unrendered kustomizations would create."""
     rendered = {obj.generated_in for obj in repo.manifests}
     for document in repo.documents:
-        for generator in maps(get(document.body, "secretGenerator")) if document.file not in rendered else ():
+        for generator in (
+            iter_mappings(get(document.body, "secretGenerator")) if document.file not in rendered else ()
+        ):
             body = Map()
             literals = (str(literal).partition("=") for literal in get(generator, "literals", default=[]))
             body["stringData"] = {key: value for key, _, value in literals}
-            yield Object("v1", "Secret", "", str(generator.get("name")), body, generated_in=document.file)
+            yield RenderedObject(
+                "v1", "Secret", "", str(generator.get("name")), body, generated_in=document.file
+            )
 
 
 def _scan_charts(repo: Repository) -> Iterator[Violation]:
@@ -173,14 +185,14 @@ def _scan_charts(repo: Repository) -> Iterator[Violation]:
     for release in releases:
         # Skip a HelmRelease's inline values, which were checked with the object.
         layers = release.layers[:-1] if release.object.kind == "HelmRelease" else release.layers
-        if release.object.kind != "Chart" or base_of(release.place.file) in KUSTOMIZATIONS:
+        if release.object.kind != "Chart" or file_name_of(release.place.file) in KUSTOMIZATIONS:
             for layer in layers:
                 yield from _scan_values(
                     repo, layer.values, layer.at, str(release), _is_hardcoded_in_values, release.values
                 )
     for document in repo.documents:
-        is_real_secret = partial(_is_hardcoded, "", is_sample=bool(NOT_APPLIED.search(document.file)))
-        if "values" in base_of(document.file).lower() and not get(document.body, "apiVersion"):
+        is_real_secret = partial(_is_hardcoded, "", is_sample=bool(NOT_APPLIED_PATH.search(document.file)))
+        if "values" in file_name_of(document.file).lower() and not get(document.body, "apiVersion"):
             yield from _scan_values(repo, document.body, document.at, document.file, is_real_secret)
     yield from _scan_template_inputs(repo, releases)
 
@@ -212,9 +224,11 @@ def _scan_template_inputs(repo: Repository, releases: Iterable[HelmRelease]) -> 
         literals = _rendered_secret_values(release)
         defaults = release.local.values if release.local else None
         for layer in (
-            (*([Layer(defaults.body, defaults.at)] if defaults else ()), *release.layers) if literals else ()
+            (*([ValuesLayer(defaults.body, defaults.at)] if defaults else ()), *release.layers)
+            if literals
+            else ()
         ):
-            for path, value in walk(layer.values):
+            for path, value in walk_values(layer.values):
                 if (
                     isinstance(value, str)
                     and value in literals
@@ -232,7 +246,7 @@ def _scan_template_inputs(repo: Repository, releases: Iterable[HelmRelease]) -> 
 
 
 def _scan_secret(
-    repo: Repository, obj: Object, name: str, is_real_secret: Callable[[str], bool]
+    repo: Repository, obj: RenderedObject, name: str, is_real_secret: Callable[[str], bool]
 ) -> Iterator[Violation]:
     if obj.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
         return
@@ -257,10 +271,10 @@ def _is_placeholder(repo: Repository, file: str, value: str) -> bool:
     if _parked.is_left_over(repo, file) or _secret_samples.is_named_as_sample(file):
         return bool(EXAMPLE_SECRET.search(value))
     # A user who runs Helm manually supplies the real secret at that point.
-    return "values" in base_of(file) and bool(_secret_samples.TO_CHANGE.fullmatch(value))
+    return "values" in file_name_of(file) and bool(_secret_samples.CHANGE_ME_PATTERN.fullmatch(value))
 
 
-def _find_literals(obj: Object) -> Iterator[tuple[str, str, str]]:
+def _find_literals(obj: RenderedObject) -> Iterator[tuple[str, str, str]]:
     """Yield the field, key and value of each confidential plaintext entry in a Secret."""
     for field in ("data", "stringData"):
         for key, value in as_mapping(obj.get(field)).items():
@@ -296,7 +310,7 @@ def _is_literal(value: Any) -> TypeGuard[str]:
     return (
         isinstance(value, str)
         and not isinstance(value, Expression)
-        and len(value.strip()) >= SHORT
+        and len(value.strip()) >= MIN_SECRET_LENGTH
         and not PLACEHOLDER.search(value.strip())
         and not _secret_names.is_reference(value.strip())
         and not value.strip().startswith("-----BEGIN CERTIFICATE")
@@ -306,7 +320,7 @@ def _is_literal(value: Any) -> TypeGuard[str]:
 def _scan_values(
     repo: Repository,
     values: Any,
-    locate: Callable[..., Place],
+    locate: Callable[..., FileLocation],
     name: str,
     is_real_secret: Callable[[str], bool],
     merged: Any = None,
@@ -315,7 +329,7 @@ def _scan_values(
     rendered_secrets = repo.once(
         "in Secrets of charts", lambda: set[str]().union(*map(_rendered_secret_values, repo.releases))
     )
-    for path, value in walk(values):
+    for path, value in walk_values(values):
         if isinstance(get(value, "name"), str) and path and isinstance(path[-1], int):
             # A container environment variable.
             setting, secret = value["name"], value.get("value")
@@ -346,7 +360,7 @@ def _scan_values(
 
 def _fingerprint_secret(secret: str) -> str:
     """Return a key that groups uses of the same password. The HMAC key is random, so nothing is revealed."""
-    password = next(iter(find_captures(IN_URL, secret)), secret)
+    password = next(iter(find_captures(SECRET_IN_URL, secret)), secret)
     return hmac.new(_HMAC_KEY, password.encode(errors="replace"), "sha256").hexdigest()
 
 
@@ -382,9 +396,9 @@ def _format_path(path: tuple[str | int, ...]) -> str:
 
 
 def _scan_environment(
-    repo: Repository, obj: Object, object_name: str, is_real_secret: Callable[[str], bool]
+    repo: Repository, obj: RenderedObject, object_name: str, is_real_secret: Callable[[str], bool]
 ) -> Iterator[Violation]:
-    for path, container in _pods.containers(obj):
+    for path, container in _pods.list_containers(obj):
         for number, variable in enumerate(get(container, "env", default=[])):
             name, value = str(get(variable, "name", default="")), get(variable, "value")
             if (
@@ -409,11 +423,11 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
             and not REFERENCE_KEY.search(key)
             and _is_literal(value)
             and not _looks_like_name(key, value)
-            and _is_hardcoded("", value, is_sample=bool(NOT_APPLIED.search(block.file)))
+            and _is_hardcoded("", value, is_sample=bool(NOT_APPLIED_PATH.search(block.file)))
         ):
             place = block.at(key if key in block.body else "default")
             message, expected = f"{key} is in plain text", "a variable without a default, or Vault"
-            is_minor = bool(_secret_samples.TO_CHANGE.fullmatch(value))
+            is_minor = bool(_secret_samples.CHANGE_ME_PATTERN.fullmatch(value))
             yield Violation(
                 place, str(block), message, expected, cause=_fingerprint_secret(value), minor=is_minor
             )

@@ -14,8 +14,8 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _secrets
-from clusterspec.repository.rules._words import strings
-from clusterspec.repository.values import Expression, Object, Place
+from clusterspec.repository.rules._words import walk_strings
+from clusterspec.repository.values import Expression, FileLocation, RenderedObject
 
 CREDENTIAL = re.compile(r"client[_-]?secret|oidc|oauth", re.IGNORECASE)
 PROVIDERS = re.compile(r"^(authentik_provider_oauth2|keycloak_openid_client|zitadel_application_oidc)$")
@@ -27,14 +27,14 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report SSO credentials that are generated for one side only, or that have two sources."""
     for external_secret in _secrets.list_external_secrets(repo):
         if _is_credential(external_secret):
-            for generator in _secrets.generators(external_secret):
+            for generator in _secrets.list_generator_refs(external_secret):
                 message = f"{generator.kind} {generator.name} generates credentials that differ from the SSO provider's"
                 yield Violation(generator.place, str(external_secret), message, SATISFIES)
     yield from _check_store_paths(repo)
     yield from _check_terraform(repo)
 
 
-def _is_credential(external_secret: Object) -> bool:
+def _is_credential(external_secret: RenderedObject) -> bool:
     target = str(external_secret.get(*_secrets.spec_path(external_secret), "target", "name", default=""))
     keys = [key for key, _, _ in _secrets.list_remote_keys(external_secret)] + list(
         external_secret.get("spec", "target", "template", "data", default={})
@@ -48,7 +48,7 @@ def _is_credential(external_secret: Object) -> bool:
 
 def _check_store_paths(repo: Repository) -> Iterator[Violation]:
     """Report Secrets whose client credentials come from two different paths in the store."""
-    sources: dict[tuple[str, str], list[tuple[str, Place, Object]]] = defaultdict(list)
+    sources: dict[tuple[str, str], list[tuple[str, FileLocation, RenderedObject]]] = defaultdict(list)
     for external_secret in _secrets.list_external_secrets(repo):
         target = str(external_secret.get("spec", "target", "name", default=external_secret.name))
         for key, path, place in _secrets.list_remote_keys(external_secret):
@@ -91,7 +91,7 @@ def _is_stored(repo: Repository, block: Block, random_resource: str) -> bool:
         random_resource in text
         for other in repo.blocks
         if PurePosixPath(other.file).parent == folder and other.labels and "vault" in other.labels[0]
-        for _, text in strings(other.body)
+        for _, text in walk_strings(other.body)
     )
 
 

@@ -7,12 +7,12 @@ import re
 from collections.abc import Iterator
 from itertools import chain
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _claims, _mentions, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
-from clusterspec.repository.values import get, maps, walk
+from clusterspec.repository.values import get, iter_mappings, walk_values
 
 NONE = {"", "-"}
 """The values that request no StorageClass. Helm charts conventionally use "-"."""
@@ -46,7 +46,7 @@ STORAGE_CHART_WORDS = (
 """Substrings that identify storage charts, which may create StorageClasses with unknown names."""
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report PVCs that request an undefined StorageClass."""
     defined_classes = set(_list_defined_classes(repo))
     storage_charts = sorted(
@@ -56,14 +56,14 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
             if any(part in release.chart for part in STORAGE_CHART_WORDS)
         }
     )
-    for pvc in _claims.claims(repo):
+    for pvc in _claims.list_pvcs(repo):
         name = pvc.class_name
         if name is None or name in NONE or name in defined_classes or pvc.volume:
             continue
         if repo.is_provided(f"StorageClass {name}"):
             continue
         if PLACEHOLDER.search(name):
-            yield Unsure(
+            yield Undetermined(
                 pvc.class_place,
                 pvc.owner,
                 f"cannot determine which StorageClass {name} resolves to",
@@ -72,7 +72,7 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         elif not _is_static(repo, name):
             available = ", ".join(sorted(defined_classes))
             if storage_charts and not defined_classes:
-                yield Unsure(
+                yield Undetermined(
                     pvc.class_place,
                     pvc.owner,
                     f"cannot determine whether {', '.join(storage_charts)} creates StorageClass {name}",
@@ -80,10 +80,10 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 )
             elif (is_preinstalled := PREINSTALLED_CLASSES.fullmatch(name)) or _is_widely_used(repo, name):
                 reason = f"cannot determine whether the cluster provides StorageClass {name}"
-                yield Unsure(pvc.class_place, pvc.owner, reason, name, outside=not is_preinstalled)
+                yield Undetermined(pvc.class_place, pvc.owner, reason, name, outside=not is_preinstalled)
             elif driver := _find_unread_driver(repo, name, defined_classes):
                 reason = f"cannot determine whether {driver} creates StorageClass {name}"
-                yield Unsure(pvc.class_place, pvc.owner, reason, name, outside=True)
+                yield Undetermined(pvc.class_place, pvc.owner, reason, name, outside=True)
             else:
                 message = (
                     f"PVC {pvc.name} requests StorageClass {name}, which is not defined; defined "
@@ -107,9 +107,9 @@ def _list_defined_classes(repo: Repository) -> Iterator[str]:
 
 
 def _classes_in_values(release: HelmRelease) -> Iterator[str]:
-    for path, value in walk(release.values):
-        if path and str(path[-1]).lower() in _charts.KEYS_OF_CLASSES:
-            yield from (str(entry["name"]) for entry in maps(value) if "name" in entry)
+    for path, value in walk_values(release.values):
+        if path and str(path[-1]).lower() in _charts.STORAGE_CLASS_KEYS:
+            yield from (str(entry["name"]) for entry in iter_mappings(value) if "name" in entry)
             if name := get(value, "name"):
                 yield str(name)
 
@@ -130,7 +130,7 @@ def _find_unread_driver(repo: Repository, name: str, defined_classes: set[str]) 
             has_chart_prefix = name.startswith(f"{chart}-") and chart != "longhorn"
             is_in_values = any(
                 value == name and not str(path[-1]).lower().startswith("storageclass")
-                for path, value in walk(release.values)
+                for path, value in walk_values(release.values)
             )
             has_no_class = chart not in DEFAULTS and not any(_classes_in_values(release))
             if has_chart_prefix or is_in_values or (has_no_class and not _has_class(repo, chart)):
@@ -152,7 +152,7 @@ def _has_class(repo: Repository, chart: str) -> bool:
 
 def _is_widely_used(repo: Repository, name: str) -> bool:
     """Whether so many files use a StorageClass that it probably exists, unless the checked Git change removed it."""
-    files = {pvc.class_place.file for pvc in _claims.claims(repo) if pvc.class_name == name}
+    files = {pvc.class_place.file for pvc in _claims.list_pvcs(repo) if pvc.class_name == name}
     return len(files) >= _MANY_FILES and not (repo.earlier and name in _list_defined_classes(repo.earlier))
 
 
@@ -165,7 +165,7 @@ def _is_static(repo: Repository, name: str) -> bool:
 
 
 def _skip_reason(repo: Repository) -> str:
-    if not any(pvc.class_name not in {None, *NONE} for pvc in _claims.claims(repo)):
+    if not any(pvc.class_name not in {None, *NONE} for pvc in _claims.list_pvcs(repo)):
         return "no PVC in this repository names a StorageClass"
     if not set(_list_defined_classes(repo)) and not any(
         any(part in release.chart for part in STORAGE_CHART_WORDS) for release in repo.releases
@@ -180,5 +180,5 @@ DECISION = Decision(
     signs="storageClass",
     incident="storageclass-missing",
     applies=_skip_reason,
-    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
+    check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _secrets, _unseen
 from clusterspec.repository.rules._secrets import SourceReference
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report references to SecretStores and generators that no manifest defines."""
     defined_objects = {(obj.kind, obj.namespace, obj.name) for obj in (*repo.manifests, *repo.written)}
     cluster_scoped = {
@@ -19,13 +19,13 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
         if not namespace or kind.startswith("Cluster")
     }
     for secret in _secrets.list_external_secrets(repo):
-        for reference in _secrets.stores(secret):
+        for reference in _secrets.list_store_refs(secret):
             if reference.kind == "ClusterSecretStore":
                 if (reference.kind, reference.name) not in cluster_scoped:
                     yield from _report_missing(repo, reference)
             elif not _is_defined(reference, defined_objects, cluster_scoped):
                 yield from _report_missing(repo, reference)
-        for reference in _secrets.generators(secret):
+        for reference in _secrets.list_generator_refs(secret):
             if (
                 not _is_defined(reference, defined_objects, cluster_scoped)
                 and ("ClusterGenerator", reference.name) not in cluster_scoped
@@ -47,12 +47,12 @@ def _is_defined(
     ) in cluster_scoped
 
 
-def _report_missing(repo: Repository, reference: SourceReference) -> Iterator[Violation | Unsure]:
+def _report_missing(repo: Repository, reference: SourceReference) -> Iterator[Violation | Undetermined]:
     prefix = "" if reference.kind.startswith("Cluster") else f"{reference.owner.namespace}/"
     if repo.is_provided(f"{reference.kind} {prefix}{reference.name}"):
         return
     if "${" in reference.name:
-        yield Unsure(
+        yield Undetermined(
             reference.place,
             str(reference.owner),
             f"cannot determine which {reference.kind} {reference.name} resolves to",
@@ -79,5 +79,5 @@ DECISION = Decision(
     signs="(?i)storeRef|generatorRef",
     incident="store-missing",
     applies=_secrets.why_not_applicable,
-    check=_parked.only_applied(check),  # Findings in files that are not deployed count as minor.
+    check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.
 )

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _applied, _delivered, _paths
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report references to folders, objects, keys, ports and listeners that nothing defines or could create."""
     # The cluster rules import the Kubernetes client, which takes almost a second.
     from clusterspec.repository.rules._unresolved import ReferenceChecker  # noqa: PLC0415
 
     yield from _paths.find_wrong_paths(repo)
     yield from _delivered.find_missing_content(repo)
-    for applied in _applied.by_cluster(repo):
+    for applied in _applied.applied_by_cluster(repo):
         yield from ReferenceChecker(repo, applied).findings()
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterspec.durations import parse_go
-from clusterspec.repository.decision import Decision, Violation, kinds
+from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
@@ -97,9 +97,9 @@ DECISION = Decision(
     slug="timeouts-nest",
     of_flux=True,  # Checks only objects that Flux applies.
     # An unreadable file that matches this pattern could hide a violation.
-    signs=kinds("HelmRelease"),
+    signs=build_kind_pattern("HelmRelease"),
     incident="timeout-race",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
     optional=True,
 )

@@ -10,16 +10,16 @@ from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.shell import Script
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import NOT_APPLIED
-from clusterspec.repository.values import Document, get, walk
+from clusterspec.repository.rules._words import NOT_APPLIED_PATH
+from clusterspec.repository.values import Document, get, walk_values
 
-KEYS = re.compile(
+SKIP_VERIFY_KEYS = re.compile(
     r"^(?:(?:tls[_-]?)?(?:insecure[_-]?)?(?:skip[_-]?(?:tls[_-]?|ssl[_-]?|cert(?:ificate)?[_-]?)?verif(?:y|ication))|"
     r"insecure[_-]?skip[_-]?(?:tls[_-]?)?verify|(?:tls|ssl)[_-]?skip[_-]?verify|disable[_-]?(?:tls|ssl)[_-]?verif\w*)$",
     re.IGNORECASE,
 )
 """Settings that disable TLS verification when true."""
-ON = re.compile(r"^(?:(?:ssl|tls)[_-]?verify|verify[_-]?(?:ssl|tls|certs?))$", re.IGNORECASE)
+VERIFY_KEYS = re.compile(r"^(?:(?:ssl|tls)[_-]?verify|verify[_-]?(?:ssl|tls|certs?))$", re.IGNORECASE)
 """Settings that disable TLS verification when false."""
 VARIABLE = re.compile(
     r"(?:VAULT_SKIP_VERIFY|NODE_TLS_REJECT_UNAUTHORIZED|GIT_SSL_NO_VERIFY|(?:\w+_)?(?:SKIP_TLS_VERIFY|TLS_SKIP_VERIFY|"
@@ -42,12 +42,12 @@ def check(repo: Repository) -> Iterator[Violation]:
     yield from _check_charts(repo)
     for document in repo.documents:
         if not _is_definition(document) and _is_in_scope(document.file, applied):
-            for path, value in walk(document.body):
+            for path, value in walk_values(document.body):
                 if setting := _find_insecure_setting(path, value):
                     expected = _KUBELET_FIX if "kubelet-insecure-tls" in setting else SATISFIES
                     yield Violation(document.at(*path), _display_name(document), setting, expected)
     for block in all_blocks(repo.blocks):
-        for path, value in walk(block.body):
+        for path, value in walk_values(block.body):
             is_insecure = block.kind == "provider" and path == ("insecure",) and value is True
             if setting := _find_insecure_setting(path, value) or ("insecure = true" if is_insecure else ""):
                 yield Violation(block.at(*path), str(block), setting, SATISFIES)
@@ -58,14 +58,14 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 def _check_charts(repo: Repository) -> Iterator[Violation]:
     for obj in (obj for obj in repo.manifests if obj.template):
-        for path, value in walk(obj.body) if obj.kind not in _DESCRIPTIVE_KINDS else ():
+        for path, value in walk_values(obj.body) if obj.kind not in _DESCRIPTIVE_KINDS else ():
             # A setting that comes from the chart's values is reported in the values file.
             if (setting := _find_insecure_setting(path, value)) and setting.partition("=")[0] in obj.template:
                 yield Violation(obj.at(*path), str(obj), setting, SATISFIES)
 
 
 def _is_in_scope(file: str, applied: set[str]) -> bool:
-    return file in applied or not NOT_APPLIED.search(file)
+    return file in applied or not NOT_APPLIED_PATH.search(file)
 
 
 def _extract_flag(match: re.Match[str] | None) -> str:
@@ -97,7 +97,7 @@ def _find_insecure_setting(path: tuple[str | int, ...], value: Any) -> str:
         return ""  # Fast path for most values.
     is_true = value is True or (isinstance(value, str) and value.lower() == "true")
     is_false = value is False or (isinstance(value, str) and value.lower() == "false")
-    if (KEYS.match(key) and is_true) or (ON.match(key) and is_false):
+    if (SKIP_VERIFY_KEYS.match(key) and is_true) or (VERIFY_KEYS.match(key) and is_false):
         return f"{key}: {str(value).lower()}"
     if isinstance(value, dict) and VARIABLE.fullmatch(str(value.get("name", ""))):
         env_value = str(value.get("value", "")).lower()

@@ -6,20 +6,20 @@ import difflib
 import re
 from collections.abc import Iterator
 
-from clusterspec.repository.decision import Decision, Unsure, Violation
+from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading import flux
-from clusterspec.repository.reading.flux import Cluster, Unset
+from clusterspec.repository.reading.flux import Cluster, UnsetVariables
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _applied, _graph
-from clusterspec.repository.rules._words import strings
-from clusterspec.repository.values import Object
+from clusterspec.repository.rules._words import walk_strings
+from clusterspec.repository.values import RenderedObject
 
 _SIMPLE_VARIABLE = re.compile(r"(?<!\$)\$\{(\w+)\}")
 _NAMES_AND_HOSTS = frozenset({"commonName", "dnsNames", "host", "hostname", "hostnames", "hosts", "image"})
 """Fields that no application expands at run time, so a variable in them must be meant for Flux."""
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report undefined variables, which become empty, and variables left unexpanded because postBuild is missing."""
     for cluster in repo.clusters:
         for unset in cluster.unset:
@@ -27,11 +27,15 @@ def check(repo: Repository) -> Iterator[Violation | Unsure]:
                 yield from _check_undefined(cluster, unset)
         for obj in cluster.objects:
             owner = cluster.by_key.get(_graph.parse_renderer_key(obj.renderer))
-            if owner and owner.source and not _graph.as_applied(cluster, owner).get("spec", "postBuild"):
+            if (
+                owner
+                and owner.source
+                and not _graph.get_applied_manifest(cluster, owner).get("spec", "postBuild")
+            ):
                 yield from _check_unexpanded(cluster, obj)
 
 
-def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Unsure]:
+def _check_undefined(cluster: Cluster, unset: UnsetVariables) -> Iterator[Violation | Undetermined]:
     """Report the variables that an object uses but its Kustomization does not define.
 
     ``unset.unread_sources`` lists the substituteFrom sources whose content is unknown. Such a source may define any
@@ -40,7 +44,9 @@ def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Uns
     obj, defined, unknown_sources = unset.object, set(unset.defined), list[str]()
     for source in unset.unread_sources:
         declared_secrets = (
-            _applied.written_secret(other) for other in cluster.objects if other.namespace == source.namespace
+            _applied.get_created_secret(other)
+            for other in cluster.objects
+            if other.namespace == source.namespace
         )
         keys = [
             keys
@@ -53,11 +59,11 @@ def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Uns
             unknown_sources.append(str(source))
     for name in sorted(unset.names - defined):
         usage = re.compile(rf"^(?![ \t]*#).*(?<!\$)\$\{{#?{name}\b", re.MULTILINE)
-        path = next((path for path, text in strings(obj.body) if usage.search(text)), None)
+        path = next((path for path, text in walk_strings(obj.body) if usage.search(text)), None)
         if path is None:
             continue  # The variable is only in a comment of an embedded file.
         if unknown_sources:
-            yield Unsure(
+            yield Undetermined(
                 obj.at(*path),
                 str(obj),
                 f"cannot determine whether {unknown_sources[0]} defines the variable {name}",
@@ -75,10 +81,10 @@ def _check_undefined(cluster: Cluster, unset: Unset) -> Iterator[Violation | Uns
         )
 
 
-def _check_unexpanded(cluster: Cluster, obj: Object) -> Iterator[Violation]:
+def _check_unexpanded(cluster: Cluster, obj: RenderedObject) -> Iterator[Violation]:
     if flux.is_kustomization(obj) or obj.kind in ("CustomResourceDefinition", "ResourceSet"):
         return
-    for path, text in strings(obj.body):
+    for path, text in walk_strings(obj.body):
         if "${" in text and not _NAMES_AND_HOSTS.isdisjoint(path[-2:]):
             # A chart may hand its values to a program that expands them.
             for name in _SIMPLE_VARIABLE.findall(text):
@@ -96,7 +102,7 @@ DECISION = Decision(
     # An unreadable file that matches this pattern could hide a violation.
     signs=r"\$\{",
     incident="variable-undefined",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
     check=check,
 )

@@ -7,15 +7,15 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import PurePosixPath
 
-from clusterspec.repository.decision import Decision, Unsure, Violation, kinds
+from clusterspec.repository.decision import Decision, Undetermined, Violation, build_kind_pattern
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.kustomizations import LOGIN
-from clusterspec.repository.reading.paths import folder_of, join
-from clusterspec.repository.reading.sources import address
+from clusterspec.repository.reading.kustomizations import URL_CREDENTIALS
+from clusterspec.repository.reading.paths import folder_of, join_path
+from clusterspec.repository.reading.sources import normalize_repo_url
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _pods
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
-from clusterspec.repository.values import Object, Place, get, walk
+from clusterspec.repository.values import FileLocation, RenderedObject, get, walk_values
 
 EXACT = re.compile(r"[v=]?\d+(\.\d+){1,3}([-+][0-9A-Za-z.+-]+)?")
 FLOATING = {"dev", "develop", "edge", "latest", "main", "master", "nightly", "rolling", "stable", "unstable"}
@@ -28,7 +28,7 @@ _REVISION_IN_URL = re.compile(
     r"[?&](?:ref|version)=([^&]+)|githubusercontent\.com/[^/]+/[^/]+/(?:refs/heads/)?([^/]+)/|/releases/(latest)/"
 )
 SIGNS = (
-    kinds(*_pods.KINDS, "Application(?:Set)?", "(?:Git|OCI)Repository", "HelmRelease")
+    build_kind_pattern(*_pods.KINDS, "Application(?:Set)?", "(?:Git|OCI)Repository", "HelmRelease")
     + "|required_providers|helmCharts"
 )
 WANTED = "an exact tag or a digest"
@@ -37,21 +37,21 @@ _IMAGES, _CHARTS, _BRANCHES = "images", "charts", "branches"
 """The labels (``Violation.habit``) under which the report lists many similar violations as one entry."""
 
 
-def check(repo: Repository) -> Iterator[Violation | Unsure]:
+def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report charts, images, sources and providers whose version could differ in a rebuild."""
     for finding in _find_unpinned(repo):
         is_disabled_file = _parked.is_parked(repo, finding.place.file)
         yield replace(finding, minor=True) if is_disabled_file else finding
 
 
-def _find_unpinned(repo: Repository) -> Iterator[Violation | Unsure]:
+def _find_unpinned(repo: Repository) -> Iterator[Violation | Undetermined]:
     for release in (*repo.releases, *repo.unused_releases):
         yield from _check_chart(release)
         if release.local is None:
             yield from _check_values(release)
     for obj in repo.manifests:
         yield from _check_source(repo, obj)
-        for path, container in _pods.containers(obj):
+        for path, container in _pods.list_containers(obj):
             for finding in _check_image(
                 str(get(container, "image", default="")), obj.at(*path, "image"), str(obj)
             ):
@@ -63,7 +63,7 @@ def _find_unpinned(repo: Repository) -> Iterator[Violation | Unsure]:
             and not PLACEHOLDER.search(revision)
             and not re.search(r"^v?\d+$", revision)
         ):
-            message = f"the revision {revision} of {address(source.text('repoURL'))}"
+            message = f"the revision {revision} of {normalize_repo_url(source.text('repoURL'))}"
             yield Violation(
                 source.at("targetRevision"),
                 str(source.object),
@@ -78,7 +78,7 @@ def _find_unpinned(repo: Repository) -> Iterator[Violation | Unsure]:
     yield from _check_providers(repo)
 
 
-def _check_chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
+def _check_chart(release: HelmRelease) -> Iterator[Violation | Undetermined]:
     if (
         release.source_kind != "HelmRepository"
         or EXACT.fullmatch(release.version)
@@ -86,7 +86,7 @@ def _check_chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
     ):
         return
     if PLACEHOLDER.search(release.version):
-        yield Unsure(
+        yield Undetermined(
             release.place, str(release), f"cannot determine which version {release.version} resolves to"
         )
     else:
@@ -100,7 +100,7 @@ def _check_chart(release: HelmRelease) -> Iterator[Violation | Unsure]:
         )
 
 
-def _is_run_by_hand(repo: Repository, obj: Object) -> bool:
+def _is_run_by_hand(repo: Repository, obj: RenderedObject) -> bool:
     """Whether an object is a Helm test, or a one-off Pod or Job. A rebuild does not depend on these."""
     is_test = "test" in str(obj.get("metadata", "annotations", "helm.sh/hook"))
     return is_test or (obj.kind in ("Job", "Pod") and _parked.is_left_over(repo, obj.file))
@@ -109,16 +109,16 @@ def _is_run_by_hand(repo: Repository, obj: Object) -> bool:
 def _has_same_owner(repo: Repository, url: str) -> bool:
     """Whether a URL belongs to the same account as this repository, so only the owner's commits change it."""
     accounts = {folder_of(own_url).partition("/")[2] for own_url in repo.addresses} - {""}
-    return folder_of(address(url)).partition("/")[2] in accounts
+    return folder_of(normalize_repo_url(url)).partition("/")[2] in accounts
 
 
 def _is_floating(tag: str) -> bool:
     return tag in FLOATING or bool(_FLOATING_VARIANT.fullmatch(tag))
 
 
-def _check_values(release: HelmRelease) -> Iterator[Violation | Unsure]:
+def _check_values(release: HelmRelease) -> Iterator[Violation | Undetermined]:
     """Report images with a floating tag in a release's values."""
-    for path, value in walk(release.values):
+    for path, value in walk_values(release.values):
         if not path or path[-1] not in ("image", "imageTag", "tag") or not isinstance(value, str):
             continue
         siblings = get(release.values, *path[:-1], default={})
@@ -135,12 +135,12 @@ def _check_values(release: HelmRelease) -> Iterator[Violation | Unsure]:
             )
 
 
-def _check_source(repo: Repository, obj: Object) -> Iterator[Violation]:
+def _check_source(repo: Repository, obj: RenderedObject) -> Iterator[Violation]:
     if obj.kind not in ("GitRepository", "OCIRepository") or obj.group != "source.toolkit.fluxcd.io":
         return
     url, ref = str(obj.get("spec", "url", default="")), obj.get("spec", "ref", default={})
     # Flux tracks this repository by branch on purpose. A source without a URL is a patch.
-    if not url or address(url) in repo.addresses or ref.get("digest") or ref.get("commit"):
+    if not url or normalize_repo_url(url) in repo.addresses or ref.get("digest") or ref.get("commit"):
         return
     semver, place = str(ref.get("semver") or ""), obj.at("spec", "ref")
     if EXACT.fullmatch(semver) or PLACEHOLDER.search(semver):
@@ -159,15 +159,15 @@ def _check_source(repo: Repository, obj: Object) -> Iterator[Violation]:
         yield Violation(
             place,
             str(obj),
-            f"{revision} of {LOGIN.sub('', url)}",
+            f"{revision} of {URL_CREDENTIALS.sub('', url)}",
             "a tag or a commit",
-            cause=address(url),
+            cause=normalize_repo_url(url),
             minor=not semver and _has_same_owner(repo, url),
             habit=_BRANCHES,
         )
 
 
-def _check_image(image: str, place: Place, object_name: str) -> Iterator[Violation | Unsure]:
+def _check_image(image: str, place: FileLocation, object_name: str) -> Iterator[Violation | Undetermined]:
     name_and_tag = image.rpartition("/")[2]
     name, _, tag = name_and_tag.partition(":")
     if not image or "@" in image or image == "auto":  # Istio injects its own image for "auto".
@@ -175,7 +175,7 @@ def _check_image(image: str, place: Place, object_name: str) -> Iterator[Violati
     if not PLACEHOLDER.search(image) and not _IMAGE_NAME.fullmatch(name):
         return  # A placeholder for a script, or a chart default.
     if "${" in tag and not name_and_tag.startswith("$"):
-        yield Unsure(place, object_name, f"cannot determine the tag of the image {image}")
+        yield Undetermined(place, object_name, f"cannot determine the tag of the image {image}")
     elif not PLACEHOLDER.search(tag or name_and_tag) and (not tag or _is_floating(tag)):
         message = f"image {image}" if tag else f"image {image} without a tag"
         yield Violation(
@@ -203,7 +203,7 @@ def _check_remote_bases(repo: Repository) -> Iterator[Violation]:
         revision = next(filter(None, match.groups())) if match else "HEAD" if is_git else ""
         if revision == "HEAD" or _is_floating(revision):
             # Host, owner and name of its repository.
-            source = "/".join(address(unread.text).split("/")[:3])
+            source = "/".join(normalize_repo_url(unread.text).split("/")[:3])
             message = f"{unread.text} follows {revision}"
             yield Violation(
                 unread.place,
@@ -222,7 +222,7 @@ def _check_providers(repo: Repository) -> Iterator[Violation]:
     }
     # A child module inherits the provider versions of its caller.
     locked |= {
-        join(folder_of(block.file), source) or "."
+        join_path(folder_of(block.file), source) or "."
         for block in repo.blocks
         if block.kind == "module" and (source := str(block.body.get("source"))).startswith(("./", "../"))
     }

@@ -29,7 +29,7 @@ DECISION = Decision(
     # An unreadable file that matches this pattern could hide a violation.
     signs="healthChecks",
     incident="inert-health-checks",
-    applies=_graph.no_cluster,
+    applies=_graph.why_not_applicable,
     check=check,
     optional=True,
 )

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _layers, _machines
-from clusterspec.repository.values import Place, maps, walk
+from clusterspec.repository.values import FileLocation, iter_mappings, walk_values
 
 DHCP = re.compile(r"\bdhcp\s*[=:]\s*(true|false)\b")
 STATIC = re.compile(r"\baddresses?\s*=|linkName\s*=")
@@ -19,9 +19,9 @@ SATISFIES = "dhcp: false on the interface that has an address"
 
 def check(repo: Repository) -> Iterator[Violation]:
     """Report interfaces and Terraform modules that set a static address but leave DHCP enabled."""
-    for locate, path, value in _machines.values(repo):
+    for locate, path, value in _machines.find_config_values(repo):
         interfaces = path[-1:] in {("interfaces",), ("networkInterfaces",)}
-        for number, interface in enumerate(maps(value) if interfaces else ()):
+        for number, interface in enumerate(iter_mappings(value) if interfaces else ()):
             if interface.get("addresses") and interface.get("dhcp") is True:
                 name = str(interface.get("interface") or interface.get("deviceSelector") or number)
                 yield Violation(
@@ -61,16 +61,16 @@ def _check_terraform(repo: Repository) -> Iterator[Violation]:
             )
 
 
-def _collect_module_texts(repo: Repository) -> dict[str, list[tuple[Place, str]]]:
+def _collect_module_texts(repo: Repository) -> dict[str, list[tuple[FileLocation, str]]]:
     """Return the labels, strings and attributes of each Terraform block, grouped by folder."""
-    texts: dict[str, list[tuple[Place, str]]] = {}
+    texts: dict[str, list[tuple[FileLocation, str]]] = {}
     for block in repo.blocks:
         lines = [
             f"{'.'.join(map(str, block.labels))}",
-            _layers.text_of(block),
+            _layers.join_block_strings(block),
             _format_attributes(block.body),
         ]
-        place = Place(block.file, block.line)
+        place = FileLocation(block.file, block.line)
         texts.setdefault(str(PurePosixPath(block.file).parent), []).append((place, "\n".join(lines)))
     return texts
 
@@ -79,7 +79,7 @@ def _format_attributes(body: object) -> str:
     """Format a block's attributes as ``key = value`` lines, as in Terraform."""
     return "\n".join(
         f"{path[-1]} = {'' if isinstance(value, dict | list) else str(value).lower()}"
-        for path, value in walk(body)
+        for path, value in walk_values(body)
         if path
     )
 

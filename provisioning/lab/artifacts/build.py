@@ -40,7 +40,7 @@ from clusterspec.provisioning.lab.artifacts.progress import Progress, Task, sile
 from clusterspec.provisioning.lab.artifacts.supply import Supply
 from clusterspec.provisioning.lab.images import definitions, layout, seed
 from clusterspec.provisioning.lab.images.staging import ImageSources
-from clusterspec.provisioning.lab.variants import names as variant_names
+from clusterspec.provisioning.lab.variants import list_names as variant_names
 
 Versions = Mapping[str, str]
 RECORD = "artifacts.json"
@@ -178,7 +178,9 @@ def build_in_background(
         supply.wait([systems.NAME])
         artifacts = Artifacts(
             bin=image_sources.binaries,
-            image_seed=seed.root(cache_dirs.store.entry(IMAGES, _seed_key(images, image_sources, versions))),
+            image_seed=seed.containerd_root(
+                cache_dirs.store.entry(IMAGES, _seed_key(images, image_sources, versions))
+            ),
             images={image.name: image.reference(versions) for image in images},
             versions=versions,
             manifests=cache_dirs.store.entry(MANIFESTS, manifests.key(pins)),
@@ -358,7 +360,7 @@ def _obtain_manifests(pins: Pins, go: toolchain.Go, cache_dirs: CacheLayout, tas
 
 
 def _seed_key(images: Sequence[definitions.Image], image_sources: ImageSources, versions: Versions) -> str:
-    return seed.key_of(layout.key(images, image_sources, versions).encode(), versions)
+    return seed.cache_key(layout.cache_key(images, image_sources, versions).encode(), versions)
 
 
 def _obtain_image_seed(
@@ -372,7 +374,9 @@ def _obtain_image_seed(
 
     def make(folder: Path) -> None:
         layout.build(images, image_sources, versions, folder=folder, log=cache_dirs.log("images"), task=task)
-        seed.prepare(layout.tar(folder), folder, cache_dirs.log(IMAGES), task, image_sources.system)
-        layout.tar(folder).unlink()
+        seed.import_images(
+            layout.archive_path(folder), folder, cache_dirs.log(IMAGES), task, image_sources.system
+        )
+        layout.archive_path(folder).unlink()
 
     return obtain(IMAGES, _seed_key(images, image_sources, versions), make, cache_dirs, task)

@@ -22,10 +22,10 @@ from clusterspec.provisioning.lab.artifacts import build, cache, pins, progress,
 from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import Progress, State, Tick
 from clusterspec.provisioning.terminal import reference
-from clusterspec.provisioning.terminal.display import Display
-from clusterspec.provisioning.terminal.forecast import Outlook, Stage
+from clusterspec.provisioning.terminal.display import ProgressDisplay
+from clusterspec.provisioning.terminal.forecast import Stage, TimeEstimator
 from clusterspec.provisioning.terminal.reference import Artifact
-from clusterspec.provisioning.terminal.status import minutes
+from clusterspec.provisioning.terminal.status import format_minutes
 
 _PACKAGES = re.compile(r"(\d+) packages")
 _SAMPLE_INTERVALS = 20
@@ -127,7 +127,7 @@ class Artifacts:
 class Watch:
     """A thread-safe progress callback that prints a line for each built artifact, and none for cached ones."""
 
-    def __init__(self, display: Display, stage: Callable[[], Artifacts], root: Path) -> None:
+    def __init__(self, display: ProgressDisplay, stage: Callable[[], Artifacts], root: Path) -> None:
         self._display, self._create_stage, self._root = display, stage, root
         self._cached: list[Tick] = []
         self._built: dict[str, Artifact] = {}
@@ -177,7 +177,7 @@ class Watch:
 
     def _report_finished(self, tick: Tick) -> None:
         self._display.note(progress.line(tick))
-        line = f"  {tick.name:<30} {tick.state.value:<9} {minutes(tick.elapsed):>6}"
+        line = f"  {tick.name:<30} {tick.state.value:<9} {format_minutes(tick.elapsed):>6}"
         if tick.state is State.FAILED:
             self._display.say(f"{line}  {tick.detail}", "red")
         elif tick.state is State.BUILT:
@@ -197,7 +197,7 @@ def create_build_stage(cached: Iterable[str], factor: float = 1.0) -> Artifacts:
 
 
 def report_to_display(
-    display: Display, factor: float = 1.0, variants: Sequence[str] = ()
+    display: ProgressDisplay, factor: float = 1.0, variants: Sequence[str] = ()
 ) -> contextlib.AbstractContextManager[None]:
     """Return a context manager that shows on `display` the artifact builds that a lab build triggers."""
     return progress.redirect_progress(
@@ -221,7 +221,7 @@ def show_build_progress(only: str | None = None) -> Generator[Progress]:
     """Show the build of all artifacts, or of one, on the standard error."""
     root, timings = cache.default_root(), reference.load()
     details = create_empty_log("progress.log")
-    display = Display(sys.stderr, Outlook([], reference.slowness()), details=details)
+    display = ProgressDisplay(sys.stderr, TimeEstimator([], reference.estimate_slowness()), details=details)
     watch = Watch(
         display,
         lambda: create_build_stage(timings.artifacts.keys() - {only} if only else _artifacts_to_skip()),
@@ -230,7 +230,7 @@ def show_build_progress(only: str | None = None) -> Generator[Progress]:
     with display:
         yield watch
     if watch.stage is not None:
-        display.say(f"built in {minutes(display.outlook.elapsed)}; details: {details}")
+        display.say(f"built in {format_minutes(display.outlook.elapsed)}; details: {details}")
 
 
 def create_empty_log(name: str) -> Path:

@@ -3,6 +3,6 @@
 Each ``<name>.toml`` in this folder defines one image. ``planting.plant`` copies them to a node.
 """
 
-from clusterspec.provisioning.lab.images.planting import plant
+from clusterspec.provisioning.lab.images.planting import preload_images
 
-__all__ = ["plant"]
+__all__ = ["preload_images"]

@@ -28,7 +28,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab.variants import find_paths, find_subset, list_borrowed, standalone
+from clusterspec.provisioning.lab.variants import find_paths, find_standalone, find_subset, list_borrowed
 
 _HERE = Path(__file__).parent
 REGISTRY = "clusterspec.lab"
@@ -96,7 +96,7 @@ def load(folder: Path = _HERE, variants: Sequence[str] = ()) -> tuple[Image, ...
     for variant, name in list_borrowed(variants):
         files = (image_folder / f"{name}.toml" for image_folder in find_paths([variant], _HERE.name))
         images |= {file.stem: _read_image(file) for file in files if file.exists()}
-    if selection := standalone(variants) or find_subset(variants):
+    if selection := find_standalone(variants) or find_subset(variants):
         wanted = {
             *selection.images,
             *(path.stem for image_folder in folders[1:] for path in image_folder.glob("*.toml")),

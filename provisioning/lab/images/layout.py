@@ -33,12 +33,12 @@ _BUFFER_BYTES = 1 << 20
 _Descriptor = dict[str, Any]
 
 
-def tar(folder: Path) -> Path:
+def archive_path(folder: Path) -> Path:
     """Return the path of the image archive that ``build`` writes into ``folder``."""
     return folder / "images.tar"
 
 
-def key(images: Sequence[Image], sources: ImageSources, versions: Mapping[str, str]) -> str:
+def cache_key(images: Sequence[Image], sources: ImageSources, versions: Mapping[str, str]) -> str:
     """Return the cache key, which covers the image definitions, references, file sources and cache version.
 
     Only the Debian system has to exist yet. The other sources are identified by their folder names, which contain the
@@ -68,7 +68,7 @@ def _system_fingerprint(images: Sequence[Image], sources: ImageSources) -> bytes
         return manifest.read_bytes()
     copies = (
         copy
-        for image_copies in staging.plan(images, sources).values()
+        for image_copies in staging.plan_copies(images, sources).values()
         for copy in image_copies
         if copy.known is None
     )
@@ -86,10 +86,13 @@ def build(
 ) -> None:
     """Build every image; ``folder`` then contains only the archive, and ``log`` the size of each layer."""
     log.parent.mkdir(parents=True, exist_ok=True)
-    copies_by_image = staging.plan(images, sources)
+    copies_by_image = staging.plan_copies(images, sources)
     layers: dict[str, list[_Descriptor]] = {}
     manifests: list[_Descriptor] = []
-    with log.open("w") as size_log, tarfile.TarFile(tar(folder), "w", copybufsize=_BUFFER_BYTES) as archive:
+    with (
+        log.open("w") as size_log,
+        tarfile.TarFile(archive_path(folder), "w", copybufsize=_BUFFER_BYTES) as archive,
+    ):
         for image in images:
             task.report_state(State.BUILDING, image.name)
             top_layer = _add_layer(archive, image, copies_by_image[image.name], folder)
@@ -100,7 +103,7 @@ def build(
         _add_file(archive, "oci-layout", _json_stream({"imageLayoutVersion": "1.0.0"}))
 
 
-def settings(image: Image, versions: Mapping[str, str]) -> list[str]:
+def build_umoci_options(image: Image, versions: Mapping[str, str]) -> list[str]:
     """Return the options of `umoci config` for an image."""
     clear = ["--clear=config.entrypoint", "--clear=config.cmd", "--clear=config.env", "--clear=config.labels"]
     return [
@@ -123,11 +126,11 @@ def _labels(image: Image, versions: Mapping[str, str]) -> dict[str, str]:
 
 
 def _add_layer(
-    archive: tarfile.TarFile, image: Image, copies: Sequence[staging.Copy], folder: Path
+    archive: tarfile.TarFile, image: Image, copies: Sequence[staging.FileCopy], folder: Path
 ) -> _Descriptor:
     staged, file = folder / "staged", folder / "layer.tar"
     staged.mkdir(mode=0o755)
-    staging.stage(image, copies, staged)
+    staging.stage_image(image, copies, staged)
     with tarfile.TarFile(file, "w", format=tarfile.GNU_FORMAT, copybufsize=_BUFFER_BYTES) as layer:
         layer.add(staged, ".", filter=_set_root_owner)
     shutil.rmtree(staged)

@@ -14,7 +14,7 @@ from pathlib import Path
 _DATABASES = ("*.db", "*/*.db")
 
 
-def plant(seed: Path, into: Path) -> None:
+def preload_images(seed: Path, into: Path) -> None:
     """Make ``into`` (missing or empty) a containerd root like ``seed``, in less than a second.
 
     Blobs and unpacked layers are hard links: containerd replaces or removes such files and never writes into one, and

@@ -22,7 +22,7 @@ _CONFIG_TYPE = "application/vnd.docker.container.image.v1+json"
 _LAYER_TYPE = "application/vnd.docker.image.rootfs.diff.tar.gzip"
 
 
-def publish(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
+def publish_image(folder: Path, name: str, tag: str, busybox: bytes) -> bool:
     """Write an image with BusyBox and a file with the image's own name; return False if it exists.
 
     All images of a folder share the layer with BusyBox.

@@ -16,33 +16,41 @@ from clusterspec.provisioning.lab.artifacts.progress import State, Task
 SCRIPT = Path(__file__).with_name("seed.sh")
 
 
-def root(folder: Path) -> Path:
+def containerd_root(folder: Path) -> Path:
     """Return the containerd root that ``prepare`` creates in ``folder``."""
     return folder / "root"
 
 
-def key(tar: Path, versions: Mapping[str, str]) -> str:
+def archive_cache_key(tar: Path, versions: Mapping[str, str]) -> str:
     """Return the seed's cache key for the existing image archive `tar`."""
-    return key_of(cache.content_hash(tar), versions)
+    return cache_key(cache.content_hash(tar), versions)
 
 
-def key_of(images: bytes, versions: Mapping[str, str]) -> str:
+def cache_key(images: bytes, versions: Mapping[str, str]) -> str:
     """The cache key: a hash of the images, containerd's version, and the script."""
     inputs = {"images": images, "containerd": versions["containerd"].encode(), "script": SCRIPT.read_bytes()}
     return cache.key(inputs)
 
 
-def prepare(tar: Path, folder: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
+def import_images(tar: Path, folder: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
     """Import ``tar`` with a separate containerd; needs root. Raises UserError on failure."""
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text("")
-    root(folder).mkdir(mode=0o711)
+    containerd_root(folder).mkdir(mode=0o711)
     unshare_command = ["unshare", "--mount", "--pid", "--net", "--fork", "--kill-child", "--mount-proc"]
     processes.run(
         # Pass the script's text, not its path: the Debian system would hide a checkout below /usr.
         systems.command(
             system,
-            [*unshare_command, "sh", "-c", SCRIPT.read_text(), SCRIPT.name, str(root(folder)), str(tar)],
+            [
+                *unshare_command,
+                "sh",
+                "-c",
+                SCRIPT.read_text(),
+                SCRIPT.name,
+                str(containerd_root(folder)),
+                str(tar),
+            ],
         ),
         log=log,
         tick=lambda: task.report_state(State.BUILDING, "importing"),

@@ -23,7 +23,7 @@ from clusterspec.provisioning.lab.images.definitions import Image, Tree
 
 
 @dataclass(frozen=True, slots=True)
-class Copy:
+class FileCopy:
     """A file to copy into an image.
 
     Attributes:
@@ -40,7 +40,7 @@ class Copy:
     known: str | None = None
 
 
-Copies = Mapping[str, tuple[Copy, ...]]
+CopiesByImage = Mapping[str, tuple[FileCopy, ...]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,27 +52,29 @@ class ImageSources:
     system: Path = systems.HOST
 
 
-def plan(images: Sequence[Image], sources: ImageSources) -> Copies:
+def plan_copies(images: Sequence[Image], sources: ImageSources) -> CopiesByImage:
     """Return the files to copy, by image name. ``images`` must list each base before the images built on it."""
-    copies_by_image: dict[str, tuple[Copy, ...]] = {}
+    copies_by_image: dict[str, tuple[FileCopy, ...]] = {}
     paths_by_image: dict[str, frozenset[PurePosixPath]] = {}
     for image in images:
         inherited = paths_by_image[image.base] if image.base else frozenset[PurePosixPath]()
-        copies_by_image[image.name] = copies(image, sources, inherited)
+        copies_by_image[image.name] = list_copies(image, sources, inherited)
         paths_by_image[image.name] = inherited | {copy.to for copy in copies_by_image[image.name]}
     return copies_by_image
 
 
-def copies(
+def list_copies(
     image: Image, sources: ImageSources, inherited: Collection[PurePosixPath] = ()
-) -> tuple[Copy, ...]:
+) -> tuple[FileCopy, ...]:
     """Every file to copy for ``image``, in a fixed order; ``inherited`` are its base's files.
 
     The system's libraries that a program or plug-in needs are included, unless the base has them.
     """
     listed_files = {copy.to: copy for copy in _file_copies(image, sources)}
     library_files = {
-        PurePosixPath(str(library)): Copy(systems.file(sources.system, library), PurePosixPath(str(library)))
+        PurePosixPath(str(library)): FileCopy(
+            systems.file(sources.system, library), PurePosixPath(str(library))
+        )
         for copy in listed_files.values()
         for library in libraries.list_shared_libraries(copy.source, sources.system)
     }
@@ -87,17 +89,17 @@ def copies(
     return tuple(sorted(wanted.values(), key=lambda copy: copy.to))
 
 
-def _file_copies(image: Image, sources: ImageSources) -> Iterator[Copy]:
+def _file_copies(image: Image, sources: ImageSources) -> Iterator[FileCopy]:
     for file in image.files:
         if file.kind == "program":
             source = (sources.binaries / file.source).resolve()
             # The name of a program's folder in the cache contains the hash of its inputs.
-            yield Copy(source, file.to, file.mode, known=source.parent.name)
+            yield FileCopy(source, file.to, file.mode, known=source.parent.name)
         elif file.kind == "host":
-            yield Copy(systems.file(sources.system, SystemPath(file.source)), file.to, file.mode)
+            yield FileCopy(systems.file(sources.system, SystemPath(file.source)), file.to, file.mode)
 
 
-def _tree_copies(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[Copy]:
+def _tree_copies(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterator[FileCopy]:
     """Yield the files of a tree. Raises UserError for a symlink that does not point to a file.
 
     Symlinks are resolved, because their targets may be outside the tree.
@@ -114,7 +116,7 @@ def _tree_copies(tree: Tree, trees: Mapping[str, Path], system: Path) -> Iterato
             target = source.resolve() if is_artifact else systems.resolve_in_system(system, source)
         if target.is_file():
             content_id = f"{root.name}/{path}" if is_artifact else None
-            yield Copy(target, tree.to / path, known=content_id)
+            yield FileCopy(target, tree.to / path, known=content_id)
         elif source.is_symlink():
             raise UserError(f"{source} does not lead to a file", "add it to `without`")
 
@@ -124,7 +126,7 @@ def _is_excluded(path: str, patterns: Collection[str]) -> bool:
     return any(fnmatch.fnmatchcase(name, pattern) for name in path_and_parents for pattern in patterns)
 
 
-def stage(image: Image, copied: Sequence[Copy], folder: Path) -> None:
+def stage_image(image: Image, copied: Sequence[FileCopy], folder: Path) -> None:
     """Fill ``folder`` with the files of ``image``; ``copied`` are those to copy.
 
     All times are 0, so that the layer is deterministic.

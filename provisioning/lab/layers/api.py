@@ -1,7 +1,7 @@
 """The HTTP API, on a Unix socket, that the lab's Terraform provider calls instead of a hypervisor API.
 
-`POST /METHOD/ARGUMENT/…` calls a method of `Operations`. The serving thread handles one request at a time, so that an
-interrupt reaches the bootstrap units and no work outlives this process.
+`POST /METHOD/ARGUMENT/…` calls a method of `LabOperations`. The serving thread handles one request at a time, so that
+an interrupt reaches the bootstrap units and no work outlives this process.
 
 The lab is the disposable test cluster that clusterspec builds on the local machine. A unit is one provisioning
 step, such as starting a service. Its gate is its readiness check. A layer is one stage of the bootstrap, with
@@ -23,13 +23,13 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning.converge import (
     START_TIMEOUTS,
-    Lacking,
+    FindMissingArtifacts,
     ProvisioningFailed,
     converge,
     no_missing_artifacts,
 )
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.layers.resources import KINDS
+from clusterspec.provisioning.lab.layers.resources import RESOURCE_TYPES
 from clusterspec.provisioning.lab.units.layer_02_services import repository
 
 if TYPE_CHECKING:
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(slots=True)
-class Operations:
+class LabOperations:
     """The operations that the Terraform provider and `bootstrap.sh` can request.
 
     Attributes:
@@ -66,7 +66,7 @@ class Operations:
     failure: Exception | None = None
     hurried: bool = False
     owed: bool = False
-    lacking: Lacking = no_missing_artifacts
+    lacking: FindMissingArtifacts = no_missing_artifacts
 
     def hurry(self) -> None:
         """Let the script exit while Flux is still reconciling, by deferring the last layer's convergence."""
@@ -87,7 +87,7 @@ class Operations:
         """Create an object, or adopt the existing one; return its id."""
         self._raise_if_failed()
         self.lab.state.mkdir(parents=True, exist_ok=True, mode=0o700)
-        resource_type = KINDS[kind]
+        resource_type = RESOURCE_TYPES[kind]
         unit = self.units[resource_type.unit]
         if resource_type.create:
             resource_type.create(self.lab, name)
@@ -105,7 +105,7 @@ class Operations:
 
         def observe() -> str:
             try:
-                return KINDS[kind].read(self.lab, name)
+                return RESOURCE_TYPES[kind].read(self.lab, name)
             except ConnectionError as error:
                 raise CannotObserve(description, "this machine", str(error)) from error
 
@@ -114,7 +114,7 @@ class Operations:
                 observe, lambda _: True, expected=f"{description} can be read", timeouts=START_TIMEOUTS
             )
         except (CannotObserve, OSError) as error:
-            raise ProvisioningFailed(self.units[KINDS[kind].unit], str(error)) from error
+            raise ProvisioningFailed(self.units[RESOURCE_TYPES[kind].unit], str(error)) from error
 
     def delete(self, kind: str, name: str, planned: str) -> None:
         """Delete an object if it exists. Raises UserError if its id differs from the id in the plan."""
@@ -126,7 +126,7 @@ class Operations:
             )
         self.ready.clear()
         (self.lab.state / "generation").unlink(missing_ok=True)
-        KINDS[kind].delete(self.lab, name)
+        RESOURCE_TYPES[kind].delete(self.lab, name)
         if self.read(kind, name):
             raise UserError(f"the {kind} {name} still exists after its deletion", "delete it again")
 
@@ -144,7 +144,7 @@ class Operations:
     def converge_all(self) -> None:
         """Commit the repository and run every layer, for a platform without `bootstrap.sh`."""
         if not self.lab.is_subset:
-            repository.publish(self.lab)
+            repository.commit_platform(self.lab)
         for layer in Layer:
             self.converge(str(layer))
 
@@ -196,7 +196,7 @@ class _Server(socketserver.UnixStreamServer):
     timeout = 0.05
 
 
-def server(socket: Path, operations: Operations) -> socketserver.UnixStreamServer:
+def create_server(socket: Path, operations: LabOperations) -> socketserver.UnixStreamServer:
     """Create the listening server. Its `handle_request` serves one request, or times out after a moment."""
     endpoints = (
         operations.begin,

@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 from clusterspec import paths
 from clusterspec.provisioning import events
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
-from clusterspec.provisioning.lab.layers.workspace import path_outside
+from clusterspec.provisioning.lab.layers.workspace import base_search_path
 from clusterspec.provisioning.rebuild.journal import Journal
 
 if TYPE_CHECKING:
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 NAME = "rebuild"
 """The name of the rebuild's log, and the label of the progress events while the cluster is recreated."""
-Say = Callable[[str], None]
+MessageCallback = Callable[[str], None]
 """A callback that tells the user which step the rehearsal takes on the cluster owner's behalf."""
 
 
@@ -58,7 +58,7 @@ class Rehearsal:
         """The journal in which the latest rebuild records its progress."""
         return Journal.below(self._lab.workspace / "state")[-1]
 
-    def plan(self, say: Say = discard_message) -> str:
+    def plan(self, say: MessageCallback = discard_message) -> str:
         """Run the dry run that plans the destroy, and return the option that approves that plan."""
         describe(self._lab)
         outcome = self.command()
@@ -67,7 +67,7 @@ class Rehearsal:
         say(f"Output of the `clusterspec rebuild` dry run:\n{textwrap.indent(outcome[1].rstrip(), '  | ')}")
         return match[0] if match else ""
 
-    def destroy(self, say: Say = discard_message) -> None:
+    def destroy(self, say: MessageCallback = discard_message) -> None:
         """Destroy the ephemeral layers."""
         approval_option = self.plan(say)
         say("The rebuild test approves this plan. It will kill the command once, in the middle of layer 01.")
@@ -94,7 +94,7 @@ class Rehearsal:
         """
         program = (
             "env",
-            f"PATH={path_outside(self._lab)}",
+            f"PATH={base_search_path(self._lab)}",
             f"KUBECONFIG={self._lab.kubeconfig}",  # the user's current context may be a real cluster
             f"PYTHONPATH={paths.PACKAGE.parent}",
             sys.executable,

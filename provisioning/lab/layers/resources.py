@@ -13,7 +13,7 @@ import shutil
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.lab import machine, network
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider, repository, vault_api
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class ResourceType:
     """A Terraform resource type. Each function takes the lab and the resource's name.
 
     Attributes:
@@ -49,7 +49,7 @@ def _fingerprint(file: Path) -> str:
     return f"sha256:{hashlib.sha256(file.read_bytes()).hexdigest()}" if file.exists() else ""
 
 
-def _persistent_file_kind(unit: str, public: str, *private: str) -> Kind:
+def _persistent_file_kind(unit: str, public: str, *private: str) -> ResourceType:
     """Return a resource type for key files that survive a rebuild.
 
     `public` and `private` are file name suffixes. The resource's ID is the fingerprint of the public file.
@@ -66,14 +66,14 @@ def _persistent_file_kind(unit: str, public: str, *private: str) -> Kind:
         for file in files(lab, name):
             file.unlink()
 
-    return Kind(unit, read, delete)
+    return ResourceType(unit, read, delete)
 
 
 def _read_network(lab: Lab, _name: str) -> str:
     """Return the existing namespaces of the network segments and of the hosts that run no processes."""
     parts = (*lab.topology.networks, *(host for host in lab.topology.hosts if host not in lab.machines))
-    wanted = {network.namespace(lab.name, member.name) for member in parts}
-    return ",".join(sorted(wanted & set(network.namespaces(lab.name))))
+    wanted = {network.netns_name(lab.name, member.name) for member in parts}
+    return ",".join(sorted(wanted & set(network.list_netns(lab.name))))
 
 
 def _delete_network(lab: Lab, name: str) -> None:
@@ -88,7 +88,7 @@ def _disk_path(lab: Lab, name: str) -> Path:
 
 def _read_machine(lab: Lab, name: str) -> str:
     is_running = any(running_machine.host == name for running_machine in machine.list_running(lab.name))
-    return network.namespace(lab.name, name) if is_running else ""
+    return network.netns_name(lab.name, name) if is_running else ""
 
 
 def _delete_machine(lab: Lab, name: str) -> None:
@@ -133,7 +133,7 @@ def _read_flux(lab: Lab, name: str) -> str:
         return ""
     path = f"/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/{name}/kustomizations/{name}"
     kustomization = lab.api().get(f"Kustomization {name}", path, optional=True)
-    return str(part(kustomization or {}, "metadata").get("uid", ""))
+    return str(get_mapping(kustomization or {}, "metadata").get("uid", ""))
 
 
 def _uninstall_flux(lab: Lab, name: str) -> None:
@@ -147,50 +147,54 @@ def _uninstall_flux(lab: Lab, name: str) -> None:
     finalizer_patch = '--patch={"metadata":{"finalizers":null}}'
     lab.kubectl("patch", "--filename=-", "--type=merge", finalizer_patch, stdin=objects)
     lab.kubectl("delete", "customresourcedefinitions", *kinds)
-    repository.uninstall(lab)
+    repository.commit_flux_removal(lab)
 
 
 def _read_realm(lab: Lab, name: str) -> str:
-    realm = identity_provider.administration(lab).realm()
+    realm = identity_provider.connect_as_admin(lab).realm()
     return str(realm["id"]) if realm and realm["realm"] == name else ""
 
 
 def _read_client(lab: Lab, name: str) -> str:
-    keycloak = identity_provider.administration(lab)
+    keycloak = identity_provider.connect_as_admin(lab)
     client = keycloak.realm() and keycloak.client(name)
     return str(client["id"]) if client else ""
 
 
 def _read_vault_auth(lab: Lab, name: str) -> str:
-    return str(part(vault_api.as_root(lab).get("sys/auth") or {}, "data", f"{name}/").get("accessor", ""))
+    return str(
+        get_mapping(vault_api.connect_as_root(lab).get("sys/auth") or {}, "data", f"{name}/").get(
+            "accessor", ""
+        )
+    )
 
 
-KINDS: Mapping[str, Kind] = {
+RESOURCE_TYPES: Mapping[str, ResourceType] = {
     "ssh_key": _persistent_file_kind("operator_identity", ".pub", ""),
     "sealing_key": _persistent_file_kind("sealing_key_pair", ".crt", ".key"),
     "token": _persistent_file_kind("sealed_files", ".sealed.yaml"),
-    "network": Kind("network_segments", _read_network, _delete_network),
-    "volume": Kind(
+    "network": ResourceType("network_segments", _read_network, _delete_network),
+    "volume": ResourceType(
         "machines",
         lambda lab, name: str(_disk_path(lab, name)) if _disk_path(lab, name).is_dir() else "",
         _delete_volume,
         create=lambda lab, name: _disk_path(lab, name).mkdir(parents=True, exist_ok=True),
     ),
-    "machine": Kind("machines", _read_machine, _delete_machine),
-    "cluster": Kind("nodes", _read_cluster, _reset_cluster, whole_layer=True),
-    "flux": Kind("flux", _read_flux, _uninstall_flux),
-    "realm": Kind(
-        "realm", _read_realm, lambda lab, _: identity_provider.administration(lab).call("DELETE", "")
+    "machine": ResourceType("machines", _read_machine, _delete_machine),
+    "cluster": ResourceType("nodes", _read_cluster, _reset_cluster, whole_layer=True),
+    "flux": ResourceType("flux", _read_flux, _uninstall_flux),
+    "realm": ResourceType(
+        "realm", _read_realm, lambda lab, _: identity_provider.connect_as_admin(lab).call("DELETE", "")
     ),
-    "client": Kind(
+    "client": ResourceType(
         "relying_parties",
         _read_client,
-        lambda lab, name: identity_provider.administration(lab).remove_client(name),
+        lambda lab, name: identity_provider.connect_as_admin(lab).remove_client(name),
     ),
-    "vault_auth": Kind(
+    "vault_auth": ResourceType(
         "vault_oidc",
         _read_vault_auth,
-        lambda lab, name: vault_api.as_root(lab).send("DELETE", f"sys/auth/{name}"),
+        lambda lab, name: vault_api.connect_as_root(lab).send("DELETE", f"sys/auth/{name}"),
         whole_layer=True,
     ),
 }

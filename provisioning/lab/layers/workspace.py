@@ -45,7 +45,7 @@ _TAIL_LINES = 15
 class Shell:
     """The operator's shell in the checkout. The API answers only while one of its methods runs."""
 
-    operations: api.Operations
+    operations: api.LabOperations
     server: BaseServer
     folder: Path
     environment: Mapping[str, str]
@@ -103,7 +103,7 @@ class Shell:
 
 
 @contextlib.contextmanager
-def shell(operations: api.Operations) -> Generator[Shell]:
+def open_shell(operations: api.LabOperations) -> Generator[Shell]:
     """Commit `platform/`, update the checkout, start the lab API and yield a shell in the checkout."""
     lab = operations.lab
     folder = _update_checkout(lab)
@@ -111,23 +111,26 @@ def shell(operations: api.Operations) -> Generator[Shell]:
     socket = lab.workspace / f"api-{os.getpid()}.sock"
     socket.unlink(missing_ok=True)
     try:
-        with api.server(socket, operations) as server, token.serve_rotating_token(lab.workspace / "token"):
+        with (
+            api.create_server(socket, operations) as server,
+            token.serve_rotating_token(lab.workspace / "token"),
+        ):
             yield Shell(operations, server, folder, _environment(lab, socket, _install_provider(lab, folder)))
     finally:
         socket.unlink(missing_ok=True)
 
 
-def bootstrap(operations: api.Operations) -> None:
+def bootstrap(operations: api.LabOperations) -> None:
     """Run `bootstrap.sh`. Raises as `Shell.run`, and UserError if the script itself fails."""
-    with shell(operations) as lab_shell:
+    with open_shell(operations) as lab_shell:
         lab_shell.require(
             "bootstrap", lab_shell.script("bootstrap", ("env", "TF_CLI_ARGS=-no-color", "./bootstrap.sh"))
         )
 
 
-def run(operations: api.Operations, argv: Sequence[str]) -> int:
+def run(operations: api.LabOperations, argv: Sequence[str]) -> int:
     """Run one command, as `Shell.run`."""
-    with shell(operations) as lab_shell:
+    with open_shell(operations) as lab_shell:
         return lab_shell.run(argv)
 
 
@@ -142,7 +145,7 @@ def _stop_process(process: subprocess.Popen[bytes]) -> None:
 def _update_checkout(lab: Lab) -> Path:
     """Reset the checkout to the newest commit and return its path. Git ignores, and so keeps, the Terraform states."""
     folder = lab.workspace / "platform"
-    repository.publish(lab)
+    repository.commit_platform(lab)
     if not folder.exists():
         lab.run(["git", "clone", git_server.repository(lab), folder])
     lab.run(["git", "-C", folder, "fetch"])
@@ -167,7 +170,7 @@ def _install_provider(lab: Lab, folder: Path) -> Path:
     return file
 
 
-def path_outside(lab: Lab) -> str:
+def base_search_path(lab: Lab) -> str:
     """Return the PATH of a shell that has not entered the checkout's environment."""
     return f"{lab.artifacts.bin}:{os.environ['PATH']}"
 
@@ -184,9 +187,9 @@ def _environment(lab: Lab, socket: Path, configuration: Path) -> dict[str, str]:
             for name, value in proxy_variables.build_direct_environment().items()
             if not name.startswith(("TF_", "TOFU_", "OTEL_"))
         },
-        machine.MARK: lab.name,
+        machine.LAB_ENV_VAR: lab.name,
         "LAB_API": str(socket),
-        "PATH": f"{lab.workspace / 'platform/scripts'}:{path_outside(lab)}",
+        "PATH": f"{lab.workspace / 'platform/scripts'}:{base_search_path(lab)}",
         "TMPDIR": str(temporary),
         "XDG_STATE_HOME": str(lab.workspace / "state"),
         "TF_CLI_CONFIG_FILE": str(configuration),

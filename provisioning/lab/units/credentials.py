@@ -11,8 +11,8 @@ import secrets
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
-from clusterspec.probes.cluster.kubeapi import refusal
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.provisioning.secret import Secret
 
@@ -24,18 +24,18 @@ if TYPE_CHECKING:
 _CREATED, _CONFLICT = 201, 409
 
 
-def password() -> str:
+def generate_password() -> str:
     """Return a new password: 43 characters that need no quoting in any of the lab's configuration files."""
     return secrets.token_urlsafe(32)
 
 
-def symmetric_key() -> str:
+def generate_symmetric_key() -> str:
     """Return a new key of 256 bits, in base64."""
     return base64.b64encode(secrets.token_bytes(32)).decode()
 
 
 def ensure_secret(
-    lab: Lab, name: str, key: str, namespace: str, *copies: str, make: Callable[[], str] = password
+    lab: Lab, name: str, key: str, namespace: str, *copies: str, make: Callable[[], str] = generate_password
 ) -> Secret:
     """Return the value of a Secret with one key, created if missing, and copied to the namespaces in `copies`.
 
@@ -61,7 +61,7 @@ def read(lab: Lab, name: str, key: str, namespace: str) -> Secret | None:
     """Return the value of a Secret's key; None if it does not exist. Raises CannotObserve as `Api.get`."""
     path = f"/api/v1/namespaces/{namespace}/secrets/{name}"
     secret = lab.api().get(f"Secret {namespace}/{name}", path, optional=True)
-    encoded = part(secret or {}, "data").get(key)
+    encoded = get_mapping(secret or {}, "data").get(key)
     return Secret(f"{name}/{key}", base64.b64decode(str(encoded)).decode()) if encoded else None
 
 
@@ -85,7 +85,7 @@ def add(lab: Lab, name: str, namespace: str, values: Mapping[str, Secret]) -> No
         msg = f"{object_name} could not be changed: {reply}"
         raise ConnectionError(msg)
     if reply.status != HTTPStatus.OK:
-        msg = f"{object_name} could not be changed: {refusal(reply)}"
+        msg = f"{object_name} could not be changed: {format_api_error(reply)}"
         raise OSError(msg)
 
 
@@ -115,5 +115,5 @@ def _make_namespace(lab: Lab, name: str) -> None:
         msg = f"{object_name} could not be created: {reply}"
         raise ConnectionError(msg)
     if reply.status not in {_CREATED, _CONFLICT}:
-        msg = f"{object_name} could not be created: {refusal(reply)}"
+        msg = f"{object_name} could not be created: {format_api_error(reply)}"
         raise OSError(msg)

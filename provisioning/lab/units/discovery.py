@@ -30,18 +30,18 @@ def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
         *collect_from_layers("UNIT"),
         *(unit for units in collect_from_layers("UNITS") for unit in units),
     )
-    if variants.standalone(variant_names):
+    if variants.find_standalone(variant_names):
         default_units = ()
     if not variant_names:
         return default_units
-    flux_unit_names = {unit.name for unit in kustomization.units({}, {})}
+    flux_unit_names = {unit.name for unit in kustomization.create_units({}, {})}
     extra_checks = _merge_tables("MORE", variant_names)
     timeouts, extra_dependencies = (
         _merge_tables("TIMEOUTS", variant_names),
         _merge_tables("AFTER", variant_names),
     )
-    flux_units = kustomization.units(
-        extra_checks, timeouts, composition.repository(variant_names), extra_dependencies
+    flux_units = kustomization.create_units(
+        extra_checks, timeouts, composition.compose_repository(variant_names), extra_dependencies
     )
     units_by_name = {
         unit.name: unit
@@ -72,7 +72,7 @@ def _backlog_unit_names(variant_names: Sequence[str]) -> set[str]:
         for units in (
             _collect_from_variant(item, "UNIT"),
             *_collect_from_variant(item, "UNITS"),
-            kustomization.units({}, {}, item.folder / "platform"),
+            kustomization.create_units({}, {}, item.folder / "platform"),
         )
         for unit in units
     }

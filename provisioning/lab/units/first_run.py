@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.provisioning.gates import Gate
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ def poll_first_job(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
     """Return why no Job has succeeded yet, starting one if needed. Raises OSError or CannotObserve on API errors."""
     base = f"/apis/batch/v1/namespaces/{namespace}"
     cronjob = lab.api().get(f"CronJob {namespace}/{name}", f"{base}/cronjobs/{name}") or {}
-    if part(cronjob, "status").get("lastSuccessfulTime"):
+    if get_mapping(cronjob, "status").get("lastSuccessfulTime"):
         return ()
     jobs = [job for job in lab.api().list("Jobs", f"{base}/jobs") if _is_owned_by(job, name)]
     if all(_has_failed(job) for job in jobs):
@@ -37,24 +37,24 @@ def poll_first_job(lab: Lab, namespace: str, name: str) -> tuple[str, ...]:
             f"--from=cronjob/{name}",
             f"{name}-{secrets.token_hex(3)}",
         )
-    return tuple(f"{part(job, 'metadata').get('name')}: {_describe_job(job)}" for job in jobs) or (
+    return tuple(f"{get_mapping(job, 'metadata').get('name')}: {_describe_job(job)}" for job in jobs) or (
         "no run yet",
     )
 
 
 def _is_owned_by(job: JsonObject, name: str) -> bool:
-    return any(owner.get("name") == name for owner in parts(job, "metadata", "ownerReferences"))
+    return any(owner.get("name") == name for owner in get_list(job, "metadata", "ownerReferences"))
 
 
 def _has_failed(job: JsonObject) -> bool:
-    conditions = parts(job, "status", "conditions")
+    conditions = get_list(job, "status", "conditions")
     return any(
         condition.get("type") == "Failed" and condition.get("status") == "True" for condition in conditions
     )
 
 
 def _describe_job(job: JsonObject) -> str:
-    status = part(job, "status")
+    status = get_mapping(job, "status")
     return ", ".join(
         f"{status[word]} {word}" for word in ("active", "succeeded", "failed") if status.get(word)
     )

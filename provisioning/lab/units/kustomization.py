@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from clusterspec.jsonobjects import JsonObject, part, parts
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import flux
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
@@ -32,13 +32,13 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 NAMESPACE = "flux-system"
-INVALID = "BuildFailed: "
+BUILD_FAILED_PREFIX = "BuildFailed: "
 """The condition reason for a failure that only a new commit can fix."""
 _OVERDUE_AFTER = timedelta(seconds=60)
 _WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 
 
-def units(
+def create_units(
     more: Mapping[str, Callable[[Lab], tuple[str, ...]]],
     timeouts: Mapping[str, str],
     repository: Path = REPOSITORY,
@@ -80,10 +80,12 @@ def _make_unit(
     after: tuple[str, ...],
 ) -> Unit[Lab]:
     name = kustomization["metadata"]["name"]
-    layer = Layer(part(kustomization, "metadata", "labels").get("layer", Layer.SERVICES))
-    source_names = (source["name"] for source in parts(kustomization, "spec", "postBuild", "substituteFrom"))
+    layer = Layer(get_mapping(kustomization, "metadata", "labels").get("layer", Layer.SERVICES))
+    source_names = (
+        source["name"] for source in get_list(kustomization, "spec", "postBuild", "substituteFrom")
+    )
     needs = (
-        *(_unit_name(need["name"]) for need in parts(kustomization, "spec", "dependsOn")),
+        *(_unit_name(need["name"]) for need in get_list(kustomization, "spec", "dependsOn")),
         *(
             _unit_name(source_name.removesuffix(outputs.SUFFIX))
             for source_name in source_names
@@ -101,7 +103,7 @@ def _make_unit(
             expected=f"the Kustomization {name} is applied and healthy",
             # Kustomizations in the configuration layer also wait for public certificates.
             timeouts=timeouts or ("workload" if layer is Layer.SERVICES else "test_site"),
-            abort_if=abort_if,
+            abort_if=find_fatal_problem,
         ),
     )
 
@@ -120,7 +122,7 @@ def readiness_problems(lab: Lab, name: str) -> tuple[str, ...]:
             f"{name}: {reason}",
             *(_workload_problems(lab, kustomization) if kustomization and _is_overdue(kustomization) else ()),
         )
-    applied, newest = flux.Kustomization(kustomization or {}).applied, git_server.head(lab)
+    applied, newest = flux.Kustomization(kustomization or {}).applied, git_server.read_head_commit(lab)
     if not applied.endswith(newest):
         return (f"{name}: {applied} is applied, but the Git server has {newest}",)
     return tuple(_workload_problems(lab, kustomization or {}))
@@ -130,7 +132,7 @@ def _is_overdue(kustomization: JsonObject) -> bool:
     """Return whether a condition is over a minute old. Polling every workload sooner would slow the bootstrap."""
     changes = (
         datetime.fromisoformat(condition["lastTransitionTime"])
-        for condition in parts(kustomization, "status", "conditions")
+        for condition in get_list(kustomization, "status", "conditions")
     )
     return any(datetime.now(UTC) - change > _OVERDUE_AFTER for change in changes)
 
@@ -138,12 +140,12 @@ def _is_overdue(kustomization: JsonObject) -> bool:
 def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
     """Yield the problems of the workloads and HelmReleases that a Kustomization or HelmRelease manages."""
     workloads: dict[str, list[str]] = defaultdict(list)
-    for entry in flux.inventory(owner):
+    for entry in flux.list_applied_objects(owner):
         kind, namespace, name = entry.kind, entry.namespace, entry.name
         if kind in _WORKLOADS:
             workloads[namespace or owner["metadata"]["namespace"]].append(f"{kind.lower()}/{name}")
         elif kind == "HelmRelease":
-            object_name, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.GROUP}/v2"
+            object_name, group = f"HelmRelease {namespace}/{name}", f"/apis/helm.{flux.FLUX_GROUP}/v2"
             release = lab.api().get(
                 object_name, f"{group}/namespaces/{namespace}/helmreleases/{name}", optional=True
             )
@@ -154,8 +156,10 @@ def _workload_problems(lab: Lab, owner: JsonObject) -> Iterator[str]:
         yield from rollout.readiness_problems(lab, namespace, *names)
 
 
-def abort_if(problems: tuple[str, ...]) -> str | None:
+def find_fatal_problem(problems: tuple[str, ...]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     # A build failure that mentions an outputs ConfigMap is temporary: it may predate that ConfigMap.
-    invalid = (problem for problem in problems if INVALID in problem and outputs.SUFFIX not in problem)
-    return next(invalid, None) or rollout.abort_if(problems)
+    invalid = (
+        problem for problem in problems if BUILD_FAILED_PREFIX in problem and outputs.SUFFIX not in problem
+    )
+    return next(invalid, None) or rollout.find_fatal_problem(problems)

@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.probes.oidc.relying_party import Start
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.units import publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
@@ -28,8 +28,10 @@ def redirect_problems(lab: Lab, party: str) -> tuple[str, ...]:
         return problems
     relying_party = lab.inventory.relying_parties[party]
     provider_host = urlsplit(require_section(lab.inventory.identity, "identity").issuer).hostname
-    http_client = Walker(
-        publishing.internet_vantage(lab), acme.roots(lab, lab.acme.environment), timeout=_TIMEOUT_SECONDS
+    http_client = LoginSession(
+        publishing.internet_vantage(lab),
+        acme.root_ca_file(lab, lab.acme.environment),
+        timeout=_TIMEOUT_SECONDS,
     )
     login_redirect = APPLICATIONS[party].api.begin(http_client, relying_party)
     if not isinstance(login_redirect, Start):

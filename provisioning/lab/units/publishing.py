@@ -33,7 +33,7 @@ def cluster_vantage(lab: Lab) -> NamespaceVantage:
 
 def fetch_public_url(lab: Lab, vantage: NamespaceVantage, url: str) -> Response | NetworkFailure:
     """Return the response of a public URL, with the ACME environment's root as the only trusted one."""
-    return http.get(vantage, url, verify=acme.roots(lab, lab.acme.environment), timeout=5.0)
+    return http.get(vantage, url, verify=acme.root_ca_file(lab, lab.acme.environment), timeout=5.0)
 
 
 def http_problems(

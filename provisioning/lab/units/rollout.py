@@ -22,13 +22,13 @@ An older pod may have restarted just as often during an API outage, and its next
 _CRASH_LOOP_PREFIX = "crash-looping: "
 
 
-def complete(namespace: str, *names: str, timeouts: str = "workload") -> Gate[Lab]:
+def completion_gate(namespace: str, *names: str, timeouts: str = "workload") -> Gate[Lab]:
     """Return a gate that passes when each workload ("deployment/name") has rolled out its newest template."""
     return Gate(
         observe=lambda lab: readiness_problems(lab, namespace, *names),
         expected=f"{', '.join(names)} in {namespace} rolled out",
         timeouts=timeouts,
-        abort_if=abort_if,
+        abort_if=find_fatal_problem,
     )
 
 
@@ -58,6 +58,6 @@ def _describe_problem(name: str, workload: Workload | None) -> str:
     return "" if workload.complete and workload.desired else str(workload)
 
 
-def abort_if(problems: Sequence[str]) -> str | None:
+def find_fatal_problem(problems: Sequence[str]) -> str | None:
     """Return why waiting longer is pointless, or None."""
     return next((problem for problem in problems if problem.startswith(_CRASH_LOOP_PREFIX)), None)

@@ -10,7 +10,7 @@ import json
 from string import Template
 from typing import TYPE_CHECKING
 
-from clusterspec.provisioning.identity.administration import origin
+from clusterspec.provisioning.identity.administration import get_public_origin
 from clusterspec.provisioning.lab.images.definitions import REGISTRY
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.units.layer_00_persistent_auth import sealed_files
@@ -23,7 +23,7 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
 )
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
 from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
-from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM
+from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import SOA_EXPIRE, SOA_MINIMUM
 from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "seale
 """Helm charts whose values take the image name and tag separately."""
 
 
-def values(lab: Lab) -> dict[str, str]:
+def build_flux_variables(lab: Lab) -> dict[str, str]:
     """Return the values by name. Lists and texts of several lines are JSON: Flux removes line breaks."""
     variables = _cluster_values(lab) | _service_values(lab)
     if not lab.is_subset:
@@ -49,8 +49,8 @@ def _cluster_values(lab: Lab) -> dict[str, str]:
     cluster, dns = lab.inventory.cluster, lab.dns
     return {
         "cluster_authority": read_base64(lab.pki / "shared/ca.crt"),
-        "dns_expire": str(EXPIRE),
-        "dns_minimum": str(MINIMUM),
+        "dns_expire": str(SOA_EXPIRE),
+        "dns_minimum": str(SOA_MINIMUM),
         "dns_refresh": str(int(dns.refresh)),
         "dns_retry": str(int(dns.retry)),
         "dns_transfer_clients": ",".join(map(str, dns.transfer_clients)),
@@ -75,16 +75,16 @@ def _service_values(lab: Lab) -> dict[str, str]:
         for party in inventory.relying_parties
     ]
     return {
-        "acme_authority": read_base64(acme.https_authority(lab)),
+        "acme_authority": read_base64(acme.https_ca_file(lab)),
         "acme_directory": lab.acme.chosen.directory,
         "clients": json.dumps(clients),
         "identity_administrator": identity.administrator,
-        "identity_origin": origin(identity),
+        "identity_origin": get_public_origin(identity),
         "ingress_class": lab.ingress.class_name,
         "ingress_replicas": str(lab.ingress.replicas),
         "ingress_vip": str(inventory.vips.ingress),
         "node_interface": inventory.node.interface,
-        "userinfo": identity_provider.userinfo(lab),
+        "userinfo": identity_provider.userinfo_url(lab),
         **{
             f"{_variable_name(name)}_host": service.host
             for name, service in inventory.services.items()
@@ -99,7 +99,7 @@ def _full_lab_values(lab: Lab) -> dict[str, str]:
         "attic_sealed": sealed_files.read_encrypted_data(lab)[sealed_files.KEY],
         "registry_prefix": registry_mirrors.PREFIX,
         "upstream_authority": json.dumps(upstream_registry.ca_file(lab).read_text()),
-        "upstream_registry": upstream_registry.name(lab),
+        "upstream_registry": upstream_registry.docker_hub_hostname(lab),
         **{f"version_{_variable_name(name)}": lab.artifacts.versions[name] for name in _CHARTS},
     }
 
@@ -123,7 +123,9 @@ def _checksums(lab: Lab, values: Mapping[str, str]) -> dict[str, str]:
         name = f"{_variable_name(folder.name)}_checksum"
         text = "".join(file.read_text() for file in sorted(folder.glob("*.yaml")))
         if f"${{{name}}}" in text:
-            substituted = Template(text).safe_substitute({**values, **relying_parties.values(lab)})
+            substituted = Template(text).safe_substitute(
+                {**values, **relying_parties.build_flux_variables(lab)}
+            )
             # With a prefix, so that YAML never reads it as a number.
             checksums[name] = f"sha256-{hashlib.sha256(substituted.encode()).hexdigest()}"
     return checksums

@@ -18,7 +18,7 @@ replaces the part with the same name:
 A subfolder with its own `variant.toml` is an item, such as `backlog/website`. It has the same layout and is enabled
 with its variant. If an item does not become ready, the bootstrap continues and only that item's scenarios fail.
 
-A `standalone` variant is a different platform. It reuses only the units and images that it lists, and also has:
+A `find_standalone` variant is a different platform. It reuses only the units and images that it lists, and also has:
 
     inventory.toml       the inventory from which it is built
     *.py                 `topology(inventory)`: its hosts and networks
@@ -36,7 +36,7 @@ from typing import Any
 
 from clusterspec.inventory.problem import UserError
 
-HERE = Path(__file__).parent
+VARIANTS_DIR = Path(__file__).parent
 FILE = "variant.toml"
 
 
@@ -116,17 +116,17 @@ class Variant:
     @property
     def name(self) -> str:
         """The variant's name in an inventory; for an item, "VARIANT/ITEM"."""
-        return self.folder.relative_to(HERE).as_posix()
+        return self.folder.relative_to(VARIANTS_DIR).as_posix()
 
     @property
     def is_item(self) -> bool:
         """Whether this is an item, nested inside another variant."""
-        return self.folder.parent != HERE
+        return self.folder.parent != VARIANTS_DIR
 
 
-def names() -> list[str]:
+def list_names() -> list[str]:
     """Return the names of all variants."""
-    return sorted(file.parent.name for file in HERE.glob(f"*/{FILE}"))
+    return sorted(file.parent.name for file in VARIANTS_DIR.glob(f"*/{FILE}"))
 
 
 def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
@@ -142,7 +142,7 @@ def load(chosen: Iterable[str]) -> tuple[Variant, ...]:
     return loaded
 
 
-def standalone(chosen: Iterable[str]) -> Variant | None:
+def find_standalone(chosen: Iterable[str]) -> Variant | None:
     """Return the selected standalone variant, or None. Raises UserError for an invalid selection."""
     return next((variant for variant in load(chosen) if variant.standalone), None)
 
@@ -169,9 +169,9 @@ def list_borrowed(chosen: Iterable[str]) -> list[tuple[str, str]]:
 
 
 def _folders(name: str) -> list[Path]:
-    if name not in names():
-        raise UserError(f"the lab has no variant {name!r}", f"use one of: {', '.join(names())}")
-    return [HERE / name, *sorted(file.parent for file in (HERE / name).glob(f"*/{FILE}"))]
+    if name not in list_names():
+        raise UserError(f"the lab has no variant {name!r}", f"use one of: {', '.join(list_names())}")
+    return [VARIANTS_DIR / name, *sorted(file.parent for file in (VARIANTS_DIR / name).glob(f"*/{FILE}"))]
 
 
 def _read_variant(folder: Path) -> Variant:

@@ -26,14 +26,14 @@ _RESOURCE_LINE = re.compile(r"(?m)^  - [^/\n]+/flux-kustomization\.yaml\n")
 _GENERATED = re.compile(r"__pycache__|\.terraform|\.tfstate")
 
 
-def inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
+def compose_inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
     """Return the file of a lab's inventory with these variants and their keys. Raises UserError, InventoryErrors."""
     if not chosen:
         return file
     existing_variants = load(file).cluster.variants
-    if standalone_variant := variants.standalone((*existing_variants, *chosen)):
+    if standalone_variant := variants.find_standalone((*existing_variants, *chosen)):
         return file if existing_variants else standalone_variant.folder / "inventory.toml"
-    document: dict[str, Any] = userfiles.toml(file)
+    document: dict[str, Any] = userfiles.read_toml(file)
     for variant in variants.load(name for name in chosen if name not in existing_variants):
         for key in variant.without_keys:
             _drop_key(document, key.split("."))
@@ -68,11 +68,11 @@ def _drop_key(table: dict[str, Any], key: Sequence[str]) -> None:
         table.pop(key[0], None)
 
 
-def repository(chosen: Sequence[str]) -> Path:
+def compose_repository(chosen: Sequence[str]) -> Path:
     """Return the folder of the platform's repository with these variants. Raises UserError."""
     if not chosen:
         return paths.PLATFORM
-    files = {} if variants.standalone(chosen) else _read_files(paths.PLATFORM)
+    files = {} if variants.find_standalone(chosen) else _read_files(paths.PLATFORM)
     for variant in variants.load(chosen):
         _apply_variant(files, variant)
     if not files:  # a platform without GitOps
@@ -95,7 +95,7 @@ def _apply_variant(files: dict[str, tuple[bytes, int]], variant: Variant) -> Non
             del files[name]
     for reference in variant.takes:
         other, _, name = reference.partition("/")
-        borrowed = _read_files(variants.HERE / other / "platform/k8s" / name)
+        borrowed = _read_files(variants.VARIANTS_DIR / other / "platform/k8s" / name)
         # Existing files win: the other variant may already have added and edited them.
         files.update({f"k8s/{name}/{path}": entry for path, entry in borrowed.items()} | files)
     files.update(_read_files(variant.folder / "platform"))

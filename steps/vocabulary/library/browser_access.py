@@ -12,21 +12,22 @@ from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.probes.browser.session import strip_query
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSession, BrowserSessions
-from clusterspec.steps.vocabulary.library.declaration import ACTOR, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import ACTOR, Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.people import UserWindows
 from clusterspec.steps.vocabulary.rules import INVALID_LOGIN_NOT_REJECTED
-from clusterspec.steps.vocabulary.sentences import PLACES, WITHIN
+from clusterspec.steps.vocabulary.sentences import VANTAGE_BY_PHRASE, WITHIN_SUFFIX
 
 ACTOR_OR_VISITOR = rf"(?:{ACTOR}|(?P<visitor>a visitor|the visitor))"
 HOLD_SECONDS = 1.0
 """How long a negative result must last, since a script may still be about to render the page."""
-_METHOD = rf"(?: with (?:(?P<form>the login form)|{quoted('button')}))?"
-_FROM = rf"(?: from (?P<place>{'|'.join(PLACES)}))?"
+_METHOD = rf"(?: with (?:(?P<form>the login form)|{capture_quoted('button')}))?"
+_FROM = rf"(?: from (?P<place>{'|'.join(VANTAGE_BY_PHRASE)}))?"
 
 
 @library_step(
-    rf"{ACTOR} (?:is signed|are signed|signs?) in to {quoted('url')}{_METHOD}(?P<fresh> in a fresh session)?{_FROM}",
+    rf"{ACTOR} (?:is signed|are signed|signs?) in to {capture_quoted('url')}"
+    rf"{_METHOD}(?P<fresh> in a fresh session)?{_FROM}",
     area="Browser",
     effect=Effect.READS,
     examples=[
@@ -54,7 +55,7 @@ def sign_user_in(
 
 
 @library_step(
-    rf"{ACTOR} cannot sign in to {quoted('url')}{_METHOD}{_FROM}",
+    rf"{ACTOR} cannot sign in to {capture_quoted('url')}{_METHOD}{_FROM}",
     area="Browser",
     effect=Effect.READS,
     examples=['Then "bob" cannot sign in to "https://git.example.org"'],
@@ -85,7 +86,7 @@ def check_login_denied(
 
 
 @library_step(
-    rf"{ACTOR_OR_VISITOR} (?:is|are) denied access(?: to {quoted('url')})?{WITHIN}",
+    rf"{ACTOR_OR_VISITOR} (?:is|are) denied access(?: to {capture_quoted('url')})?{WITHIN_SUFFIX}",
     area="Browser",
     effect=Effect.READS,
     examples=[
@@ -118,7 +119,7 @@ def check_access_denied(
 
 
 @library_step(
-    rf"{ACTOR} signs? out(?: at {quoted('url')})?",
+    rf"{ACTOR} signs? out(?: at {capture_quoted('url')})?",
     area="Browser",
     effect=Effect.WRITES,
     examples=["When she signs out", 'When she signs out at "/oauth2/sign_out"'],
@@ -154,7 +155,7 @@ def _confirm_sign_out(browser_sessions: BrowserSessions, session: BrowserSession
         screens.append(screen)
         if window.failure or window.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             return page_checks.describe_text(screen)
-        return page_checks.LOADING if window.is_changing else ""
+        return page_checks.STILL_LOADING if window.is_changing else ""
 
     browser_sessions.wait_until(session, "the sign-out page loads", explain_problem, hold=HOLD_SECONDS)
     if button := logout.find_confirmation(screens[-1]):
@@ -164,7 +165,7 @@ def _confirm_sign_out(browser_sessions: BrowserSessions, session: BrowserSession
 
 
 @library_step(
-    rf"{ACTOR} (?:is|are) signed out{WITHIN}",
+    rf"{ACTOR} (?:is|are) signed out{WITHIN_SUFFIX}",
     area="Browser",
     effect=Effect.READS,
     examples=["Then she is signed out"],

@@ -18,14 +18,20 @@ from clusterspec.probes.browser.screens import Screen
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.browser_access import ACTOR_OR_VISITOR, HOLD_SECONDS
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSessions
-from clusterspec.steps.vocabulary.library.declaration import ACTOR, Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import (
+    ACTOR,
+    Arguments,
+    Effect,
+    capture_quoted,
+    library_step,
+)
 from clusterspec.steps.vocabulary.library.journey import Journey, SecretWithheld
-from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 
 if TYPE_CHECKING:
     from playwright.sync_api import FilePayload
 
-_ELEMENT = rf"{quoted('name')}(?: next to {quoted('near')})?"
+_ELEMENT = rf"{capture_quoted('name')}(?: next to {capture_quoted('near')})?"
 
 
 def _reject_blank(arguments: Arguments) -> None:
@@ -35,7 +41,7 @@ def _reject_blank(arguments: Arguments) -> None:
 
 
 @library_step(
-    rf"{ACTOR_OR_VISITOR} opens? {quoted('url')}",
+    rf"{ACTOR_OR_VISITOR} opens? {capture_quoted('url')}",
     area="Browser",
     effect=Effect.READS,
     examples=['When she opens "/team/notes/issues/new"', 'When a visitor opens "https://wiki.example.org/"'],
@@ -69,7 +75,7 @@ def click_element(browser_sessions: BrowserSessions, user: str | None, name: str
 
 
 @library_step(
-    rf"{ACTOR} fills? in {_ELEMENT} with {quoted('value')}(?P<submit> and press(?:es)? Enter)?",
+    rf"{ACTOR} fills? in {_ELEMENT} with {capture_quoted('value')}(?P<submit> and press(?:es)? Enter)?",
     area="Browser",
     effect=Effect.WRITES,
     validate=_reject_blank,
@@ -111,7 +117,7 @@ def _may_send(journey: Journey, placeholder: str, url: str) -> bool:
 
 
 @library_step(
-    rf"{ACTOR} selects? {quoted('text')} (?:in|from) {_ELEMENT}",
+    rf"{ACTOR} selects? {capture_quoted('text')} (?:in|from) {_ELEMENT}",
     area="Browser",
     effect=Effect.WRITES,
     validate=_reject_blank,
@@ -152,7 +158,7 @@ def set_checkbox(
 
 
 @library_step(
-    rf"{ACTOR} uploads? {quoted('file')}(?: containing {quoted('content')})? to {_ELEMENT}",
+    rf"{ACTOR} uploads? {capture_quoted('file')}(?: containing {capture_quoted('content')})? to {_ELEMENT}",
     area="Browser",
     effect=Effect.WRITES,
     validate=_reject_blank,
@@ -189,7 +195,7 @@ def _read_suite_file(request: pytest.FixtureRequest, path: Path) -> bytes:
 
 
 @library_step(
-    rf"{ACTOR} sees? {quoted('text')}{WITHIN}",
+    rf"{ACTOR} sees? {capture_quoted('text')}{WITHIN_SUFFIX}",
     area="Browser",
     effect=Effect.READS,
     validate=_reject_blank,
@@ -211,7 +217,7 @@ def check_text_shown(
 
 
 @library_step(
-    rf"{ACTOR} do(?:es)? not see {quoted('text')}{WITHIN}",
+    rf"{ACTOR} do(?:es)? not see {capture_quoted('text')}{WITHIN_SUFFIX}",
     area="Browser",
     effect=Effect.READS,
     validate=_reject_blank,

@@ -25,13 +25,13 @@ from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson
 from clusterspec.probes.browser.page_checks import PageCheck
 from clusterspec.probes.browser.screens import Screen, Window
-from clusterspec.probes.browser.session import authority_of, host_of, strip_query
+from clusterspec.probes.browser.session import host_and_port_of, host_of, strip_query
 from clusterspec.probes.browser.user_login import LoginRequest
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.library.journey import Journey, get_item
-from clusterspec.steps.vocabulary.names import Table
+from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.people import UserWindows
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
@@ -76,7 +76,13 @@ class BrowserSessions:
     """Gives each user of a scenario a window."""
 
     def __init__(
-        self, journey: Journey, windows: UserWindows, eventually: Wait, timeouts: Table, *, may_sign_out: bool
+        self,
+        journey: Journey,
+        windows: UserWindows,
+        eventually: Wait,
+        timeouts: TimeoutsByName,
+        *,
+        may_sign_out: bool,
     ) -> None:
         self._may_sign_out = may_sign_out
         self._users_by_opened_url: dict[str, set[str]] = {}
@@ -156,7 +162,9 @@ class BrowserSessions:
         else:
             key = [name, strip_query(login.url).rstrip("/"), vantage.name, login.prefers_form, login.button]
             window = self._windows.open_shared(name, vantage, json.dumps(key), require_login)
-        base_url = urljoin(login.url, "/") if offers.rank("", login.url) else strip_query(login.url)
+        base_url = (
+            urljoin(login.url, "/") if offers.rank_login_control("", login.url) else strip_query(login.url)
+        )
         self._journey.current.base_url = base_url
         self._register_session(BrowserSession(window, base_url, base_url, is_signed_in=True))
         return window
@@ -171,7 +179,7 @@ class BrowserSessions:
             needs_seed = "second factor" in outcome.wants and not login.totp_seed
             hint = f"; for TOTP, set users.{self._journey.current.name}.totp_credential" if needs_seed else ""
             raise CannotObserve(
-                f"the login to {authority_of(login.url)}", window.visitor.vantage.name, f"{outcome}{hint}"
+                f"the login to {host_and_port_of(login.url)}", window.visitor.vantage.name, f"{outcome}{hint}"
             )
         return outcome
 
@@ -224,9 +232,9 @@ class BrowserSessions:
         def check_page() -> PageCheck:
             screen = window.read_screen()
             try:
-                problem = explain_problem(screen) if screen else page_checks.LOADING
+                problem = explain_problem(screen) if screen else page_checks.STILL_LOADING
             except BrowserError:
-                problem = page_checks.LOADING
+                problem = page_checks.STILL_LOADING
             if problem:
                 self._windows.register_secrets()
             return PageCheck(
@@ -305,7 +313,7 @@ def browser_sessions(
     journey: Journey,
     user_windows: UserWindows,
     eventually: Wait,
-    timeouts: Table,
+    timeouts: TimeoutsByName,
 ) -> BrowserSessions:
     """Return the browser sessions of this scenario."""
     return BrowserSessions(

@@ -38,7 +38,7 @@ class Effect(enum.IntEnum):
     DISRUPTS = 2
 
 
-def quoted(name: str) -> str:
+def capture_quoted(name: str) -> str:
     """Return a pattern that captures a double-quoted argument, which may be empty or contain escaped quotes."""
     return f'"(?P<{name}>{QUOTED_TEXT})"'
 
@@ -64,11 +64,11 @@ class LibraryParser(parsers.re):
         self.declaration = declaration
 
     def parse_arguments(self, name: str) -> dict[str, str] | None:
-        """Return the arguments, with the escaped quotes of `quoted` arguments restored."""
+        """Return the arguments, with the escaped quotes of `capture_quoted` arguments restored."""
         if (arguments := super().parse_arguments(name)) is None:
             return None
         return {
-            group: unescape_quotes(text) if text and quoted(group) in self.name else text
+            group: unescape_quotes(text) if text and capture_quoted(group) in self.name else text
             for group, text in arguments.items()
         }
 

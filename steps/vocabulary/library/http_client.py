@@ -154,7 +154,7 @@ class HttpClient:
         for cookie in jar:
             value = cookie.value or ""
             if len(value) >= _MIN_SESSION_COOKIE_LENGTH and not self._is_return_address(value):
-                sent.announce(f"cookie {cookie.name}", value)
+                sent.announce_secret(f"cookie {cookie.name}", value)
         return response
 
     def _is_return_address(self, cookie_value: str) -> bool:
@@ -178,7 +178,7 @@ class HttpClient:
                     # No hosts are configured for this value, so it stays with the first that receives it.
                     first_origin = self._header_origins.setdefault((name, value), origin)
                     require_allowed(f"the header {name}", request.url, [first_origin], "its first use")
-                    sent.announce(name, value.rpartition(" ")[2])
+                    sent.announce_secret(name, value.rpartition(" ")[2])
             except SecretWithheld:
                 if is_redirect:
                     continue
@@ -193,7 +193,7 @@ class HttpClient:
 def _build_basic_header(account: Account, url: str) -> str:
     require_allowed(f"the password of {account.name}", url, account.hosts, f"users.{account.name}.hosts")
     encoded = b64encode(f"{account.username}:{account.password.reveal()}".encode()).decode()
-    sent.announce(account.password.name, encoded)
+    sent.announce_secret(account.password.name, encoded)
     return f"Basic {encoded}"
 
 
@@ -229,7 +229,9 @@ def _send_unless_refused(
     if not (request.body and request.body.passwords) or any(map(is_secret_name, headers)):
         return send()
     # The probe only recognizes credentials in headers, and this is a login with the password in its body.
-    with refusals.attempt(refusals.Credential(str(request), "\n".join(request.body.passwords))) as attempt:
+    with refusals.track_attempt(
+        refusals.Credential(str(request), "\n".join(request.body.passwords))
+    ) as attempt:
         if attempt.earlier:
             raise not_sent
         response = send()

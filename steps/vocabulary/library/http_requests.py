@@ -13,7 +13,13 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.web.barriers import is_login_endpoint
 from clusterspec.steps.vocabulary.library import placeholders
-from clusterspec.steps.vocabulary.library.declaration import ACTOR, Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import (
+    ACTOR,
+    Arguments,
+    Effect,
+    capture_quoted,
+    library_step,
+)
 from clusterspec.steps.vocabulary.library.http_client import (
     METHOD_OVERRIDE_HEADERS,
     READING_METHODS,
@@ -26,7 +32,7 @@ from clusterspec.steps.vocabulary.library.journey import Journey, get_credential
 from clusterspec.steps.vocabulary.library.mismatch import Mismatch
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
-from clusterspec.steps.vocabulary.sentences import PLACES
+from clusterspec.steps.vocabulary.sentences import VANTAGE_BY_PHRASE
 
 _SESSION_PATH = re.compile(r"(?i)(?:log|sign)[-_]?(?:in|on|out|off)|session|auth")
 _ALREADY_REMOVED = frozenset({HTTPStatus.NOT_FOUND, HTTPStatus.GONE})
@@ -42,7 +48,7 @@ def blame_host(request: Request) -> AbstractContextManager[None]:
 
 
 @library_step(
-    rf"the base URL is {quoted('url')}",
+    rf"the base URL is {capture_quoted('url')}",
     area="HTTP",
     effect=Effect.READS,
     examples=['Given the base URL is "{extra.git.url}"'],
@@ -58,7 +64,7 @@ def _validate_header(arguments: Arguments) -> None:
 
 
 @library_step(
-    rf"the request header {quoted('header')} is {quoted('value')}(?: for {quoted('user')})?",
+    rf"the request header {capture_quoted('header')} is {capture_quoted('value')}(?: for {capture_quoted('user')})?",
     area="HTTP",
     effect=lambda arguments: (
         Effect.WRITES if arguments["header"].lower() in METHOD_OVERRIDE_HEADERS else Effect.READS
@@ -75,7 +81,7 @@ def set_header(journey: Journey, header: str, value: str, user: str | None) -> N
 
 
 @library_step(
-    rf"{quoted('user')} uses basic authentication",
+    rf"{capture_quoted('user')} uses basic authentication",
     area="HTTP",
     effect=Effect.READS,
     examples=['Given "alice" uses basic authentication'],
@@ -121,8 +127,8 @@ def _build_body(
 
 
 @library_step(
-    rf"(?:{ACTOR}|(?P<anonymous>an anonymous user)) sends? (?P<method>[A-Z]+) to {quoted('url')}"
-    rf"(?: from (?P<place>{'|'.join(PLACES)}))?(?P<follows> following redirects)?"
+    rf"(?:{ACTOR}|(?P<anonymous>an anonymous user)) sends? (?P<method>[A-Z]+) to {capture_quoted('url')}"
+    rf"(?: from (?P<place>{'|'.join(VANTAGE_BY_PHRASE)}))?(?P<follows> following redirects)?"
     r"(?: with the (?P<body_format>JSON|text|form):?)?",
     area="HTTP",
     effect=lambda arguments: Effect.READS if arguments["method"] in READING_METHODS else Effect.WRITES,

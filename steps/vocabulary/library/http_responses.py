@@ -15,7 +15,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison, search_field
-from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.http_client import (
     Exchange,
     HttpClient,
@@ -24,11 +24,13 @@ from clusterspec.steps.vocabulary.library.http_client import (
 from clusterspec.steps.vocabulary.library.http_requests import blame_host
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.library.mismatch import Mismatch
-from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 from clusterspec.steps.wiring import Wait
 
-NOT_REPEATED = "`within` would repeat a request that can write; send a GET and wait for its response instead"
-_PART = rf"the response (?P<response_part>status|body|header|field|text matching)(?: {quoted('selector')})?"
+CANNOT_REPEAT_MESSAGE = (
+    "`within` would repeat a request that can write; send a GET and wait for its response instead"
+)
+_PART = rf"the response (?P<response_part>status|body|header|field|text matching)(?: {capture_quoted('selector')})?"
 _EXCERPT_LENGTH = 200
 _POSSIBLE_TOKEN = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}")
 _JSON_MEMBER = re.compile(r'("[\w-]+"\s*:\s*)"(?:[^"\\]|\\.)*"')
@@ -167,7 +169,7 @@ def _resend(
 ) -> ResponseCheck | NetworkFailure:
     previous = client.last
     if previous.can_write:
-        raise ValueError(NOT_REPEATED)
+        raise ValueError(CANNOT_REPEAT_MESSAGE)
     exchange = client.send(previous.request)
     if not isinstance(exchange, Exchange):
         return exchange
@@ -178,7 +180,7 @@ def _resend(
 
 
 @library_step(
-    rf"{_PART} {COMPARISON}{WITHIN}",
+    rf"{_PART} {COMPARISON}{WITHIN_SUFFIX}",
     area="HTTP",
     effect=Effect.READS,
     validate=_validate_part,
@@ -243,7 +245,7 @@ def check_response_time(journey_http: HttpClient, limit: str, unit: str) -> None
 
 
 @library_step(
-    rf"{_PART} is saved as (?P<secret>the secret )?{quoted('save_as')}(?: for {quoted('host')})?",
+    rf"{_PART} is saved as (?P<secret>the secret )?{capture_quoted('save_as')}(?: for {capture_quoted('host')})?",
     area="HTTP",
     effect=Effect.READS,
     validate=_validate_part,

@@ -15,12 +15,12 @@ from clusterspec.probes.observability.expressions import evaluate_expression
 from clusterspec.probes.observability.servers import Failed, Sample
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison, parse_comparison
-from clusterspec.steps.vocabulary.library.declaration import Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.infrastructure_rules import METRIC_OUT_OF_BOUNDS
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.library.polling import Evaluation, get_timeouts
 from clusterspec.steps.vocabulary.monitoring import Monitoring
-from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 from clusterspec.steps.wiring import Wait
 
 _STRING_OR_PLACEHOLDER = re.compile(
@@ -72,7 +72,7 @@ def evaluate_samples(samples: Sequence[Sample], bound: Comparison) -> Evaluation
 
 
 @library_step(
-    rf"the PromQL query {quoted('query')} {COMPARISON}{WITHIN}",
+    rf"the PromQL query {capture_quoted('query')} {COMPARISON}{WITHIN_SUFFIX}",
     area="Vault and metrics",
     effect=Effect.READS,
     validate=lambda arguments: _parse_bound(arguments["comparison"], lambda _name: 0),

@@ -20,7 +20,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison
-from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.infrastructure_rules import PORT_NOT_BLOCKED, PORT_NOT_OPEN
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.library.polling import get_timeouts
@@ -31,7 +31,7 @@ from clusterspec.steps.vocabulary.library.workloads import (
     wait_for_ready_pod,
 )
 from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
-from clusterspec.steps.vocabulary.sentences import PLACES, WITHIN
+from clusterspec.steps.vocabulary.sentences import VANTAGE_BY_PHRASE, WITHIN_SUFFIX
 from clusterspec.steps.wiring import Wait
 
 StartClientPod: TypeAlias = Callable[[str, Mapping[str, str]], Vantage]
@@ -39,7 +39,11 @@ ResolveSource: TypeAlias = Callable[[str | None], Vantage]
 
 _NEW_POD = "a pod in the namespace"
 _SOURCE = "|".join(
-    (*PLACES, rf'the (?:node|Pod|{WORKLOAD_KINDS}) "[^"]+"', rf'{_NEW_POD} "[^"]+"(?: labell?ed "[^"]+")?')
+    (
+        *VANTAGE_BY_PHRASE,
+        rf'the (?:node|Pod|{WORKLOAD_KINDS}) "[^"]+"',
+        rf'{_NEW_POD} "[^"]+"(?: labell?ed "[^"]+")?',
+    )
 )
 _FROM = rf"(?: from (?P<source>{_SOURCE}))?"
 _PORT = r'\d+|"[^"]+"'
@@ -60,7 +64,7 @@ def resolve_source(request: pytest.FixtureRequest, journey: Journey, eventually:
         return get_fixture("start_client_pod")(namespace, _parse_labels(labels))
 
     def resolve(source: str | None) -> Vantage:
-        if source is None or source in PLACES:
+        if source is None or source in VANTAGE_BY_PHRASE:
             return journey.sentence.vantage(source)
         kind, names = source.split()[1], [journey.expand_text(name) for name in source.split('"')[1::2]]
         if source.startswith(_NEW_POD):
@@ -125,8 +129,8 @@ def _validate_port_step(arguments: Arguments) -> None:
 
 
 @library_step(
-    rf"port (?P<port>{_PORT}) of {quoted('host')} is (?P<state>open|blocked){_FROM}"
-    rf"(?:,? but (?:port (?P<open_port>{_PORT}) is open|open from (?P<allowed_source>{_SOURCE})))?{WITHIN}",
+    rf"port (?P<port>{_PORT}) of {capture_quoted('host')} is (?P<state>open|blocked){_FROM}"
+    rf"(?:,? but (?:port (?P<open_port>{_PORT}) is open|open from (?P<allowed_source>{_SOURCE})))?{WITHIN_SUFFIX}",
     area="Network",
     effect=_get_effect,
     subjects=_list_subjects,
@@ -197,8 +201,8 @@ def _wait_until_blocked(eventually: Wait, client: Vantage, host: str, port: int,
 
 
 @library_step(
-    rf"the (?P<record_type>[A-Z][A-Z0-9]*) record of {quoted('host')} {COMPARISON} "
-    rf"at the name server {quoted('server')}{_FROM}{WITHIN}",
+    rf"the (?P<record_type>[A-Z][A-Z0-9]*) record of {capture_quoted('host')} {COMPARISON} "
+    rf"at the name server {capture_quoted('server')}{_FROM}{WITHIN_SUFFIX}",
     area="Network",
     effect=_get_effect,
     subjects=_list_subjects,

@@ -18,16 +18,16 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, Comparison
-from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.infrastructure_rules import NODE_SETTING_DIFFERS
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.library.polling import Evaluation, get_timeouts
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.sentences import WITHIN
-from clusterspec.steps.vocabulary.subjects import blaming_last, first_named
-from clusterspec.steps.wiring import Away, SayUnsupported, Wait
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
+from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_name_ref
+from clusterspec.steps.wiring import OfflineNodes, StopAsUnsupported, Wait
 
-_ON_NODES = rf' on (?P<node_clause>every node(?: labell?ed "[^"]+")?|the node "[^"]+"){WITHIN}'
+_ON_NODES = rf' on (?P<node_clause>every node(?: labell?ed "[^"]+")?|the node "[^"]+"){WITHIN_SUFFIX}'
 _ARGUMENT_FORMS = {
     "sysctl": (r"[\w-]+(?:[./][\w-]+)+", "the name of a sysctl"),
     "path": (r"/.*", "an absolute path"),
@@ -61,8 +61,8 @@ class NodeChecker:
     journey: Journey
     api: Api
     eventually: Wait
-    offline_optional_nodes: Away
-    unsupported: SayUnsupported
+    offline_optional_nodes: OfflineNodes
+    unsupported: StopAsUnsupported
     open_system: Callable[[Node], NodeSystem]
 
     def require(
@@ -70,9 +70,9 @@ class NodeChecker:
     ) -> None:
         """Fail unless the condition, described by `expected`, becomes true on every selected node."""
         nodes = self._select_nodes(clause)
-        with blaming_last(
+        with blaming_last_poll(
             NODE_SETTING_DIFFERS,
-            lambda results: first_named("Node", (name for name in results if not results[name])),
+            lambda results: first_name_ref("Node", (name for name in results if not results[name])),
         ):
             self.eventually(
                 lambda: self._evaluate_nodes(nodes, evaluate),
@@ -124,8 +124,8 @@ def node_checker(
     journey: Journey,
     api: Api,
     eventually: Wait,
-    away: Away,
-    unsupported: SayUnsupported,
+    away: OfflineNodes,
+    unsupported: StopAsUnsupported,
     node_system: Callable[[Node], NodeSystem],
 ) -> NodeChecker:
     """Return the checker that the node steps share."""
@@ -139,7 +139,7 @@ def _compare(expected: Comparison, actual: object) -> Evaluation:
 
 
 @library_step(
-    rf"the sysctl {quoted('sysctl')} {COMPARISON}{_ON_NODES}",
+    rf"the sysctl {capture_quoted('sysctl')} {COMPARISON}{_ON_NODES}",
     area="Nodes",
     effect=Effect.READS,
     validate=_validate,
@@ -170,7 +170,7 @@ def check_sysctl(
 
 
 @library_step(
-    rf"the file {quoted('path')} {COMPARISON}{_ON_NODES}",
+    rf"the file {capture_quoted('path')} {COMPARISON}{_ON_NODES}",
     area="Nodes",
     effect=Effect.READS,
     validate=_validate,
@@ -205,7 +205,7 @@ def check_file(
 
 
 @library_step(
-    rf"(?:the (?P<attribute>type|source|option list) of )?the mount {quoted('path')} {COMPARISON}{_ON_NODES}",
+    rf"(?:the (?P<attribute>type|source|option list) of )?the mount {capture_quoted('path')} {COMPARISON}{_ON_NODES}",
     area="Nodes",
     effect=Effect.READS,
     validate=_validate,
@@ -237,7 +237,7 @@ def check_mount(
 
 
 @library_step(
-    rf"the kernel module {quoted('module')} is (?P<state>loaded|not loaded){_ON_NODES}",
+    rf"the kernel module {capture_quoted('module')} is (?P<state>loaded|not loaded){_ON_NODES}",
     area="Nodes",
     effect=Effect.READS,
     validate=_validate,
@@ -260,7 +260,7 @@ def check_kernel_module(
 
 
 @library_step(
-    rf"the service {quoted('service')} is (?P<state>running|not running){_ON_NODES}",
+    rf"the service {capture_quoted('service')} is (?P<state>running|not running){_ON_NODES}",
     area="Nodes",
     effect=Effect.READS,
     validate=_validate,

@@ -11,7 +11,7 @@ from jmespath.exceptions import JMESPathError, JMESPathTypeError
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part
+from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.kubernetes import Api
@@ -19,12 +19,12 @@ from clusterspec.redaction.shapes import redact_document
 from clusterspec.steps.vocabulary.any_object import validate_reference
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON, search_field
-from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.http_client import is_secret_name
 from clusterspec.steps.vocabulary.library.infrastructure_rules import OBJECT_FIELD_DIFFERS
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.library.polling import Evaluation, format_excerpt, get_timeouts
-from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 from clusterspec.steps.wiring import Wait
 
 
@@ -55,7 +55,7 @@ def _fetch_object(api: Api, kind: Served, ref: Ref) -> JsonObject | None:
     path = f"{kind.collection(quote(ref.namespace, safe=''))}/{quote(ref.name, safe='')}"
     manifest = api.get(str(ref), path, optional=True)
     if manifest and not kind.group and _is_secret(kind.kind):
-        encoded = part(manifest, "data")
+        encoded = get_mapping(manifest, "data")
         manifest["data"] = {
             key: b64decode(value or "").decode(errors="replace") for key, value in encoded.items()
         }
@@ -63,8 +63,8 @@ def _fetch_object(api: Api, kind: Served, ref: Ref) -> JsonObject | None:
 
 
 @library_step(
-    rf"the field {quoted('field')} of the (?P<kind>[A-Z][\w.-]*) {quoted('name')} "
-    rf'(?:{COMPARISON}|is saved as "(?P<save_as>{placeholders.VALUE_NAME})"){WITHIN}',
+    rf"the field {capture_quoted('field')} of the (?P<kind>[A-Z][\w.-]*) {capture_quoted('name')} "
+    rf'(?:{COMPARISON}|is saved as "(?P<save_as>{placeholders.VALUE_NAME})"){WITHIN_SUFFIX}',
     area="Kubernetes",
     effect=Effect.READS,
     subjects=lambda arguments: [_parse_ref(arguments["kind"], arguments["name"])],

@@ -8,11 +8,11 @@ from clusterspec.findings.blame import blaming
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import VaultClient, VaultRefused
-from clusterspec.steps.vocabulary.library.declaration import Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.infrastructure_rules import VAULT_KEYS_UNAVAILABLE
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.library.polling import Evaluation, get_timeouts
-from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 from clusterspec.steps.vocabulary.vault import VAULT
 from clusterspec.steps.wiring import Wait
 
@@ -31,7 +31,7 @@ def _split_keys(text: str) -> list[str]:
 
 
 @library_step(
-    rf"the Vault secret {quoted('path')} has the keys? {quoted('keys')}{WITHIN}",
+    rf"the Vault secret {capture_quoted('path')} has the keys? {capture_quoted('keys')}{WITHIN_SUFFIX}",
     area="Vault and metrics",
     effect=Effect.READS,
     validate=lambda arguments: (_parse_path(arguments["path"]), _split_keys(arguments["keys"])),

@@ -10,8 +10,8 @@ import pytest
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, part, parts
-from clusterspec.kube.selectors import selects
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability.servers import is_ready
 from clusterspec.probes.vantage import Completed
@@ -19,7 +19,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.any_object import build_workload_reader, is_available
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.comparisons import COMPARISON
-from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, library_step, quoted
+from clusterspec.steps.vocabulary.library.declaration import Arguments, Effect, capture_quoted, library_step
 from clusterspec.steps.vocabulary.library.http_client import is_secret_name
 from clusterspec.steps.vocabulary.library.infrastructure_rules import CRON_JOB_RUN_FAILED, POD_COMMAND_FAILED
 from clusterspec.steps.vocabulary.library.journey import Journey
@@ -27,7 +27,7 @@ from clusterspec.steps.vocabulary.library.mismatch import Mismatch
 from clusterspec.steps.vocabulary.library.polling import Evaluation, format_excerpt, get_timeouts
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS, WORKLOAD_INCOMPLETE
-from clusterspec.steps.vocabulary.sentences import WITHIN
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 from clusterspec.steps.wiring import Wait
 
 WORKLOAD_KINDS = "Deployment|StatefulSet|DaemonSet"
@@ -74,9 +74,9 @@ def _list_pods(api: Api, ref: Ref) -> list[JsonObject]:
     return [
         pod
         for pod in api.list(f"the pods of {ref}", f"/api/v1/namespaces/{ref.namespace}/pods")
-        if selects(part(manifest, "spec", "selector"), part(pod, "metadata", "labels"))
+        if selector_matches(get_mapping(manifest, "spec", "selector"), get_mapping(pod, "metadata", "labels"))
         and _is_owned(pod, ref)
-        and part(pod, "status").get("phase") not in {"Failed", "Succeeded"}
+        and get_mapping(pod, "status").get("phase") not in {"Failed", "Succeeded"}
     ]
 
 
@@ -86,9 +86,11 @@ def _is_owned(pod: JsonObject, workload: Ref) -> bool:
     if workload.kind == "Deployment":
         expected = (
             "ReplicaSet",
-            f"{workload.name}-{part(pod, 'metadata', 'labels').get('pod-template-hash')}",
+            f"{workload.name}-{get_mapping(pod, 'metadata', 'labels').get('pod-template-hash')}",
         )
-    return expected in {(owner["kind"], owner["name"]) for owner in parts(pod, "metadata", "ownerReferences")}
+    return expected in {
+        (owner["kind"], owner["name"]) for owner in get_list(pod, "metadata", "ownerReferences")
+    }
 
 
 def wait_for_ready_pod(eventually: Wait, api: Api, ref: Ref, timeouts: Timeouts) -> Ref:
@@ -110,8 +112,9 @@ def command_outputs() -> list[tuple[Ref, str]]:
 
 
 @library_step(
-    rf"the command {quoted('command')} (?:succeeds|exits with the status (?P<status>\d+)) in "
-    rf"(?:the container {quoted('container')} of )?the (?P<kind>Pod|{WORKLOAD_KINDS}) {quoted('name')}{WITHIN}",
+    rf"the command {capture_quoted('command')} (?:succeeds|exits with the status (?P<status>\d+)) in "
+    rf"(?:the container {capture_quoted('container')}"
+    rf" of )?the (?P<kind>Pod|{WORKLOAD_KINDS}) {capture_quoted('name')}{WITHIN_SUFFIX}",
     area="Kubernetes",
     effect=Effect.WRITES,
     subjects=_list_subjects,
@@ -177,7 +180,7 @@ def check_command_output(
 
 
 @library_step(
-    rf"the (?P<kind>CronJob) {quoted('name')} runs successfully{WITHIN}",
+    rf"the (?P<kind>CronJob) {capture_quoted('name')} runs successfully{WITHIN_SUFFIX}",
     area="Kubernetes",
     effect=Effect.WRITES,
     subjects=_list_subjects,
@@ -198,7 +201,7 @@ def check_cron_job_run(
 
 
 @library_step(
-    rf"the (?P<kind>{WORKLOAD_KINDS}) {quoted('name')} is restarted{WITHIN}",
+    rf"the (?P<kind>{WORKLOAD_KINDS}) {capture_quoted('name')} is restarted{WITHIN_SUFFIX}",
     area="Kubernetes",
     effect=Effect.DISRUPTS,
     subjects=_list_subjects,

@@ -9,13 +9,13 @@ import pytest
 from clusterspec import paths
 from clusterspec.health.gitops import custom_resources, settling
 from clusterspec.inventory import Gitops
-from clusterspec.kube.flux import branch as branch_of
+from clusterspec.kube.flux import get_tracked_branch as branch_of
 from clusterspec.probes.gitops import flux, flux_history, git, ownership
 from clusterspec.resources import volumes
 from clusterspec.resources.namespaces import Scratch
-from clusterspec.resources.objects import labels
-from clusterspec.resources.run import Run
-from clusterspec.steps.vocabulary.flux import UNKNOWN_LOGIN, Flux, OwnFlux, filter_by_name
+from clusterspec.resources.objects import make_run_labels
+from clusterspec.resources.run import RunIdentity
+from clusterspec.steps.vocabulary.flux import UNKNOWN_LOGIN, Flux, ScratchFlux, filter_by_name
 from tests.apiserver.objects import Namespace, condition
 
 URL = "ssh://git@git.example.org/cluster"
@@ -26,10 +26,12 @@ def test_a_scenario_s_sources_copy_no_login(api, server, space, tmp_path):
     space.custom("GitRepository", "flux-system", {"url": URL, "secretRef": {"name": "personal"}})
     key, hosts = tmp_path / "key", tmp_path / "hosts"
     key.write_text("the owner's key")
-    hosts.write_text(git.other_host())
+    hosts.write_text(git.generate_wrong_known_hosts())
     templates = jinja2.Environment(loader=jinja2.FileSystemLoader(paths.PACKAGE / "steps/manifests"))
-    scratch = Scratch(api, Namespace(server, "clusterspec-own").name, labels(Run("run-own")), templates)
-    own = OwnFlux(Flux(api, Gitops("main", space.name)), scratch, git.Remote(URL, key, hosts))
+    scratch = Scratch(
+        api, Namespace(server, "clusterspec-own").name, make_run_labels(RunIdentity("run-own")), templates
+    )
+    own = ScratchFlux(Flux(api, Gitops("main", space.name)), scratch, git.Remote(URL, key, hosts))
     own.source("known")
     own.source("lost", url="https://git.invalid/nothing")
     own.source("refused", login=UNKNOWN_LOGIN)
@@ -45,7 +47,7 @@ def test_a_scenario_s_sources_copy_no_login(api, server, space, tmp_path):
         ("Namespace", name)
     ]
     assert "secretRef" not in server.request("GET", f"{listed(name)}/lost")["spec"]
-    (first,) = filter_by_name(flux.kustomizations(api, ""), name, "first")
+    (first,) = filter_by_name(flux.list_kustomizations(api, ""), name, "first")
     assert first.source == f"GitRepository {space.name}/{name}-known"
     (secret,) = server.request("GET", f"/api/v1/namespaces/{name}/secrets")["items"]
     assert base64.b64decode(secret["data"]["identity"]).startswith(b"-----BEGIN")
@@ -71,13 +73,15 @@ def test_a_source_of_flux_operator_has_its_history(api, space):
     space.custom("GitRepository", "all", {"url": url, "ref": {"name": "refs/heads/main"}})
     spec = {"sourceRef": {"kind": "GitRepository", "name": "all"}}
     space.custom("Kustomization", "all", spec, lastAppliedRevision="refs/heads/main@sha1:abc")
-    assert flux.repository(api, space.name, "all").branch == "main"
-    assert flux_history.revisions(api, url, NOW) == {"main@sha1:abc"}
+    assert flux.get_git_repository(api, space.name, "all").branch == "main"
+    assert flux_history.list_applied_revisions(api, url, NOW) == {"main@sha1:abc"}
 
 
 def test_behind_a_network_policy_the_downloads_of_flux_count(api, space, monkeypatch):
     monkeypatch.setattr(
-        flux, "download", lambda _api, source: flux.Download(source.key, "timed out", blocked=True)
+        flux,
+        "try_artifact_download",
+        lambda _api, source: flux.Download(source.key, "timed out", blocked=True),
     )
     failed = condition("Ready", "False", "ArtifactFailed", "failed to download archive: 404")
     for name, ready in (("served", condition("Ready", "True")), ("lost", failed)):
@@ -114,7 +118,7 @@ def test_only_an_upgrade_without_a_reason_is_restless(api, server, space, histor
         path = f"/apis/helm.toolkit.fluxcd.io/v2/namespaces/{space.name}/helmreleases/app"
         change = {"spec": {"postRenderers": [{"kustomize": {}}]}}
         server.request("PATCH", path, change, content_type="application/merge-patch+json")
-    (release,) = filter_by_name(flux.helm_releases(api), space.name, "app")
+    (release,) = filter_by_name(flux.list_helm_releases(api), space.name, "app")
     assert release.has_upgrade_loop(NOW - timedelta(hours=3), NOW - timedelta(days=2)) is restless
 
 
@@ -152,7 +156,7 @@ def test_a_custom_resource_is_named_with_its_own_message(api, space):
         )
     space.custom("Zone", "silent")
     applied = frozenset(f"Zone.dns.example.org {space.name}/{name}" for name in ("twice", "silent"))
-    found = custom_resources.conditions(
+    found = custom_resources.read_resource_conditions(
         api, [flux.Kustomization("Kustomization", "a", "b", ready=True, objects=applied)]
     )
     assert found.ready == (f"Terraform {space.name}/fine",)
@@ -202,7 +206,9 @@ def test_the_disk_of_a_killed_run_is_freed_and_no_other(api, server):
         }
         spec |= {"claimRef": {"namespace": namespace, "name": "kept", "uid": uid}}
         server.request("POST", "/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": spec})
-    assert list(volumes.sweep(api, Run("run-mine", is_over=lambda nonce: nonce == "dead"))) == ["pvc-1"]
+    assert list(
+        volumes.delete_leftover_volumes(api, RunIdentity("run-mine", is_over=lambda nonce: nonce == "dead"))
+    ) == ["pvc-1"]
     found = server.request("GET", "/api/v1/persistentvolumes")["items"]
     policies = {one["metadata"]["name"]: one["spec"]["persistentVolumeReclaimPolicy"] for one in found}
     assert policies == dict.fromkeys(claims, "Retain") | {"pvc-1": "Delete"}

@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec import rbac
 from clusterspec.probes.cluster import access, rights
-from clusterspec.probes.network.pod_ranges import pod_ranges
+from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.secret_stores import external_secrets, literals, vault
 from clusterspec.probes.workloads import dependencies, rollouts
 from clusterspec.runner.verdicts import Unsupported
@@ -55,7 +55,7 @@ def test_values_are_compared_through_templates(api, space, monkeypatch):
     found = sentences._compare_with_vault(api, None)
     assert found.compared == {f"{space.name}/{name}" for name in ("fresh", "stale", "typed")}
     assert found.differing == (f"{space.name}/stale: password differs from kv/data/sso/app",)
-    every = external_secrets.external_secrets(api, space.name)
+    every = external_secrets.list_external_secrets(api, space.name)
     assert [one.name for one in every if not one.reads_store] == ["generated"]
 
 
@@ -86,7 +86,7 @@ def test_an_add_on_is_not_its_operator_and_values_are_a_dependency(api, space):
     space.custom("HelmRelease", "synapse", {"valuesFrom": [{"kind": "Secret", "name": "oidc"}]})
     helm = {"helm.toolkit.fluxcd.io/name": "synapse", "helm.toolkit.fluxcd.io/namespace": space.name}
     workload(space, "synapse", labels=helm)
-    found, at = dependencies.needs(api, {"cert-manager": space.name}), space.name
+    found, at = dependencies.build_graph(api, {"cert-manager": space.name}), space.name
     assert found.cycle == ()
     operators = {f"Deployment {at}/cert-manager", f"Deployment {at}/cert-manager-webhook"}
     assert found.of[f"Certificate {at}/webhook"] == operators
@@ -99,7 +99,9 @@ def test_a_claim_replaces_the_volume_of_its_name(api, space):
     claims = [{"metadata": {"name": "data"}, "spec": claim}]
     volumes = [{"name": "data", "emptyDir": {}}]
     workload(space, "db", "statefulsets", {"of": space.name}, volumes, volumeClaimTemplates=claims)
-    assert rollouts.next_pods(api, f"of={space.name}") == (rollouts.NextPod(f"StatefulSet {space.name}/db"),)
+    assert rollouts.dry_run_pods(api, f"of={space.name}") == (
+        rollouts.NextPod(f"StatefulSet {space.name}/db"),
+    )
 
 
 def test_the_token_of_talos_is_permanent_and_its_group_is_no_secret(api, server, space):
@@ -116,7 +118,7 @@ def test_the_token_of_talos_is_permanent_and_its_group_is_no_secret(api, server,
     binding = {"metadata": {"name": "join"}, "roleRef": role, "subjects": [{"kind": "Group", "name": GROUP}]}
     server.request("POST", f"/apis/{RBAC}/v1/clusterrolebindings", binding)
     space.create("configmaps", {"metadata": {"name": "leak"}, "data": {"join": "talos1.talos10123456789"}})
-    assert [one.where for one in literals.of_secrets(api).found] == [
+    assert [one.where for one in literals.find_secret_values(api).found] == [
         f"configmaps {space.name}/leak: data.join"
     ]
 
@@ -128,7 +130,7 @@ def test_cilium_has_the_ranges_that_pods_get(api, server):
     ranges = {"ipam": {"podCIDRs": ["10.0.0.0/24", "fd00::/120"]}}
     server.request("POST", "/apis/cilium.io/v2/ciliumnodes", {**node, "spec": ranges})
     rights.take_recorded_permissions()
-    assert pod_ranges(api) == {"one": ("10.0.0.0/24",), "two": ("10.244.2.0/24",)}
+    assert read_pod_cidrs(api) == {"one": ("10.0.0.0/24",), "two": ("10.244.2.0/24",)}
     needed = {each.without_names({}) for each in rights.take_recorded_permissions()}
     assert needed == {
         "get /apis/cilium.io",

@@ -11,7 +11,7 @@ import pytest
 from clusterspec.compat import libraries as compat_libraries
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda, tools
-from clusterspec.provisioning.lab.images import definitions, plant, staging
+from clusterspec.provisioning.lab.images import definitions, preload_images, staging
 from clusterspec.provisioning.lab.images.staging import ImageSources
 from tests.unit.artifacts.test_images import binaries, define, seed
 
@@ -34,7 +34,9 @@ def test_a_layer_holds_what_is_defined_and_nothing_of_this_moment(tmp_path: Path
     layer = tmp_path / "layer"
     layer.mkdir()
     images = definitions.load(tmp_path / "images")
-    staging.stage(images[0], staging.plan(images, ImageSources(binaries, {}, tools.system()))["a"], layer)
+    staging.stage_image(
+        images[0], staging.plan_copies(images, ImageSources(binaries, {}, tools.system()))["a"], layer
+    )
     assert (layer / "etcd").read_bytes() == b"program"
     assert (layer / "etcd").stat().st_mode & 0o7777 == 0o755
     assert (layer / "etc" / "group").stat().st_mode & 0o7777 == 0o600
@@ -50,7 +52,7 @@ def test_a_linked_program_brings_its_libraries_unless_the_base_has_them(
     (tmp_path / "images").mkdir()
     define(tmp_path / "images", "a", 'files = [{ host = "/bin/ls", to = "/bin/ls" }]')
     define(tmp_path / "images", "b", 'base = "a"\nfiles = [{ host = "/bin/ls", to = "/ls" }]')
-    plan = staging.plan(definitions.load(tmp_path / "images"), ImageSources(binaries, {}))
+    plan = staging.plan_copies(definitions.load(tmp_path / "images"), ImageSources(binaries, {}))
     assert {"/bin/ls", *map(str, compat_libraries.of(Path("/bin/ls")))} == {
         str(copy.to) for copy in plan["a"]
     }
@@ -82,7 +84,7 @@ def test_a_library_that_is_missing_is_told(tmp_path: Path) -> None:
 
 def test_a_planted_root_shares_blobs_and_owns_its_databases(seed: Path, tmp_path: Path) -> None:
     node = tmp_path / "node" / "containerd"
-    plant(seed, node)
+    preload_images(seed, node)
     assert (node / "content/blobs/layer").stat().st_ino == (seed / "content/blobs/layer").stat().st_ino
     assert (node / "snapshots/sh").readlink() == Path("busybox")
     assert (node / "snapshots/tmp").stat().st_mode & 0o7777 == 0o1777
@@ -96,7 +98,7 @@ def test_a_planted_root_shares_blobs_and_owns_its_databases(seed: Path, tmp_path
 def test_across_file_systems_everything_is_copied(seed: Path) -> None:
     with tempfile.TemporaryDirectory(dir="/dev/shm") as other:
         node = Path(other, "node")
-        plant(seed, node)
+        preload_images(seed, node)
         assert node.stat().st_dev != seed.stat().st_dev
         assert (node / "content/blobs/layer").read_bytes() == b"layer"
         assert os.fspath((node / "snapshots/sh").readlink()) == "busybox"

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from bench import roadmap
-from clusterspec.reports.substitutes import Basis
+from clusterspec.reports.substitutes import EvidenceKind
 from clusterspec.reports.whole_roadmap import count_holding
 
 ROOT = Path(__file__).parents[3]
@@ -13,7 +13,7 @@ def test_readme_and_figures_have_the_current_counts():
     stages = roadmap.merge_cumulatively()
     rows = list(stages.values())[-1].rows
     named, other, imitation, unidentified = count_holding(rows).values()
-    canned = [row for row in rows if row.provenance and row.provenance.basis is Basis.CANNED]
+    canned = [row for row in rows if row.provenance and row.provenance.basis is EvidenceKind.CANNED]
     assert unidentified == 0
     assert not any(row.holds for row in canned)
 

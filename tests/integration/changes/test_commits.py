@@ -11,7 +11,7 @@ import yaml
 
 from clusterspec import changes
 from clusterspec.changes import origin
-from clusterspec.changes.model import Field
+from clusterspec.changes.model import FieldChange
 from tests.unit.changes.objects import WEB, by_name, container, differences, made, shop, write
 
 
@@ -91,7 +91,7 @@ def test_the_commit_is_found_among_harmless_ones_and_its_command_reverts_it(repo
     bad = repository.commit("Update the shop", files)
     repository.commit("Update the blog", {"apps/blog.yaml": deployment("blog", "blog:9")})
     head = repository.git("rev-parse", "HEAD")
-    found = changes.blame(repository.new_image(), repository.folder / "staging")
+    found = changes.blame_change(repository.new_image(), repository.folder / "staging")
     assert (str(found), found.revert) == (
         f"commit {bad[:10]} “Update the shop”",
         f"git revert --no-edit {bad[:10]}",
@@ -109,7 +109,7 @@ def test_a_pruned_object_is_laid_on_the_commit_that_no_longer_lists_it(repositor
     after = shop(repository.git("rev-parse", "HEAD"))
     del after[str(WEB)]
     (pruned,) = (one for one in differences(shop(repository.first), after) if one.object == WEB)
-    found = changes.blame(pruned, repository.folder)
+    found = changes.blame_change(pruned, repository.folder)
     assert (found.commit and found.commit.id) == (unlisting if is_named else None)
 
 
@@ -118,7 +118,10 @@ def test_the_file_of_a_generator_makes_its_configmap(repository):
     repository.harmless(1)
     after = shop(repository.git("rev-parse", "HEAD"))
     write(after["ConfigMap shop/web"])["data"]["app.ini"] = "workers = 5"
-    assert changes.blame(differences(shop(repository.first), after)[0], repository.folder).commit.id == bad
+    assert (
+        changes.blame_change(differences(shop(repository.first), after)[0], repository.folder).commit.id
+        == bad
+    )
 
 
 @pytest.mark.parametrize(("also", "is_named"), [({}, True), ({"apps/app.ini": "workers = 6"}, False)])
@@ -126,11 +129,11 @@ def test_a_commit_that_only_sets_a_label_is_no_rival_of_a_generator(repository, 
     labelled = {**yaml.safe_load(deployment("web")), "metadata": {"name": "web", "labels": {"team": "shop"}}}
     repository.commit("Name a team", {"base/web.yaml": yaml.safe_dump(labelled), **also})
     bad = repository.commit("More workers", {"apps/app.ini": "workers = 5"})
-    volume = Field(
+    volume = FieldChange(
         "spec.template.spec.volumes[web].configMap.name", "changed", "web-796k65k49d", "web-627kf4m9b4"
     )
-    changed = replace(repository.new_image(), fields=(Field("metadata.labels.team", "added"), volume))
-    found = origin.blame_of([changed], changes.Checkout(repository.folder))
+    changed = replace(repository.new_image(), fields=(FieldChange("metadata.labels.team", "added"), volume))
+    found = origin.blame_changes([changed], changes.Checkout(repository.folder))
     assert (found.commit and found.commit.id) == (bad if is_named else None)
 
 
@@ -141,9 +144,9 @@ def test_of_two_commits_to_one_manifest_the_one_that_only_sets_a_label_is_not_na
         "metadata": {"name": "web", "labels": {"team": "shop"}},
     }
     repository.commit("Name a team", {"base/web.yaml": yaml.safe_dump(labelled)})
-    fields = (Field("metadata.labels.team", "added"), Field("spec.image", "changed"))
+    fields = (FieldChange("metadata.labels.team", "added"), FieldChange("spec.image", "changed"))
     changed = replace(repository.new_image(), fields=fields)
-    assert origin.blame_of([changed], changes.Checkout(repository.folder)).commit.id == bad
+    assert origin.blame_changes([changed], changes.Checkout(repository.folder)).commit.id == bad
 
 
 def test_what_a_chart_renders_is_laid_on_the_commit_of_its_release(repository):
@@ -159,18 +162,21 @@ def test_what_a_chart_renders_is_laid_on_the_commit_of_its_release(repository):
     container(write(after["Deployment shop/db"], "helm-controller"))["image"] = "db:2"
     assert differences(cluster(repository.first), after)[0].range is None  # a new version of the chart
     write(after["HelmRelease shop/store"])["spec"]["values"] = {"tag": "2.0"}
-    assert changes.blame(differences(cluster(repository.first), after)[0], repository.folder).commit.id == bad
+    assert (
+        changes.blame_change(differences(cluster(repository.first), after)[0], repository.folder).commit.id
+        == bad
+    )
 
 
 def test_of_two_commits_that_change_the_object_neither_is_named(repository):
     ids = [repository.commit("Update", {"base/web.yaml": deployment("web", image)}) for image in ("a", "b")]
-    found = changes.blame(repository.new_image(), repository.folder)
+    found = changes.blame_change(repository.new_image(), repository.folder)
     assert (found.commit, found.revert) == (None, f"git revert --no-edit {ids[1][:10]} {ids[0][:10]}")
 
 
 def test_no_commit_is_named_or_reverted_if_none_has_touched_the_object(repository):
     repository.harmless(1)
-    found = changes.blame(repository.new_image(), repository.folder)
+    found = changes.blame_change(repository.new_image(), repository.folder)
     assert (found.commit, found.candidates, found.revert) == (None, (), "")
 
 
@@ -181,7 +187,7 @@ def test_a_merge_is_reverted_against_its_first_parent(repository):
     repository.git("merge", "-q", "--no-ff", "-m", "Merge", "update")
     merge = repository.git("rev-parse", "HEAD")
     assert (
-        changes.blame(repository.new_image(), repository.folder).revert
+        changes.blame_change(repository.new_image(), repository.folder).revert
         == f"git revert --no-edit -m 1 {merge[:10]}"
     )
 
@@ -190,19 +196,19 @@ def test_without_a_checkout_that_has_the_revisions_only_the_range_is_known(repos
     head = repository.commit("Update", {"base/web.yaml": deployment("web", "a")})
     revisions = f"{repository.first[:10]}..{head[:10]}"
     for folder in (None, tmp_path_factory.mktemp("empty"), repository.folder / "absent"):
-        found = changes.blame(repository.new_image(), folder)
+        found = changes.blame_change(repository.new_image(), folder)
         assert (str(found), found.revert) == (f"within {revisions}", f"git revert --no-edit {revisions}")
 
 
 def test_an_edit_by_hand_is_laid_on_no_commit(repository):
     repository.commit("Update", {"base/web.yaml": deployment("web", "a")})
-    found = changes.blame(repository.new_image("kubectl-set"), repository.folder)
+    found = changes.blame_change(repository.new_image("kubectl-set"), repository.folder)
     assert (str(found), found.revert) == ("", "kubectl -n shop rollout undo deployment/web --to-revision=3")
 
 
 def test_a_secret_in_a_subject_is_not_repeated(tmp_path):
     repository = Repository(tmp_path)
     repository.commit("Update web, token=CANARY", {"base/web.yaml": deployment("web", "app:2.0")})
-    assert str(changes.blame(repository.new_image(), tmp_path)).endswith(
+    assert str(changes.blame_change(repository.new_image(), tmp_path)).endswith(
         "“Update web, token=[redacted: credential]”"
     )

@@ -31,7 +31,7 @@ def test_help_imports_no_library(tmp_path):
         "print(sorted({n.split('.')[0] for n in set(sys.modules) - before} - sys.stdlib_module_names))"
     )
     done = subprocess.run(
-        [*suites.python(), "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True
+        [*suites.get_python_command(), "-c", code], cwd=tmp_path, capture_output=True, text=True, check=True
     )
     assert done.stdout.splitlines()[-1] == "['clusterspec']"
     assert "3    refused" in done.stdout
@@ -49,7 +49,9 @@ def test_help_imports_no_library(tmp_path):
 def test_completion(line, offered, tmp_path):
     asked = {"_ARGCOMPLETE": "1", "COMP_LINE": line, "COMP_POINT": str(len(line))}
     asked["_ARGCOMPLETE_STDOUT_FILENAME"] = str(tmp_path / "offered")
-    subprocess.run([*suites.python(), "-m", "clusterspec"], cwd=tmp_path, env=os.environ | asked, check=True)
+    subprocess.run(
+        [*suites.get_python_command(), "-m", "clusterspec"], cwd=tmp_path, env=os.environ | asked, check=True
+    )
     assert set((tmp_path / "offered").read_text().split()) == offered
 
 

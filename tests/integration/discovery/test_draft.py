@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.discovery import networks
-from clusterspec.discovery.draft import Draft, draft, render_draft
+from clusterspec.discovery.draft import Draft, build_draft, render_draft
 from clusterspec.discovery.fact import Fact
 from clusterspec.inventory import load
 from tests.unit.discovery import paper
@@ -29,7 +29,7 @@ def cluster(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
 
 @pytest.fixture(scope="module")
 def made(cluster: Stranger) -> Draft:
-    return draft(cluster.sources)
+    return build_draft(cluster.sources)
 
 
 def test_most_keys_are_right_and_almost_none_is_wrong(cluster: Stranger, made: Draft) -> None:
@@ -55,7 +55,7 @@ def test_the_api_alone_is_enough_for_a_draft(cluster: Stranger) -> None:
     assert isinstance(place, Town)
     api = {host: port for host, port in place.ports.items() if host == str(cluster.truth.vips.api)}
     alone = replace(cluster.sources, workstation=replace(place, ports=api), ssh="", vps=None)
-    made = draft(alone)
+    made = build_draft(alone)
     assert made.missing == ()
     found = measure(confirmed(alone), cluster.truth)
     right, wrong = found.shares
@@ -67,7 +67,7 @@ def test_the_api_alone_is_enough_for_a_draft(cluster: Stranger) -> None:
 def test_what_may_not_be_read_is_noted(cluster: Stranger) -> None:
     cluster.objects.denied = frozenset({("list", "secrets"), ("list", "cronjobs")})
     try:
-        made = draft(cluster.sources)
+        made = build_draft(cluster.sources)
     finally:
         cluster.objects.denied = frozenset()
     assert [each.partition(" (")[0] for each in made.notes] == [
@@ -141,7 +141,7 @@ def test_pools_and_networks_are_drafted_as_their_ipv4_parts() -> None:
         "ConfigMap": ({"metadata": {"namespace": "kube-system", "name": "kubeadm-config"}, "data": kubeadm},),
     }
     known = known_of(objects)
-    facts = (*networks.pools(known), *networks.vips(known), *networks.ranges(known))
+    facts = (*networks.discover_pools(known), *networks.discover_vips(known), *networks.discover_cidrs(known))
     assert {one.key: one.value for one in facts} == {
         "pools": [{"name": "both", "addresses": ["10.0.3.96/28"], "auto_assign": True}],
         "routes.advertised": "10.0.3.96/28",

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 import pytest
 
 from clusterspec.drills.comparison import files, rows, sqlite, trees
-from clusterspec.drills.comparison.result import Scope
-from clusterspec.drills.comparison.selection import Selection
+from clusterspec.drills.comparison.result import ComparisonScope
+from clusterspec.drills.comparison.selection import BackupExclusions
 from tests.unit.drills import sides
 
 BEFORE = """
@@ -32,7 +32,7 @@ class Case:
     since: str = ""
     red: str = ""
     said: str = ""
-    scope: Scope = field(default_factory=Scope)
+    scope: ComparisonScope = field(default_factory=ComparisonScope)
 
 
 NO_PHOTOS = f"{WHOLE}; rm -r copy/photos"
@@ -40,7 +40,7 @@ TWINS = f"""mkdir -p original/git/a/refs original/git/b/refs; echo 1 >original/g
 echo 2 >original/git/b/refs/main; touch -r original/git/a/refs/main original/git/b/refs/main; {WHOLE}"""
 """Two files of one name, size and time."""
 SWAP = "rm -r original/git/a; mv original/git/b original/git/a"
-TOLD = Selection(files=("/photos",))
+TOLD = BackupExclusions(files=("/photos",))
 OF_FILES = {
     "whole": Case(WHOLE, said="8 in the copy, 0 newer"),
     "gained, changed and deleted": Case(
@@ -72,18 +72,22 @@ OF_FILES = {
     "moved out of an excluded folder": Case(
         f"{WHOLE}; rm -r copy/incoming",
         "mv original/incoming/film original/film; touch original/film/seen",
-        scope=Scope(selection=Selection(files=("incoming",))),
+        scope=ComparisonScope(selection=BackupExclusions(files=("incoming",))),
     ),
     "restored without times": Case("cp -R original copy", "mv original/photos original/pictures"),
     "caches and locks": Case(
         f"{WHOLE}; rm -r copy/cache copy/app.pid", said="2 files are left out as caches"
     ),
-    "excepted": Case(NO_PHOTOS, said="2 files are excepted", scope=Scope(("photos",))),
-    "excluded": Case(NO_PHOTOS, said="configured to exclude", scope=Scope(selection=TOLD)),
+    "excepted": Case(NO_PHOTOS, said="2 files are excepted", scope=ComparisonScope(("photos",))),
+    "excluded": Case(NO_PHOTOS, said="configured to exclude", scope=ComparisonScope(selection=TOLD)),
     "too large": Case(
-        NO_PHOTOS, said="configured to exclude", scope=Scope(selection=Selection(largest_bytes=3))
+        NO_PHOTOS,
+        said="configured to exclude",
+        scope=ComparisonScope(selection=BackupExclusions(largest_bytes=3)),
     ),
-    "excluded, and wanted": Case(NO_PHOTOS, red="/photos/ (2)", scope=Scope(is_strict=True, selection=TOLD)),
+    "excluded, and wanted": Case(
+        NO_PHOTOS, red="/photos/ (2)", scope=ComparisonScope(is_strict=True, selection=TOLD)
+    ),
     "a folder is lost": Case(NO_PHOTOS, red="2 files are missing"),
     "lost from a busy original": Case(NO_PHOTOS, BUSY, red="/photos/ (2)"),
     "lost, and each ctime is new": Case(NO_PHOTOS, FSGROUP, red="/photos/ (2)"),
@@ -127,7 +131,7 @@ OF_SQLITE = {
     ),
     "migrated": Case("", "alter table notes add column x; alter table tags rename to labels"),
     "sessions": Case("delete from user_sessions", said="caches, locks and sessions user_sessions"),
-    "excepted": Case("delete from tags", said="excepted tables tags", scope=Scope(("tag*",))),
+    "excepted": Case("delete from tags", said="excepted tables tags", scope=ComparisonScope(("tag*",))),
     "no sign of age": Case(
         "delete from settings", WRITES, said="may be newer than the backup: 1 of 1 row of"
     ),
@@ -208,7 +212,7 @@ def test_rows_of_sqlite(made, name):
 def test_the_bytes_of_a_database_are_no_loss_of_files(made):
     folder = made[2]["whole"]
     original = sides.original(folder / "original", made[0])
-    result = files.compare(original, sides.restored(folder / "copy"), original.shell, Scope())
+    result = files.compare(original, sides.restored(folder / "copy"), original.shell, ComparisonScope())
     assert not result.losses
     assert "only be compared by rows" in str(result)
 

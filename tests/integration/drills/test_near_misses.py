@@ -118,7 +118,7 @@ def restored(shop, tmp_path, monkeypatch):
         def forward(_api, namespace, _pod, **_port):
             return Sites(None, original_port if namespace == "shop" else copy_port)
 
-        monkeypatch.setattr(questions, "OnePort", forward)
+        monkeypatch.setattr(questions, "FixedPortForward", forward)
         yield SimpleNamespace(
             drill=drill,
             original=original,

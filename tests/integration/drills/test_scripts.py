@@ -50,4 +50,4 @@ def test_a_word_reads_its_variables_and_files_and_runs_nothing(tmp_path):
         subprocess.check_output(["sh", "-c", f"A=a; printf '%s|' {words}"], cwd=tmp_path, text=True)
         == "it's secret|s3:b/a; 'x'|"
     )
-    assert call.variables["Q"] == scripts.UNKNOWN
+    assert call.variables["Q"] == scripts.UNKNOWN_VALUE

@@ -60,7 +60,7 @@ def test_a_package_that_is_not_locked_cannot_be_omitted() -> None:
 
 def test_every_package_that_a_run_imports_is_in_the_image() -> None:
     lock = (ROOT / "requirements.lock").read_text()
-    inside = set(names(layers.packages(lock).inputs["lock"].decode()))
+    inside = set(names(layers.make_packages_layer(lock).inputs["lock"].decode()))
     known = packages_distributions()
     own = {*PACKAGES, "clusterspec", *(file.stem for file in (ROOT / "clusterspec").glob("*.py"))}
     imported: dict[str, str] = {}
@@ -113,7 +113,7 @@ def filled(layer: Layer, folder: Path) -> dict[str, int]:
 
 def test_the_image_has_the_tracked_files_without_tests(checkout: Path, tmp_path: Path) -> None:
     (image,) = definitions.load(Path(layers.__file__).parent)
-    files = filled(layers.checkout(image, checkout), tmp_path)
+    files = filled(layers.make_checkout_layer(image, checkout), tmp_path)
     assert files["opt/clusterspec/steps/kettle.py"] == 0o755
     assert {name for name in files if name.startswith("opt")} == {
         "opt/clusterspec/reports/kettle.css",

@@ -18,4 +18,4 @@ def test_the_registration_secret_is_one_line_of_the_settings(tmp_path: Path, mon
     (tmp_path / "kubectl").write_text(f"#!/bin/sh\nprintf {base64.b64encode(settings.encode()).decode()}\n")
     (tmp_path / "kubectl").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    assert credentials.secret(EXAMPLE, "matrix-registration", lambda *_: {}).reveal() == "Zq7word"
+    assert credentials.load_secret_value(EXAMPLE, "matrix-registration", lambda *_: {}).reveal() == "Zq7word"

@@ -117,7 +117,7 @@ def serve(ca, scheme="https", host=HOST):
 
 @pytest.fixture(autouse=True)
 def clean_environment(monkeypatch):
-    for name in (*proxy_variables.NAMES, "NO_PROXY", "no_proxy", request_timeout.VARIABLE):
+    for name in (*proxy_variables.NAMES, "NO_PROXY", "no_proxy", request_timeout.ENV_VARIABLE):
         monkeypatch.delenv(name, raising=False)
 
 
@@ -343,7 +343,7 @@ def test_expired_or_invalid_request_timeout(
         list_with_kubectl(config, f"--request-timeout={timeout}")
     assert cli.main(["check", f"--kubeconfig={config}", f"--request-timeout={timeout}"]) == status
     assert message in " ".join("".join(capfd.readouterr()).split())
-    assert request_timeout.VARIABLE not in os.environ
+    assert request_timeout.ENV_VARIABLE not in os.environ
 
 
 @pytest.mark.parametrize(

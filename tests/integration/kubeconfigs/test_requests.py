@@ -105,7 +105,7 @@ def test_a_plugin_that_waits_holds_no_probe_and_is_not_started_again(home, stagi
 
 
 def test_a_plugin_that_never_answers_is_ended(home, staging, monkeypatch):
-    monkeypatch.setattr(kubeauth, "PLUGIN_SECONDS", 0.1)
+    monkeypatch.setattr(kubeauth, "PLUGIN_TIMEOUT_SECONDS", 0.1)
     with pytest.raises(CannotObserve, match=r"timed out after 0\.1 s"):
         Api(write(home / "config", staging, user=plugin(home, "sleep 600")), HERE)
 

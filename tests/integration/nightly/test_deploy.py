@@ -146,7 +146,7 @@ def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path)
     assert (evicted["action"], ended["action"]) == ("Ignore", "FailIndex")
     assert ended["onExitCodes"]["values"] == [each for each in Outcome if each]
     assert __main__.INTERRUPTED not in ended["onExitCodes"]["values"]
-    assert job["template"]["spec"]["terminationGracePeriodSeconds"] > session.GRACE
+    assert job["template"]["spec"]["terminationGracePeriodSeconds"] > session.GRACE_SECONDS
 
 
 def test_the_index_of_a_pod_chooses_inventory_and_shard() -> None:

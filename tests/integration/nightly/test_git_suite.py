@@ -49,7 +49,7 @@ def test_a_mounted_suite_has_each_file_once(tmp_path, volumes):
         files = {"features/wiki.feature": "@id:wiki-runs", "features/shop.featur": "", "steps/wiki.py": ""}
         git_suite.write_volume(tmp_path, files)
     suite = suites.Suite(tmp_path, own=True)
-    assert suites.features_of("wiki-runs", suite) == [suite.features / "wiki.feature"]
+    assert suites.find_feature_files("wiki-runs", suite) == [suite.features / "wiki.feature"]
     assert feature_of(suite.steps / "wiki.py") == str(suite.features / "wiki.feature")
     assert [name for _, name in feature_files.find_misnamed_files(suite.features)] == ["shop.feature"]
 

@@ -13,7 +13,7 @@ from clusterspec.nightly import session
 def test_a_deadline_ends_a_run_with_all_that_it_started(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(session, "GRACE", 0.2)
+    monkeypatch.setattr(session, "GRACE_SECONDS", 0.2)
     monkeypatch.setenv("PYTEST_ADDOPTS", "--no-such-option")
     (tmp_path / "conftest.py").write_text("import time\ntime.sleep(600)\n")
     before = signal.signal(signal.SIGTERM, signal.SIG_IGN)  # which the run inherits

@@ -17,9 +17,9 @@ from clusterspec.inventory import load
 from clusterspec.inventory.__main__ import main
 from clusterspec.inventory.services import Acme
 from clusterspec.preflight import checks, table
-from clusterspec.preflight.required_programs import PROGRAMS
+from clusterspec.preflight.required_programs import REQUIRED_PROGRAMS
 from clusterspec.preflight.specification import Needs, ScenarioCollector, Specification
-from clusterspec.reports.api_permissions import EVERY_KIND
+from clusterspec.reports.api_permissions import LIST_ALL_PERMISSION
 from clusterspec.reports.console import Style
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
@@ -59,7 +59,7 @@ def recorded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         "node-off": ("list nodes", "delete pods in *"),
         "vps-answers": (),
     }
-    (tmp_path / rights.RECORDED).write_text(rights.format_permissions({"conformance": needed}))
+    (tmp_path / rights.RECORDED_FILE).write_text(rights.format_permissions({"conformance": needed}))
 
 
 @pytest.fixture
@@ -109,7 +109,7 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
     results = table.filter_relevant(checks.run(specification.inventory), specification)
     rows = {
         what.partition(":")[0]: (state, cost, change)
-        for state, what, cost, change in table.rows(results, specification)
+        for state, what, cost, change in table.build_rows(results, specification)
     }
     assert rows["the VPS"] == ("MISSING", "dns (1 of 2)", "correct [vantages.vps], or the ssh server there")
     assert rows["the credential vault-root"] == ("MISSING", "secrets (all 1)", "set NO_SUCH_VARIABLE")
@@ -119,7 +119,7 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
         "bind this role to the kubeconfig's user: `clusterspec report rights --profile=readonly` prints it",
     )
     assert rows["the inventory has no [vantages.internet]"][0] == "left out"
-    shown = table.format_table(table.rows(results, specification), ["kubectl"], Style(width=80))
+    shown = table.format_table(table.build_rows(results, specification), ["kubectl"], Style(width=80))
     assert shown[0] == "works: kubectl"
     assert max(map(len, shown)) <= 80
 
@@ -156,14 +156,14 @@ def test_the_command_knows_all_scenarios_and_what_they_use(
     assert last.startswith("left out: ")
     assert said.count("the inventory has no") == 1
     used = {use for one in found[0].scenarios.values() for use in (*one.uses, *one.needs)}
-    assert {use for one in PROGRAMS for use in one.uses} - used == set()
+    assert {use for one in REQUIRED_PROGRAMS for use in one.uses} - used == set()
 
 
 def test_the_least_roles_are_printed_with_the_secrets_of_the_inventory(
     cluster: tuple[Path, paper.Objects], capsys: pytest.CaptureFixture[str]
 ) -> None:
     needed = ("get secrets in credentials.vault-root", "list nodes")
-    (rights.FOLDER / rights.RECORDED).write_text(
+    (rights.FOLDER / rights.RECORDED_FILE).write_text(
         rights.format_permissions({"conformance": {"vault-has-peers": needed}})
     )
     assert main(["rights", str(cluster[0])]) == 0
@@ -186,15 +186,18 @@ def test_staging_needs_its_roots(cluster: tuple[Path, paper.Objects], roots: Pat
     acme = replace(acme, staging=replace(acme.staging, roots=roots))
     inventory = replace(load(cluster[0]), acme=acme)
     specification = Specification(inventory, {"verified": Needs("certificates", ("acme",), (), frozenset())})
-    rows = table.rows(table.filter_relevant(checks.run(inventory), specification), specification)
+    rows = table.build_rows(table.filter_relevant(checks.run(inventory), specification), specification)
     assert [(cost, "acme.staging.roots" in change) for _, _, cost, change in rows] == (
         [] if roots else [("certificates (all 1)", True)]
     )
 
 
 def test_a_scenario_that_judges_only_what_it_may_list_does_not_need_every_kind(tmp_path: Path) -> None:
-    needed = {"objects-ready": (EVERY_KIND, "get nodes"), "no-object-holds-secret": (EVERY_KIND,)}
-    (tmp_path / rights.RECORDED).write_text(rights.format_permissions({"conformance": needed}))
+    needed = {
+        "objects-ready": (LIST_ALL_PERMISSION, "get nodes"),
+        "no-object-holds-secret": (LIST_ALL_PERMISSION,),
+    }
+    (tmp_path / rights.RECORDED_FILE).write_text(rights.format_permissions({"conformance": needed}))
     specification = ScenarioCollector(load(LAB), LAB, *(f"--scenario={name}" for name in needed)).result()
-    assert specification.find_by_permissions({EVERY_KIND}) == {"no-object-holds-secret"}
+    assert specification.find_by_permissions({LIST_ALL_PERMISSION}) == {"no-object-holds-secret"}
     assert specification.find_by_permissions({"get nodes"}) == {"objects-ready"}

@@ -14,7 +14,7 @@ import pytest
 from clusterspec.probes.browser import trust
 from clusterspec.probes.gitops import git
 from clusterspec.probes.oidc import discovery, keys
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.probes.outcomes import CannotObserve, Untrusted
 from clusterspec.probes.pki import authorities, bundles, tls
 from clusterspec.probes.vantage import LocalVantage
@@ -65,9 +65,9 @@ def accepting(port: int, roots: Path | None = None) -> set[bool]:
     answers = (
         web.get(HERE, url, verify=roots),
         web.get(HERE, url, verify=roots or True),
-        Walker(HERE, roots).get(url),
+        LoginSession(HERE, roots).get(url),
         discovery.discover(HERE, url, roots),
-        keys.keys(HERE, url, roots),
+        keys.fetch_signing_keys(HERE, url, roots),
     )
     shaken = tls.handshake(HERE, "127.0.0.1", port, "127.0.0.1", roots)
     assert isinstance(shaken, tls.Handshake)
@@ -85,7 +85,7 @@ def test_a_private_authority_is_trusted_by_all(place, port, own, monkeypatch, tm
     with contextlib.ExitStack() as stack:
         if place == "option":
             stack.enter_context(
-                authorities.trusting(stack.enter_context(bundles.merge_with_system_cas(own.file)))
+                authorities.use_ca_file(stack.enter_context(bundles.merge_with_system_cas(own.file)))
             )
         elif place == "file of the machine":
             monkeypatch.setenv("SSL_CERT_FILE", str(own.file))
@@ -98,23 +98,23 @@ def test_a_private_authority_is_trusted_by_all(place, port, own, monkeypatch, tm
 
 def test_the_option_keeps_the_authorities_of_the_machine_and_ends(port, own, monkeypatch, tmp_path):
     other, before = Authority.made(tmp_path, "other"), dict(os.environ)
-    with bundles.merge_with_system_cas(own.file) as both, authorities.trusting(both):
+    with bundles.merge_with_system_cas(own.file) as both, authorities.use_ca_file(both):
         assert os.environ["SSL_CERT_FILE"] == certifi.where()
     assert (dict(os.environ), accepting(port)) == (before, {False})
     monkeypatch.setenv("SSL_CERT_FILE", str(own.file))
-    with bundles.merge_with_system_cas(other.file) as both, authorities.trusting(both):
+    with bundles.merge_with_system_cas(other.file) as both, authorities.use_ca_file(both):
         assert accepting(port) == {True}
 
 
 def test_named_roots_are_the_only_ones(port, own, tmp_path):
     assert accepting(port, own.file) == {True}
-    with authorities.trusting(own.file):
+    with authorities.use_ca_file(own.file):
         assert accepting(port, Authority.made(tmp_path, "other").file) == {False}
 
 
 def test_a_machine_without_authorities_has_the_public_ones(monkeypatch, tmp_path):
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "absent.pem"))
-    assert authorities.trusted() == Path(certifi.where())
+    assert authorities.trusted_ca_file() == Path(certifi.where())
 
 
 def test_git_keeps_its_own_setting_unless_an_authority_is_named(port, own, monkeypatch, tmp_path):
@@ -122,12 +122,12 @@ def test_git_keeps_its_own_setting_unless_an_authority_is_named(port, own, monke
     monkeypatch.delenv("SSL_CERT_DIR")
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "gitconfig"))
     subprocess.run(["git", "config", "--global", "http.sslCAInfo", own.file], check=True)
-    assert git.branches(HERE, git.Remote(f"https://127.0.0.1:{port}")) == {}
+    assert git.read_branch_heads(HERE, git.Remote(f"https://127.0.0.1:{port}")) == {}
 
 
 def test_a_browser_that_cannot_be_given_the_authorities_observes_nothing(own, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(trust, "_find_certutil", trust._find_certutil.__wrapped__)
     trust.require_private_cas()
-    with authorities.trusting(own.file), pytest.raises(CannotObserve, match="certutil is not installed"):
+    with authorities.use_ca_file(own.file), pytest.raises(CannotObserve, match="certutil is not installed"):
         trust.require_private_cas()

@@ -33,7 +33,7 @@ def test_goes_through_kubectl(here: LocalVantage, kubectl: Path, tmp_path: Path)
     host = node.pod_host(
         here, Path("/a b/kubeconfig"), "probes", "probe-x", kubectl=str(kubectl), container="c"
     )
-    assert node.interfaces(host)
+    assert node.list_interfaces(host)
     called = (tmp_path / "called").read_text()
     assert called.startswith("--kubeconfig=/a b/kubeconfig -n probes -c c exec probe-x -- /bin/sh -c (")
     assert (
@@ -58,7 +58,7 @@ def test_what_kubectl_could_not_ask_is_unknown(
     file.chmod(stat.S_IRWXU)
     host = node.pod_host(here, Path("/kubeconfig"), "probes", "probe-x", kubectl=str(file), timeout=timeout)
     with pytest.raises(CannotObserve, match=because):
-        node.interfaces(host)
+        node.list_interfaces(host)
 
 
 def test_the_reason_of_an_unreachable_kubelet_is_not_behind_the_script(here, tmp_path):
@@ -66,5 +66,5 @@ def test_the_reason_of_an_unreachable_kubelet_is_not_behind_the_script(here, tmp
     program.write_text(f"#!/bin/sh\necho 'Post \"{url}\": connection refused' >&2; exit 1")
     program.chmod(0o755)
     with pytest.raises(CannotObserve) as raised:
-        node.interfaces(node.pod_host(here, tmp_path / "config", "a", "b", kubectl=str(program)))
+        node.list_interfaces(node.pod_host(here, tmp_path / "config", "a", "b", kubectl=str(program)))
     assert raised.value.because == 'Post "https://node:10250/exec/a/b/c": connection refused'

@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.network.egress import Egress, egress
+from clusterspec.probes.network.egress import Egress, probe_egress
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.resources.guests import Guests
-from clusterspec.resources.run import Run
+from clusterspec.resources.guests import RemotePrograms
+from clusterspec.resources.run import RunIdentity
 
 HERE = LocalVantage("here")
 
@@ -29,26 +29,26 @@ def programs(tmp_path, monkeypatch):
 
 def test_a_resolved_name_is_a_leak_and_the_name_of_the_server_is_none(programs):
     programs(wget="exit 1", nslookup="echo 'Server: 10.0.0.1'; echo \"Name: $2\"")
-    assert egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=False, lookup=True)
+    assert probe_egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=False, lookup=True)
     programs(wget="exit 0", nslookup="echo 'Server: 10.0.0.1'")
-    assert egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=True, lookup=False)
+    assert probe_egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=True, lookup=False)
 
 
 def test_a_tunnel_that_is_up_again_proves_nothing(programs):
     programs(wget="exit 0", nslookup="exit 1", cat="echo 0x1091")
     with pytest.raises(CannotObserve, match="tun0 was brought up again"):
-        egress(HERE, "http://127.0.0.1/", "a.example", without="tun0")
+        probe_egress(HERE, "http://127.0.0.1/", "a.example", without="tun0")
 
 
 def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
     monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
-    guest = Guests(HERE, Run("a-0000aa")).make("sleep")
+    guest = RemotePrograms(HERE, RunIdentity("a-0000aa")).make("sleep")
     guest.start("600")
     assert guest.shell("ls -l log").startswith("-rw-------")
     guest.must_run()
-    assert list(Guests(HERE, Run("a-0000bb", is_over=lambda _: False)).sweep()) == []
+    assert list(RemotePrograms(HERE, RunIdentity("a-0000bb", is_over=lambda _: False)).sweep()) == []
     process = Path("/proc", guest.read("pid").strip(), "cwd")
-    assert list(Guests(HERE, Run("a-0000bb", is_over=lambda _: True)).sweep()) == [guest.name]
+    assert list(RemotePrograms(HERE, RunIdentity("a-0000bb", is_over=lambda _: True)).sweep()) == [guest.name]
     assert not process.exists()
     assert list(tmp_path.iterdir()) == []
 
@@ -56,4 +56,4 @@ def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
 def test_a_program_that_the_machine_lacks_is_named(tmp_path, monkeypatch):
     monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
     with pytest.raises(CannotObserve, match=r"no-such-program.*not installed"):
-        Guests(HERE, Run("a-0000aa")).make("no-such-program")
+        RemotePrograms(HERE, RunIdentity("a-0000aa")).make("no-such-program")

@@ -53,7 +53,7 @@ def inside(server: PowerDns) -> Inside:
 
 
 def test_returns_settings_without_secrets(inside: Inside) -> None:
-    found = probe.settings(inside)
+    found = probe.read_settings(inside)
     assert found["allow-axfr-ips"] == "10.0.0.0/8,100.64.0.3/32"
     assert (found["disable-axfr"], found["primary"], found["also-notify"]) == ("no", "no", "")
     assert found.keys() <= set(probe.SETTINGS)
@@ -61,7 +61,7 @@ def test_returns_settings_without_secrets(inside: Inside) -> None:
 
 
 def test_returns_the_records_of_a_zone(inside: Inside) -> None:
-    records = probe.records(inside, ZONE)
+    records = probe.read_records(inside, ZONE)
     assert Record(f"www.{ZONE}.", "A", 300, "192.0.2.1") in records
     assert len(records) == 2
     assert probe.zone_kind(inside, ZONE) == "Native"
@@ -69,25 +69,25 @@ def test_returns_the_records_of_a_zone(inside: Inside) -> None:
 
 def test_a_missing_zone_or_server_cannot_be_observed(inside: Inside, tmp_path: Path) -> None:
     with pytest.raises(CannotObserve, match="in PowerDNS"):
-        probe.records(inside, "other.example")
+        probe.read_records(inside, "other.example")
     with pytest.raises(CannotObserve, match="the settings of PowerDNS"):
-        probe.settings(Inside(tmp_path))
+        probe.read_settings(Inside(tmp_path))
 
 
 def test_returns_counters(here: LocalVantage, server: PowerDns) -> None:
-    before = probe.counters(here, server.web)
+    before = probe.read_counters(here, server.web)
     assert isinstance(dns_probe.query(here, "127.0.0.1", ZONE, "SOA", port=server.port), Answer)
-    after = probe.counters(here, server.web)
+    after = probe.read_counters(here, server.web)
     assert after["udp_queries"] == before["udp_queries"] + 1
     assert after["incoming_notifications"] == before["incoming_notifications"]
     with pytest.raises(CannotObserve, match="the counters of PowerDNS"):
-        probe.counters(here, 1)
+        probe.read_counters(here, 1)
 
 
 def test_reads_a_sysctl(inside: Inside) -> None:
-    assert probe.sysctl(inside, "net.ipv4.ip_default_ttl").isdigit()
+    assert probe.read_sysctl(inside, "net.ipv4.ip_default_ttl").isdigit()
     with pytest.raises(CannotObserve):
-        probe.sysctl(inside, "net.ipv4.there_is_no_such_thing")
+        probe.read_sysctl(inside, "net.ipv4.there_is_no_such_thing")
 
 
 def test_an_unsigned_update_is_refused_or_would_be_accepted(
@@ -172,7 +172,7 @@ def pod(name: str, ready: str) -> dict[str, Any]:
 
 def test_finds_the_pod_behind_the_vip(api: Api, web: WebServer) -> None:
     serve(web, pod("old", "False"), pod("new", "True"))
-    found = probe.pod(api, "dns-system", VIP)
+    found = probe.find_ready_pod(api, "dns-system", VIP)
     assert (found.name, found.node, found.annotations) == ("new", "worker0", {"note": "new"})
     assert str(found) == "dns-system/new on worker0"
 
@@ -180,14 +180,14 @@ def test_finds_the_pod_behind_the_vip(api: Api, web: WebServer) -> None:
 def test_without_a_pod_or_a_service_it_cannot_be_observed(api: Api, web: WebServer) -> None:
     serve(web, pod("old", "False"))
     with pytest.raises(CannotObserve, match="none of its 1 pods is Ready"):
-        probe.pod(api, "dns-system", VIP)
+        probe.find_ready_pod(api, "dns-system", VIP)
     with pytest.raises(CannotObserve, match="no Service of dns-system has this address"):
-        probe.pod(api, "dns-system", "10.0.3.4")
+        probe.find_ready_pod(api, "dns-system", "10.0.3.4")
 
 
 def test_lists_services(api: Api, web: WebServer) -> None:
     serve(web)
-    inner, outer = probe.services(api, "dns-system")
+    inner, outer = probe.list_services(api, "dns-system")
     assert inner == Service("powerdns-api", "ClusterIP", "", ("8081/TCP",), ())
     assert outer == Service("powerdns-dns", "LoadBalancer", "Cluster", ("53/TCP", "53/UDP"), (VIP,))
     assert (
@@ -204,5 +204,5 @@ def test_returns_the_pod_security_level(api: Api, web: WebServer) -> None:
 
 
 def test_an_address_in_a_setting_is_a_network() -> None:
-    found = probe.networks("10.0.0.0/8, 100.64.0.3,::1")
+    found = probe.parse_networks("10.0.0.0/8, 100.64.0.3,::1")
     assert found == {"10.0.0.0/8", "100.64.0.3/32", "::1/128"}

@@ -8,5 +8,5 @@ from clusterspec.probes.vantage import LocalVantage
 
 
 def test_the_kernel_of_this_machine_tells_its_first_hops() -> None:
-    found = routes.hops(LocalVantage("here"), ["127.0.0.1", "127.0.0.2"])
+    found = routes.get_first_hops(LocalVantage("here"), ["127.0.0.1", "127.0.0.2"])
     assert found == {"127.0.0.1": Hop("lo", None), "127.0.0.2": Hop("lo", None)}

@@ -68,7 +68,7 @@ def test_members_and_alarms_are_listed(prints: Prints, here: LocalVantage) -> No
 
 
 def test_no_alarm_is_no_table() -> None:
-    assert talos.table("", ("MEMBER", "ALARM")) == ()
+    assert talos.parse_table("", ("MEMBER", "ALARM")) == ()
 
 
 def test_an_etcd_that_does_not_answer_refuses(prints: Prints, here: LocalVantage) -> None:

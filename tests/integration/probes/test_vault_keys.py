@@ -29,7 +29,7 @@ def settings(tmp_path_factory):
         try:
             assert any(b"Root Token" in line for line in server.stdout)
             eventually(
-                lambda: vault.ask(
+                lambda: vault.try_call(
                     settings, lambda api: api.secrets.kv.v2.create_or_update_secret("a/b", VALUES)
                 ),
                 lambda response: isinstance(response, dict),

@@ -36,7 +36,7 @@ def test_it_is_read_anew_without_its_line_end_and_the_redactor_learns_it(tmp_pat
 )
 def test_a_command_that_fails_is_named_without_its_output(command, said, monkeypatch):
     if "within" in said:
-        monkeypatch.setattr(printed, "SECONDS", 0.1)
+        monkeypatch.setattr(printed, "TIMEOUT_SECONDS", 0.1)
     with pytest.raises(UserError, match=said) as failed:
         resolve(with_credential(command=command))
     assert VALUE not in str(failed.value)
@@ -45,14 +45,14 @@ def test_a_command_that_fails_is_named_without_its_output(command, said, monkeyp
 def test_a_kubeconfig(tmp_path):
     (tmp_path / "it").write_text(kubeconfig(6443))
     inventory = with_credential(command=("cat", str(tmp_path / "it")))
-    assert credentials.access(inventory).server.endswith(":6443")
+    assert credentials.load_kube_context(inventory).server.endswith(":6443")
     assert "6443" in credentials.kubeconfig(inventory).read_text()
 
 
 def test_a_key_reaches_a_program_with_its_last_line_end_and_no_disk():
     inventory = with_credential(command=("printf", r"BEGIN\nkey\nEND\n"))
     with ExitStack() as stack:
-        file = credential_files.file(inventory, SimpleNamespace(), "kubeconfig", stack)
+        file = credential_files.provide_file(inventory, SimpleNamespace(), "kubeconfig", stack)
         assert subprocess.run(["cat", file], capture_output=True, check=True).stdout == b"BEGIN\nkey\nEND\n"
         assert not file.resolve().exists()
 

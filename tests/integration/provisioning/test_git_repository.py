@@ -22,7 +22,7 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning import git_repository
 from clusterspec.resources.branches import Branches
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from tests.ports import free_port
 from tests.unit.faults.made import GOOD
 
@@ -68,7 +68,10 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
             place / "known_hosts",
         )
         eventually(
-            lambda: git.branches(HERE, found), lambda _: True, expected="it answers", timeouts=Timeouts(60.0)
+            lambda: git.read_branch_heads(HERE, found),
+            lambda _: True,
+            expected="it answers",
+            timeouts=Timeouts(60.0),
         )
         yield found
     finally:
@@ -79,35 +82,35 @@ def remote(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Remote]:
 def test_a_branch_is_pushed_replaced_and_removed(remote: Remote, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir("/")  # which is no repository
     first = git_repository.push(HERE, remote, "test", {"a/map.yaml": "one"})
-    assert git.branches(HERE, remote, "tes*") == {"test": first}
+    assert git.read_branch_heads(HERE, remote, "tes*") == {"test": first}
     second = git_repository.push(HERE, remote, "test", {})
-    assert git.branches(HERE, remote) == {"test": second}
+    assert git.read_branch_heads(HERE, remote) == {"test": second}
     applied = flux_history.look_up_commits(HERE, remote, [f"test@sha1:{first}", f"test@sha1:{second}"])
     assert {one.commit: one.kept for one in applied} == {first: False, second: True}
     for _ in range(2):
         git_repository.remove(HERE, remote, "test")
-    assert git.branches(HERE, remote) == {}
+    assert git.read_branch_heads(HERE, remote) == {}
 
 
 def test_a_scenario_removes_its_branches_and_those_of_ended_runs(remote: Remote) -> None:
-    ended = Branches(HERE, remote, Run("20261222-aaaa"))
+    ended = Branches(HERE, remote, RunIdentity("20261222-aaaa"))
     ended.make().push({"a": "b"})
-    now = Branches(HERE, remote, Run("20261222-bbbb", is_over=lambda _nonce: True))
+    now = Branches(HERE, remote, RunIdentity("20261222-bbbb", is_over=lambda _nonce: True))
     now.make().push({})
-    assert len(git.branches(HERE, remote)) == 2
+    assert len(git.read_branch_heads(HERE, remote)) == 2
     assert [*now.sweep()] == ended.made
     now.remove()
-    assert git.branches(HERE, remote) == {}
+    assert git.read_branch_heads(HERE, remote) == {}
 
 
 def test_an_unknown_key_and_an_unknown_host_are_errors(remote: Remote, tmp_path: Path) -> None:
-    (tmp_path / "key").write_text(git.unknown_key())
+    (tmp_path / "key").write_text(git.generate_ssh_key())
     (tmp_path / "key").chmod(0o600)
-    (tmp_path / "hosts").write_text(git.other_host())
+    (tmp_path / "hosts").write_text(git.generate_wrong_known_hosts())
     with pytest.raises(CannotObserve, match="Permission denied"):
-        git.branches(HERE, replace(remote, key=tmp_path / "key"))
+        git.read_branch_heads(HERE, replace(remote, key=tmp_path / "key"))
     with pytest.raises(CannotObserve, match="Host key verification failed"):
-        git.branches(HERE, replace(remote, known_hosts=tmp_path / "hosts"))
+        git.read_branch_heads(HERE, replace(remote, known_hosts=tmp_path / "hosts"))
 
 
 def test_a_token_is_read_by_git_and_is_not_an_argument(tmp_path: Path) -> None:
@@ -125,7 +128,7 @@ def test_a_public_repository_needs_no_credential() -> None:
     inventory = replace(load(GOOD), gitops=Gitops("main", url=url), credentials={})
     assert needs.explain_first_unmet(inventory, ["git-login"]) == ""
     with ExitStack() as stack:
-        assert git_repository.remote(inventory, None, stack) == Remote(url)
+        assert git_repository.prepare_remote(inventory, None, stack) == Remote(url)
 
 
 def test_the_inventory_s_login_is_used(remote: Remote) -> None:
@@ -133,9 +136,9 @@ def test_the_inventory_s_login_is_used(remote: Remote) -> None:
     files = {"git-key": Credential(file=remote.key), "git-known-hosts": Credential(file=remote.known_hosts)}
     inventory = replace(load(GOOD), gitops=Gitops("main", url=remote.url), credentials=files)
     with ExitStack() as stack:
-        assert git_repository.remote(inventory, api, stack) == remote  # pyright: ignore[reportArgumentType]
+        assert git_repository.prepare_remote(inventory, api, stack) == remote  # pyright: ignore[reportArgumentType]
         pushing = replace(inventory, credentials={**files, "git-push": Credential(file=remote.known_hosts)})
-        found = git_repository.remote(pushing, api, stack, pushes=True)  # pyright: ignore[reportArgumentType]
+        found = git_repository.prepare_remote(pushing, api, stack, pushes=True)  # pyright: ignore[reportArgumentType]
         assert found.key == remote.known_hosts
         with pytest.raises(LeftOut, match="gitops"):
-            git_repository.remote(replace(inventory, gitops=None), api, stack)  # pyright: ignore[reportArgumentType]
+            git_repository.prepare_remote(replace(inventory, gitops=None), api, stack)  # pyright: ignore[reportArgumentType]

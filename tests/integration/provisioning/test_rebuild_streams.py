@@ -6,14 +6,14 @@ import os
 from pathlib import Path
 
 from clusterspec.provisioning.rebuild import streams, watch
-from clusterspec.provisioning.rebuild.streams import Streams
-from clusterspec.provisioning.rebuild.watch import Limits
+from clusterspec.provisioning.rebuild.streams import StreamCollector
+from clusterspec.provisioning.rebuild.watch import TimeLimits
 from tests.unit.provisioning.test_rebuild_streams import ONE, TWO
 
 
 def test_an_apply_that_truncates_the_file_does_not_remove_the_stream_before(tmp_path: Path) -> None:
     """`-json-into` opens its file as the shell's `>` does, and writes to it for as long as the command takes."""
-    found = Streams(tmp_path)
+    found = StreamCollector(tmp_path)
     found.into.write_text("left by a run that was killed")
     found.forget()
     for name, lines in (("one", ONE), ("two", TWO)):
@@ -21,7 +21,7 @@ def test_an_apply_that_truncates_the_file_does_not_remove_the_stream_before(tmp_
     apply = f"{{ sleep 0.5; cat %s; }} > '{found.into}'"
     script = f"{apply % 'one'}; {apply % 'two'}"
     done = watch.run(
-        ["sh", "-c", script], tmp_path, os.environ, tmp_path / "log", Limits(60, 60), tick=found.tick
+        ["sh", "-c", script], tmp_path, os.environ, tmp_path / "log", TimeLimits(60, 60), tick=found.tick
     )
     assert done.code == 0
     assert [file.read_text() for file in found.taken] == ["\n".join(ONE), "\n".join(TWO)]

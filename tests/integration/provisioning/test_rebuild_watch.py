@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.rebuild import watch
-from clusterspec.provisioning.rebuild.watch import Limits, StillRunning
+from clusterspec.provisioning.rebuild.watch import StillRunning, TimeLimits
 
 ONCE = "trap 'echo interrupted; exit 7' INT; echo begun; for i in 1 2 3 4 5 6 7 8; do sleep 1; done"
 DEAF = "trap '' INT; echo begun; for _ in $(seq 600); do [ -e end ] && break; sleep 0.1; done"
@@ -24,7 +24,7 @@ def await_trap(log: Path) -> None:
     )
 
 
-def run(script: str, log: Path, limits: Limits) -> watch.CommandExit:
+def run(script: str, log: Path, limits: TimeLimits) -> watch.CommandExit:
     return watch.run(
         ["sh", "-c", script], log.parent, os.environ, log, limits, started=lambda _: await_trap(log)
     )
@@ -33,12 +33,14 @@ def run(script: str, log: Path, limits: Limits) -> watch.CommandExit:
 @pytest.mark.parametrize(
     ("limits", "why"),
     [
-        (Limits(deadline=0.3, silence=60), "it took more than 0.3 s"),
-        (Limits(deadline=60, silence=0.3), "it printed nothing for 0.3 s"),
+        (TimeLimits(deadline=0.3, silence=60), "it took more than 0.3 s"),
+        (TimeLimits(deadline=60, silence=0.3), "it printed nothing for 0.3 s"),
     ],
     ids=["deadline", "silence"],
 )
-def test_a_command_that_takes_too_long_is_interrupted_once(tmp_path: Path, limits: Limits, why: str) -> None:
+def test_a_command_that_takes_too_long_is_interrupted_once(
+    tmp_path: Path, limits: TimeLimits, why: str
+) -> None:
     ended = run(ONCE, tmp_path / "log", limits)
     assert (ended.code, ended.stopped) == (7, why)
     assert (tmp_path / "log").read_text().count("interrupted") == 1
@@ -61,7 +63,7 @@ def test_ctrl_c_reaches_the_command_once_and_a_second_one_does_not(tmp_path: Pat
     def started(_group: int) -> None:
         threading.Thread(target=press_twice).start()
 
-    ended = watch.run(["sh", "-c", script], tmp_path, os.environ, log, Limits(60, 60), started=started)
+    ended = watch.run(["sh", "-c", script], tmp_path, os.environ, log, TimeLimits(60, 60), started=started)
     assert (ended.code, ended.stopped) == (7, "SIGINT")
     assert (tmp_path / "log").read_text().count("interrupted") == 1
 
@@ -79,7 +81,7 @@ def test_a_command_that_ignores_the_interrupt_is_left_alone(tmp_path: Path) -> N
             tmp_path,
             os.environ,
             tmp_path / "log",
-            Limits(0.2, 60, grace=0.3),
+            TimeLimits(0.2, 60, grace=0.3),
             started=started,
         )
     assert watch.is_group_running(groups[0])
@@ -90,7 +92,7 @@ def test_a_command_that_ignores_the_interrupt_is_left_alone(tmp_path: Path) -> N
 
 def test_output_and_streams_are_signs_of_life(tmp_path: Path) -> None:
     ticks = iter(range(10_000))
-    limits = Limits(60, silence=0.5)
+    limits = TimeLimits(60, silence=0.5)
     assert (
         watch.run(["sleep", "1"], tmp_path, os.environ, tmp_path / "log", limits, tick=ticks.__next__).code
         == 0

@@ -34,7 +34,7 @@ def opened(browser: Browser, file: Path, source: str, *, age: float) -> Window:
     return window
 
 
-def reloads(window: Window, after: float = unfinished.EVERY + 2) -> None:
+def reloads(window: Window, after: float = unfinished.REFRESH_SECONDS + 2) -> None:
     with window.expect_event("load"):
         window.clock.fast_forward(int(after * 1000))
 
@@ -46,7 +46,7 @@ def test_a_browser_says_that_an_old_page_is_of_a_run_that_has_stopped(
     with opened(browser, file, unfinished.render(made, NOW), age=3) as window:
         heading = window.locator("h1")
         assert heading.inner_text() == "Unfinished: 1 of 2 scenarios decided."
-        reloads(window, unfinished.SILENCE)
+        reloads(window, unfinished.STALE_AFTER_SECONDS)
         assert heading.inner_text() == "Stopped: 1 of 2 scenarios decided."
         assert window.title().startswith("Stopped: ")
         expect(window.get_by_text("The run did not finish, and has no verdict.")).to_be_visible()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from pathlib import Path
 
-from clusterspec.reports.__main__ import with_causes
+from clusterspec.reports.__main__ import reanalyze_causes
 from clusterspec.reports.past import PastRun
 from tests.unit.reports import pictures, seven_faults
 from tests.unit.reports.test_nights import history, rendered, runs
@@ -16,7 +16,7 @@ __all__ = ["history", "runs"]
 def test_four_of_seven_causes_are_on_the_first_screen(history: list[PastRun], tmp_path: Path) -> None:
     red = replace(seven_faults.made(tmp_path), id="20251210T210411Z-0001")
     file = tmp_path / "index.html"
-    file.write_text(rendered(with_causes(red, tmp_path), history, tmp_path))
+    file.write_text(rendered(reanalyze_causes(red, tmp_path), history, tmp_path))
     with pictures.chromium() as browser:
         with pictures.shown(browser, file, 1300) as window:
             ends = [

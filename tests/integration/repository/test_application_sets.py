@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.repository.reading.argo_templates import PARTIAL, fill_template
+from clusterspec.repository.reading.argo_templates import PARTIAL_MARKER, fill_template
 from tests.unit.repository.made import (
     application,
     checked,
@@ -100,7 +100,10 @@ def test_templates(template, expected):
 
 
 def test_a_default_is_not_taken_while_a_cluster_may_give_the_value():
-    assert fill_template('{{ .version | default "*" }}', {PARTIAL: True}) == '{{ .version | default "*" }}'
+    assert (
+        fill_template('{{ .version | default "*" }}', {PARTIAL_MARKER: True})
+        == '{{ .version | default "*" }}'
+    )
 
 
 def test_a_folder_gives_only_what_it_includes(tmp_path):

@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from clusterspec.repository import waivers
-from clusterspec.repository.audit import Judgement, Verdict, audit
-from clusterspec.repository.decision import Decision, Unsure, Violation, discover
+from clusterspec.repository.audit import RuleResult, Verdict, audit_repository
+from clusterspec.repository.decision import Decision, Undetermined, Violation, discover
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.stored import BadFile
-from clusterspec.repository.values import KINDS, Place
+from clusterspec.repository.values import KINDS, FileLocation
 from clusterspec.repository.waivers import Waivers
 from tests.unit.repository.made import config_map, repository
 
@@ -32,16 +32,16 @@ def finds(*names: str) -> Decision:
 
 def hold(
     tmp_path: Path, rule: Decision, text: str = "", more: dict[str, str] | None = None
-) -> tuple[Judgement, list[str]]:
+) -> tuple[RuleResult, list[str]]:
     allowed = load(tmp_path, text) if text else Waivers()
-    done = audit(repository(tmp_path / "repository", FILES | (more or {})), [rule], allowed, TODAY)
+    done = audit_repository(repository(tmp_path / "repository", FILES | (more or {})), [rule], allowed, TODAY)
     return done.judgements["made"], [str(each) for each in done.problems]
 
 
 def load(tmp_path: Path, text: str) -> Waivers:
-    file = tmp_path / waivers.NAME
+    file = tmp_path / waivers.WAIVERS_FILE_NAME
     file.write_text(text)
-    return waivers.load(file, waivers.NAME)
+    return waivers.load(file, waivers.WAIVERS_FILE_NAME)
 
 
 def waiver(rule: str, name: str, expires: str = "2026-06-30") -> str:
@@ -113,7 +113,7 @@ def test_a_rule_that_needs_an_unreadable_file_is_unknown(tmp_path: Path) -> None
 
 
 def test_an_open_value_makes_a_rule_unknown(tmp_path: Path) -> None:
-    rule = Decision("made", lambda _: [Unsure(Place("one.yaml"), "a", "only the cluster knows")])
+    rule = Decision("made", lambda _: [Undetermined(FileLocation("one.yaml"), "a", "only the cluster knows")])
     assert hold(tmp_path, rule)[0].verdict is Verdict.UNKNOWN
     assert hold(tmp_path, rule, waiver("made", "a"))[0].verdict is Verdict.PASS
 

@@ -3,8 +3,8 @@
 import pytest
 
 from clusterspec.repository import baseline
-from clusterspec.repository.decision import Unsure
-from clusterspec.repository.values import Place
+from clusterspec.repository.decision import Undetermined
+from clusterspec.repository.values import FileLocation
 from tests.integration.repository.test_references import CHARTS, DATABASE, SETTINGS, manifest, release
 from tests.unit.repository.made import checked, config_map, deployment, flux, listed, resources, with_flux
 
@@ -117,7 +117,7 @@ def test_a_child_module_and_an_archived_chart_are_not_judged(tmp_path):
 
 
 def test_the_baseline_of_a_rule_that_is_off_is_not_called_mended(tmp_path):
-    baseline.write(tmp_path / baseline.NAME, [baseline.Entry("only-dns01", "a.yaml", "a", "0")])
+    baseline.write(tmp_path / baseline.FILE_NAME, [baseline.Entry("only-dns01", "a.yaml", "a", "0")])
     assert checked(tmp_path, {"a.yaml": config_map("a")}).mended == 0
 
 
@@ -126,7 +126,7 @@ def test_a_chart_that_the_baseline_has_as_unread_stays_accepted(tmp_path):
     audit = checked(tmp_path, files)
     assert listed(audit) == ["a/Chart.yaml:1 charts-render"]
     baseline.write(
-        tmp_path / baseline.NAME, [baseline.build_entry("unread", unread) for unread in audit.unread]
+        tmp_path / baseline.FILE_NAME, [baseline.build_entry("unread", unread) for unread in audit.unread]
     )
     assert listed(checked(tmp_path, files)) == []
 
@@ -159,7 +159,7 @@ def test_a_class_that_many_files_ask_for_may_come_with_the_cluster(tmp_path, cou
 def test_an_entry_of_the_baseline_has_no_address_in_memory():
     def entry(said):
         return baseline.build_entry(
-            "unread", Unsure(Place("a.yaml"), "a.yaml", f"merging from generator {said}")
+            "unread", Undetermined(FileLocation("a.yaml"), "a.yaml", f"merging from generator {said}")
         )
 
     assert entry("&{0xc00022a820}") == entry("&{0xc000312d00}") != entry("b")

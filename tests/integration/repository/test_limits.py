@@ -13,9 +13,9 @@ from clusterspec.repository import audit as auditing
 from clusterspec.repository import listing
 from clusterspec.repository.decision import Decision
 from clusterspec.repository.reading import limits, programs, yamls
-from clusterspec.repository.reading.kustomizations import plain
+from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.substitution import Variables
-from clusterspec.repository.values import walk
+from clusterspec.repository.values import walk_values
 from clusterspec.repository.waivers import Waivers
 from tests.unit.repository.made import checked, config_map, flux, repository, resources, with_flux
 
@@ -47,7 +47,7 @@ LOCALS = (
     ids=range(12),
 )
 def test_a_file_beyond_a_limit_is_unread_by_its_name(tmp_path, monkeypatch, name, text, why):
-    monkeypatch.setattr(limits, "MOST_STEPS", 5000)
+    monkeypatch.setattr(limits, "MAX_STEPS", 5000)
     (unread,) = checked(tmp_path, {name: text}).unread
     assert (unread.place.file, why in unread.why) == (name, True), unread
 
@@ -73,7 +73,7 @@ def test_kustomize_is_not_given_a_bomb(tmp_path):
 
 def test_a_render_without_an_end_is_ended(tmp_path, monkeypatch):
     monkeypatch.setattr(limits, "RENDER_SECONDS", 1)
-    monkeypatch.setattr(programs, "command", lambda _: ("sh", "-c", "exec sleep 600"))
+    monkeypatch.setattr(programs, "render_command", lambda _: ("sh", "-c", "exec sleep 600"))
     (unread,) = repository(tmp_path, {"kustomization.yaml": "resources: []"}).unread
     assert "not rendered within" in unread.why
 
@@ -86,7 +86,9 @@ def test_a_rule_without_an_end_is_unknown_at_its_file(tmp_path, monkeypatch):
 
     monkeypatch.setattr(limits, "RULE_SECONDS", 0.05)
     read = repository(tmp_path, {"a.yaml": config_map("a")})
-    (found,) = listing.list_findings(auditing.audit(read, [Decision("made", check)], Waivers(), None))
+    (found,) = listing.list_findings(
+        auditing.audit_repository(read, [Decision("made", check)], Waivers(), None)
+    )
     assert (found.file, found.level, "TimeoutError" in found.found) == ("a.yaml", "unknown", True)
 
 
@@ -96,7 +98,10 @@ def texts(*suffixes):
 
 
 DOCUMENTS = [
-    plain(body) for text in texts(".yaml").values() for _, body in yamls.parse(text) if "metadata" in body
+    to_builtin_types(body)
+    for text in texts(".yaml").values()
+    for _, body in yamls.parse(text)
+    if "metadata" in body
 ]
 WRONG = st.sampled_from(
     [None, True, 5, -1.5, "", "a", "${", "../..", [], [1], [[]], [{}], {}, {"a": []}, [None]]
@@ -119,9 +124,9 @@ def _echo(monkeypatch):
     def run(self, program, arguments):  # noqa: ARG001
         around = Path(arguments[-1])
         listed = yaml.safe_load((around / "kustomization.yaml").read_text())["resources"]
-        return programs.Rendered("\n---\n".join((around / each).read_text() for each in listed))
+        return programs.RenderOutput("\n---\n".join((around / each).read_text() for each in listed))
 
-    monkeypatch.setattr(programs.Runner, "run", run)
+    monkeypatch.setattr(programs.ProgramRunner, "run", run)
 
 
 @pytest.mark.usefixtures("_echo")
@@ -131,7 +136,11 @@ def test_no_field_of_a_wrong_type_breaks_a_rule(tmp_path_factory, random, wrong)
     documents = copy.deepcopy(DOCUMENTS)
     for value in wrong:
         inner = random.choice(
-            [each for _, each in walk(random.choice(documents)) if each and isinstance(each, dict | list)]
+            [
+                each
+                for _, each in walk_values(random.choice(documents))
+                if each and isinstance(each, dict | list)
+            ]
         )
         inner[random.choice(list(inner) if isinstance(inner, dict) else range(len(inner)))] = copy.deepcopy(
             value

@@ -194,4 +194,4 @@ def test_a_missing_program_is_named_with_the_cure(tmp_path, monkeypatch):
         "kustomize must be on the PATH, as its pinned build could not be installed (no conn"
     )
     monkeypatch.setattr(conda, "programs", lambda name: tmp_path / name)
-    assert programs.command("helm") == (f"{tmp_path}/helm/helm", "template")
+    assert programs.render_command("helm") == (f"{tmp_path}/helm/helm", "template")

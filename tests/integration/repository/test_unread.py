@@ -33,9 +33,9 @@ def test_a_manifest_of_five_mebibytes_is_judged(tmp_path):
 @pytest.mark.parametrize(
     ("name", "limit", "rule"),
     [
-        ("apps/web.yaml", limits.LARGEST_MANIFEST, PINS),
-        ("main.tf", limits.LARGEST_SOURCE, SECRETS),
-        ("up.sh", limits.LARGEST_SOURCE, "tls-is-verified"),
+        ("apps/web.yaml", limits.MAX_MANIFEST_BYTES, PINS),
+        ("main.tf", limits.MAX_SOURCE_BYTES, SECRETS),
+        ("up.sh", limits.MAX_SOURCE_BYTES, "tls-is-verified"),
     ],
 )
 def test_a_file_above_its_limit_is_unread(tmp_path, name, limit, rule):

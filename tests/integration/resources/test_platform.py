@@ -25,10 +25,12 @@ def test_a_credential_that_is_kept_elsewhere_is_a_file_in_memory_for_a_while(
     there = SimpleNamespace(file=tmp_path / "of-the-owner")
     inventory: Any = SimpleNamespace(credentials={"a": there, "b": SimpleNamespace(file=None)})
     api: Any = Notes()
-    monkeypatch.setattr(provisioned, "secret", lambda _inventory, name, _read: Secret(name, "value"))
+    monkeypatch.setattr(
+        provisioned, "load_secret_value", lambda _inventory, name, _read: Secret(name, "value")
+    )
     with ExitStack() as stack:
-        assert credential_files.file(inventory, api, "a", stack) == there.file
-        made = credential_files.file(inventory, api, "b", stack)
+        assert credential_files.provide_file(inventory, api, "a", stack) == there.file
+        made = credential_files.provide_file(inventory, api, "b", stack)
         assert (made.read_text(), made.stat().st_mode & 0o777) == ("value", 0o600)
         assert subprocess.check_output(["cat", made]) == b"value", "other programs read it"
         assert str(made.readlink()).startswith("/memfd:")

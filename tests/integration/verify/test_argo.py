@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.reports import brief
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.run_evaluation import evaluate_run
 from tests.controllers import argocd_stories
 from tests.controllers.recording import Recording
@@ -27,7 +27,7 @@ class Recorded:
     def check(self, name):
         self._seen.append(self._recording[name])
         run = story.recorded(self._seen[-1].snapshot())
-        return brief.document(digest(run, evaluate_run(run)))
+        return brief.build_document(build_digest(run, evaluate_run(run)))
 
     def verify(self, name, *, waits=False):
         now = self._recording[name]

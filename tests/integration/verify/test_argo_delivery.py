@@ -7,7 +7,7 @@ import pytest
 from clusterspec import health
 from clusterspec.verify import argo_delivery
 from clusterspec.verify.change import Change
-from clusterspec.verify.revision import History, Target
+from clusterspec.verify.revision import GitHistory, TargetCommit
 from tests.apiserver.site import ago
 from tests.controllers.argocd_stories import CHART, manifest, settings
 from tests.unit.verify.story import Repository
@@ -62,13 +62,15 @@ class Pushed:
         (folder / "gone/old.yaml").unlink()
         edits = {f"{name}/settings.yaml": settings(name, "blue") for name in ("wiki", "base", "apps/two")}
         self.new = repository.commit({**edits, "hook/job.yaml": HOOK, "values/a.yaml": "colour: blue"})
-        self.history = History(folder)
+        self.history = GitHistory(folder)
 
     def deliveries(self, *items, history=None):
         history = history or self.history
         change = Change.up_to(self.new, history)
         change.asked = datetime.now(UTC)
-        found = argo_delivery.deliveries(health.of_objects(items), Target(self.new, history).is_in, change)
+        found = argo_delivery.iter_sync_states(
+            health.snapshot_from_objects(items), TargetCommit(self.new, history).is_in, change
+        )
         return {one.object.name: one for one in found}
 
     def stage(self, item, **more):
@@ -105,7 +107,7 @@ def test_one_that_lags_is_concerned_by_what_goes_into_it(name, source, expected,
 def test_without_a_checkout_only_another_repository_is_known_not_to_be_concerned(pushed, tmp_path):
     foreign = application("wiki", "c" * 40, source={"repoURL": "https://git.example.org/other/charts"})
     lagging = application("chart", pushed.old, source={"targetRevision": "HEAD"})
-    stages = [pushed.stage(item, history=History(tmp_path)) for item in (foreign, lagging)]
+    stages = [pushed.stage(item, history=GitHistory(tmp_path)) for item in (foreign, lagging)]
     assert stages == [("applied", False), ("behind", True)]
 
 
@@ -129,7 +131,9 @@ def test_only_a_whole_sync_applies_what_differs(phase, asked, stage, pushed):
 def test_a_failed_operation_is_history_once_another_revision_is_synced(pushed):
     def found(revision):
         item = application("wiki", pushed.new, operationState=ended("Failed", revision))
-        return [finding.reason for finding in health.findings(health.of_objects([item]))]
+        return [
+            finding.reason for finding in health.list_confirmed_findings(health.snapshot_from_objects([item]))
+        ]
 
     assert (found(pushed.old), found(pushed.new)) == ([], ["Failed"])
 

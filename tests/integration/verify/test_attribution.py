@@ -6,14 +6,14 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from clusterspec.reports.digest import Entry, digest
+from clusterspec.reports.digest import DigestEntry, build_digest
 from clusterspec.reports.model import Cause
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import BaselineRun
-from clusterspec.verify.revision import History
+from clusterspec.verify.revision import GitHistory
 from clusterspec.verify.watch import ClusterObservation
 from tests.unit.verify.story import APPLIED_BY, Repository, recorded, shop, taken
 
@@ -58,8 +58,8 @@ def pushed(edits, folder, image="example.org/app:1"):
 )
 def test_a_label_on_the_path_is_blamed_only_if_nothing_else_has_changed(edits, blamed, tmp_path):
     comparison, snapshot = pushed(edits, tmp_path)
-    entry = Entry(CRASH, tuple(scenario.id for scenario in recorded(snapshot).scenarios))
-    found = Attribution(comparison, History(tmp_path), (), lambda _: ()).attribute(entry)
+    entry = DigestEntry(CRASH, tuple(scenario.id for scenario in recorded(snapshot).scenarios))
+    found = Attribution(comparison, GitHistory(tmp_path), (), lambda _: ()).attribute(entry)
     assert f"“{blamed}”" in found.cause.change
     assert found.cause.commit
 
@@ -67,17 +67,17 @@ def test_a_label_on_the_path_is_blamed_only_if_nothing_else_has_changed(edits, b
 def test_a_missing_dns_record_is_attributed_to_its_writer(tmp_path):
     comparison, snapshot = pushed(["filter", "elsewhere"], tmp_path, "example.org/external-dns:1")
     cause = Cause("Name a.example.org", "NameNotResolved", affects=("a.example.org",))
-    entry = Entry(cause, tuple(scenario.id for scenario in recorded(snapshot).scenarios))
-    change = Attribution(comparison, History(tmp_path), (), lambda _: ()).attribute(entry).cause.change
+    entry = DigestEntry(cause, tuple(scenario.id for scenario in recorded(snapshot).scenarios))
+    change = Attribution(comparison, GitHistory(tmp_path), (), lambda _: ()).attribute(entry).cause.change
     assert change.startswith("Deployment shop/web: ")
     assert "“filter”" in change
 
 
 def test_a_regression_warning_gets_a_commit_only_if_its_object_is_affected(tmp_path):
-    attribution = Attribution(pushed(["filter"], tmp_path)[0], History(tmp_path), (), lambda _: ())
+    attribution = Attribution(pushed(["filter"], tmp_path)[0], GitHistory(tmp_path), (), lambda _: ())
     affected, unrelated = (
         attribution.attribute_warning(
-            Entry(Cause(f"Deployment shop/{name}", "SignalLost"), ("still-served",))
+            DigestEntry(Cause(f"Deployment shop/{name}", "SignalLost"), ("still-served",))
         )
         for name in ("web", "db")
     )
@@ -94,14 +94,14 @@ def test_websites_that_fail_alike_by_one_change_are_one_problem(tmp_path):
         "c.example.org": "NoAnswer",
     }
     problems = tuple(
-        Entry(
+        DigestEntry(
             Cause(f"Name {host}", reason, affects=(host,)), tuple(scenario.id for scenario in run.scenarios)
         )
         for host, reason in failures.items()
     )
-    seen = replace(digest(run, evaluate_run(run)), problems=problems)
+    seen = replace(build_digest(run, evaluate_run(run)), problems=problems)
     look = ClusterObservation(snapshot, comparison, run.scenarios, is_final=True)
-    found = verdict.decide(verdict.Evidence(look, [seen], run.scenarios, History(tmp_path)))
+    found = verdict.decide(verdict.Evidence(look, [seen], run.scenarios, GitHistory(tmp_path)))
     assert [entry.cause.affects for entry in found.problems] == [
         ("a.example.org", "b.example.org"),
         ("c.example.org",),

@@ -2,12 +2,12 @@
 
 import pytest
 
-from clusterspec.changes.artifacts import Copy
+from clusterspec.changes.artifacts import CopyOperation
 from clusterspec.inventory.problem import UserError
-from clusterspec.kube.gitops import repository as identity
+from clusterspec.kube.gitops import normalize_repository_url as identity
 from clusterspec.verify import delivery
 from clusterspec.verify.change import Change
-from clusterspec.verify.revision import History, Target
+from clusterspec.verify.revision import GitHistory, TargetCommit
 from tests.unit.verify.story import NEW, Repository
 
 
@@ -15,16 +15,16 @@ def test_a_later_commit_has_the_wanted_one_only_if_a_checkout_shows_it(tmp_path)
     (tmp_path / "checkout").mkdir()
     repository = Repository(tmp_path / "checkout")
     first, second, third = (repository.commit({"file": str(number)}) for number in range(3))
-    target = Target.from_revision("HEAD~", History(repository.folder))
+    target = TargetCommit.from_revision("HEAD~", GitHistory(repository.folder))
     assert [target.is_in(commit) for commit in (first, second, third, "")] == [False, True, True, False]
-    elsewhere = Target.from_revision(second[:7].upper(), History(tmp_path))
+    elsewhere = TargetCommit.from_revision(second[:7].upper(), GitHistory(tmp_path))
     assert [elsewhere.is_in(commit) for commit in (first, second, third)] == [False, True, False]
 
 
 @pytest.mark.parametrize("name", ["", "abc", "HEAD", "--all", "main; true"])
 def test_a_name_that_nothing_resolves_is_refused(name, tmp_path):
     with pytest.raises(UserError, match="is neither a commit SHA nor a Git ref"):
-        Target.from_revision(name, History(tmp_path))
+        TargetCommit.from_revision(name, GitHistory(tmp_path))
 
 
 def test_what_was_pushed_and_not_fetched_yet_is_waited_for(tmp_path):
@@ -34,7 +34,7 @@ def test_what_was_pushed_and_not_fetched_yet_is_waited_for(tmp_path):
     repository.commit({"file": "not pushed"})
 
     def awaited(commit):
-        return Target.find_unfetched([delivery.Source("git", "main", (commit,))], History(tmp_path))
+        return TargetCommit.find_unfetched([delivery.Source("git", "main", (commit,))], GitHistory(tmp_path))
 
     assert awaited(fetched).commit == pushed
     assert awaited(pushed) is None
@@ -54,16 +54,16 @@ def test_a_repository_is_the_same_by_each_protocol():
 @pytest.mark.parametrize(
     ("copy", "file", "place"),
     [
-        (Copy("apps/web/**", ""), "apps/web/base/a.yaml", "base/a.yaml"),
-        (Copy("apps/web/**", ""), "apps/webmail/a.yaml", ""),
-        (Copy("**", "all/"), "apps/a.yaml", "all/apps/a.yaml"),
-        (Copy("apps/web/", "x/"), "apps/web/a.yaml", "x/web/a.yaml"),
-        (Copy("apps/*.yaml", "x/"), "apps/a.yaml", "x/apps/a.yaml"),
-        (Copy("apps/*.yaml", "x/"), "apps/web/a.yaml", ""),
-        (Copy("apps/a.yaml", "x/"), "apps/a.yaml", "x/a.yaml"),
-        (Copy("apps/a.yaml", "chart/values.yaml"), "apps/a.yaml", "chart/values.yaml"),
-        (Copy("apps/**", "", ("*.{md,txt}",)), "apps/web/README.md", ""),
-        (Copy("apps/**", "", ("test[0-9]/**",)), "apps/test1/a.yaml", ""),
+        (CopyOperation("apps/web/**", ""), "apps/web/base/a.yaml", "base/a.yaml"),
+        (CopyOperation("apps/web/**", ""), "apps/webmail/a.yaml", ""),
+        (CopyOperation("**", "all/"), "apps/a.yaml", "all/apps/a.yaml"),
+        (CopyOperation("apps/web/", "x/"), "apps/web/a.yaml", "x/web/a.yaml"),
+        (CopyOperation("apps/*.yaml", "x/"), "apps/a.yaml", "x/apps/a.yaml"),
+        (CopyOperation("apps/*.yaml", "x/"), "apps/web/a.yaml", ""),
+        (CopyOperation("apps/a.yaml", "x/"), "apps/a.yaml", "x/a.yaml"),
+        (CopyOperation("apps/a.yaml", "chart/values.yaml"), "apps/a.yaml", "chart/values.yaml"),
+        (CopyOperation("apps/**", "", ("*.{md,txt}",)), "apps/web/README.md", ""),
+        (CopyOperation("apps/**", "", ("test[0-9]/**",)), "apps/test1/a.yaml", ""),
     ],
 )
 def test_where_a_generator_puts_a_file(copy, file, place):
@@ -74,11 +74,11 @@ def test_a_chart_is_made_of_its_files_and_of_the_charts_that_it_names(tmp_path):
     repository, needs = Repository(tmp_path), "dependencies: [{repository: 'file://../common'}]"
     old = repository.commit({"wiki/Chart.yaml": needs, "common/Chart.yaml": "name: common"})
     new = repository.commit({"common/_names.tpl": "", "wiki/README.md": "", "other/Chart.yaml": ""})
-    assert Change(History(tmp_path), old, new).built_from("wiki") == {"common/_names.tpl"}
+    assert Change(GitHistory(tmp_path), old, new).built_from("wiki") == {"common/_names.tpl"}
 
 
 def test_a_change_begins_at_the_newest_earlier_commit_that_it_follows(tmp_path):
     repository = Repository(tmp_path)
     first, second, _, last = (repository.commit({name: ""}) for name in "abcd")
-    assert Change.up_to(last, History(tmp_path), [first, second, NEW]).files == {"c", "d"}
-    assert Change.up_to(last, History(tmp_path)).files == {"d"}
+    assert Change.up_to(last, GitHistory(tmp_path), [first, second, NEW]).files == {"c", "d"}
+    assert Change.up_to(last, GitHistory(tmp_path)).files == {"d"}

@@ -95,5 +95,5 @@ def test_a_check_takes_a_failure_for_history_while_a_newer_revision_is_about_to_
     recorded = Recording("flux/failures")[moment]
     fetched = recorded.item("GitRepository", "git")["status"]["artifact"]["lastUpdateTime"]
     recorded.taken = datetime.fromisoformat(fetched)
-    findings = walk.findings(recorded.snapshot(timedelta(seconds=later + 30)))
+    findings = walk.list_confirmed_findings(recorded.snapshot(timedelta(seconds=later + 30)))
     assert any(found.reason == "ArtifactFailed" for found in findings) == is_problem

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 from clusterspec.inventory import Issues
 from clusterspec.inventory.nightly import Nightly
 from clusterspec.provisioning.secret import Secret
-from clusterspec.verify.notifications import announce
+from clusterspec.verify.notifications import send_result
 from tests.apiserver.site import ended
 from tests.unit.nightly.services import TOKEN, services
 from tests.unit.nightly.test_issues import Forge
@@ -28,7 +28,9 @@ def test_a_new_finding_is_announced_and_its_issue_is_closed_when_it_is_mended(tm
         forge, states = Forge(tracker, Secret("token", TOKEN), None), []
         for before, after in stories:
             found, _ = verified(before, {0: after}, tmp_path)
-            assert [*announce(inventory, found, "the text", lambda name: Secret(name, secrets[name]))] == []
+            assert [
+                *send_result(inventory, found, "the text", lambda name: Secret(name, secrets[name]))
+            ] == []
             states.append(forge.states())
     title = "home: Deployment shop/web: CrashLoopBackOff"
     assert states == [[], [(title, "open")], [(title, "closed")]]

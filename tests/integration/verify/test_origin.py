@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from clusterspec import changes
-from clusterspec.changes.origin import origin
+from clusterspec.changes.origin import trace_finding
 from clusterspec.reports.model import Cause
 from tests.unit.verify.story import APPLIED_BY, Repository, shop, taken
 
@@ -85,7 +85,7 @@ def origin_of(cause, edits, folder, **of_flux):
     after = (
         fingerprint(last, untouched, applied=first, attempted=last) if of_flux else fingerprint(last, objects)
     )
-    return origin(fingerprint(first, untouched), after, cause, changes.Checkout(folder))
+    return trace_finding(fingerprint(first, untouched), after, cause, changes.Checkout(folder))
 
 
 @pytest.mark.parametrize(

@@ -161,7 +161,7 @@ def test_an_old_failure_of_a_scenario_is_no_excuse_once_its_path_has_changed(ima
         recorder.whole_run(
             replace(run, id=f"2026010{number + 1}T000000Z-000000", scenarios=(*run.scenarios, *more))
         )
-        runs.keep(fingerprint, recorder.folder, Redactor())
+        runs.save_fingerprint(fingerprint, recorder.folder, Redactor())
     comparison = Baseline(tmp_path, "home", None).compare(*taken(shop(image=image, revision=NEW)))
     assert comparison.age("own", cause) == age
 

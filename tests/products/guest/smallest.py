@@ -17,7 +17,7 @@ from typing import Any
 from clusterspec import paths
 from clusterspec.inventory import Strict, load
 from clusterspec.probes import kubernetes
-from clusterspec.probes.leftovers import leftovers
+from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.converge import converge
 from clusterspec.provisioning.events import Console
@@ -27,7 +27,7 @@ from clusterspec.provisioning.lab.artifacts.build import Artifacts
 from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.provider import NAME_VARIABLE, LabPower, LabProvider
 from clusterspec.provisioning.lab.units import discovery
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 
 # The one emulated processor does a billion instructions a second.
 SLOW = Timeouts(within=600.0, every=5.0)
@@ -84,7 +84,7 @@ def pods(_provider: LabProvider, lab: Lab) -> object:
 
 
 def remains(_provider: LabProvider, lab: Lab) -> object:
-    return asdict(leftovers(lab.name, lab.state))
+    return asdict(find_leftovers(lab.name, lab.state))
 
 
 def cut(provider: LabProvider, lab: Lab) -> object:
@@ -110,7 +110,7 @@ def main(stages: list[str]) -> None:
     assert socket.gethostname() == "clusterspec-guest", "this runs only in the guest"
     os.environ[NAME_VARIABLE] = "smallest"
     whole = Strict.of(load(paths.LAB_INVENTORY))
-    provider = LabProvider(whole, Options())
+    provider = LabProvider(whole, ProviderOptions())
     provider.check()
     inventory = replace(whole, nodes=whole.controlplanes[:1], patience=dict.fromkeys(whole.patience, SLOW))
     net = topology.from_inventory(inventory)

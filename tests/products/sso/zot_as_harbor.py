@@ -14,7 +14,7 @@ from playwright.sync_api import Page
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.harbor import api as harbor_api
 from clusterspec.cli import main
-from clusterspec.fixtures.building import Builder
+from clusterspec.fixtures.building import RecordingProvider
 from clusterspec.probes.browser.outcomes import Greeted, Stuck
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
@@ -29,7 +29,7 @@ from clusterspec.probes.browser.site import (
     restore_cookies,
 )
 from clusterspec.probes.oidc.relying_party import Account, build_response_error
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.probes.outcomes import NetworkFailure
 
 # zot accepts a session cookie only together with the header that its web UI sends.
@@ -77,7 +77,7 @@ class ZotApi:
 
     begin = staticmethod(harbor_api.begin)
 
-    def session(self, walker: Walker, host: str) -> str | NetworkFailure:
+    def session(self, walker: LoginSession, host: str) -> str | NetworkFailure:
         response = walker.get(f"https://{host}{_OWN_API_KEYS}", _UI_HEADER)
         if isinstance(response, NetworkFailure):
             return response
@@ -105,7 +105,7 @@ if __name__ == "__main__":
         records=frozenset(),
         cookies=("session",),
     )
-    Builder.stand_ins = lambda _builder: {
+    RecordingProvider.stand_ins = lambda _builder: {
         "zot": ("Harbor", "Harbor is not available as a package", "product"),
         "Keycloak": ("authentik", "authentik is not available as a package", "product"),
     }

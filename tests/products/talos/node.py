@@ -33,7 +33,7 @@ LAB = f"talos-{hashlib.sha256(bytes(paths.ROOT)).hexdigest()[:6]}"
 LAN = Network("lan", "192.0.2.0/24")
 NODE = Host("controlplane0", "controlplane", (Nic("eth0", LAN.name, "192.0.2.11"),))
 DESK = Host("workstation", "workstation", (Nic("eth0", LAN.name, "192.0.2.2"),))
-WORKSTATION = NamespaceVantage("the workstation", network.namespace(LAB, DESK.name))
+WORKSTATION = NamespaceVantage("the workstation", network.netns_name(LAB, DESK.name))
 _FOLDERS = """dev proc sys run system tmp var old opt usr/bin usr/lib usr/lib64 usr/libexec/kubernetes etc/cni/net.d
 etc/cri/conf.d/hosts etc/kubernetes/manifests etc/ssl/certs etc/containerd etc/iscsi etc/nvme usr/etc"""
 _FILES = """usr/etc/in-container etc/hosts etc/machine-id etc/os-release etc/ssl/certs/ca-certificates.crt
@@ -99,7 +99,7 @@ def _remove() -> None:
     for host in (NODE, DESK):
         machine.power_off(LAB, host)
     machine.remove_cgroups(LAB)
-    network.remove(network.namespace(LAB, LAN.name))
+    network.remove(network.netns_name(LAB, LAN.name))
 
 
 @contextmanager
@@ -108,8 +108,12 @@ def booted(folder: Path, extensions: Sequence[str] = (), **cluster: object) -> I
     _root(folder / "root", extensions)
     variables = {"USERDATA": base64.b64encode(_configuration(folder, cluster)).decode()}
     variables |= {"LAB": LAB, "HOST": NODE.name, "STARTER": str(os.getpid())}
-    variables |= {machine.MARK: LAB, machine.HOST_MARK: NODE.name, "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}
-    space, groups = network.NETNS / network.namespace(LAB, NODE.name), machine.cgroups(LAB, NODE.name)
+    variables |= {
+        machine.LAB_ENV_VAR: LAB,
+        machine.HOST_ENV_VAR: NODE.name,
+        "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
+    }
+    space, groups = network.NETNS / network.netns_name(LAB, NODE.name), machine.cgroups(LAB, NODE.name)
     console, talosconfig = folder / "console.log", folder / "talosconfig"
     _remove()  # what a killed run has left
     try:
@@ -144,7 +148,7 @@ def booted(folder: Path, extensions: Sequence[str] = (), **cluster: object) -> I
             lambda found: isinstance(found, str),
             expected=f"apid answers; see {console}",
             timeouts=Timeouts(within=600.0, every=2.0),
-            abort_if=lambda _: None if machine.processes(LAB) else console.read_text()[-2000:],
+            abort_if=lambda _: None if machine.list_lab_pids(LAB) else console.read_text()[-2000:],
         )
         yield talosconfig
     finally:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab.images import definitions, layout, plant, staging
+from clusterspec.provisioning.lab.images import definitions, layout, preload_images, staging
 from clusterspec.provisioning.lab.images.staging import ImageSources
 
 VERSIONS = {"busybox-static": "1.35.0", "etcd": "v3.7.3"}
@@ -100,10 +100,10 @@ def test_a_tree_is_all_files_of_a_folder_but_what_is_left_out(
     for source in ('artifact = "product"', f'host = "{tree}"'):
         define(tmp_path / "images", "a", f'[[trees]]\nto = "/opt"\nwithout = ["legal"]\n{source}')
         images = definitions.load(tmp_path / "images")
-        plan = staging.plan(images, ImageSources(binaries, {"product": tree}))["a"]
+        plan = staging.plan_copies(images, ImageSources(binaries, {"product": tree}))["a"]
         layer = tmp_path / f"layer{len(layers)}"
         layer.mkdir()
-        staging.stage(images[0], plan, layer)
+        staging.stage_image(images[0], plan, layer)
         files = (path for path in sorted(layer.rglob("*")) if path.is_file())
         layers.append(
             [(str(path.relative_to(layer)), path.read_text(), path.stat().st_mode & 0o777) for path in files]
@@ -119,10 +119,10 @@ def test_a_tree_that_nobody_makes_or_that_leads_nowhere_is_told(
     define(tmp_path / "images", "a", '[[trees]]\nto = "/opt"\nartifact = "product"')
     images = definitions.load(tmp_path / "images")
     with pytest.raises(UserError, match="no artifact creates the folder 'product'"):
-        staging.plan(images, ImageSources(binaries, {}))
+        staging.plan_copies(images, ImageSources(binaries, {}))
     (tree / "lost").symlink_to("nowhere")
     with pytest.raises(UserError, match="lost does not lead to a file"):
-        staging.plan(images, ImageSources(binaries, {"product": tree}))
+        staging.plan_copies(images, ImageSources(binaries, {"product": tree}))
 
 
 def test_key_of_the_images_changes_with_definition_content_and_version(
@@ -136,7 +136,7 @@ def test_key_of_the_images_changes_with_definition_content_and_version(
     define(tmp_path / "images", "a", files)
 
     def key(**versions: str) -> str:
-        return layout.key(
+        return layout.cache_key(
             definitions.load(tmp_path / "images"), ImageSources(binaries, trees), VERSIONS | versions
         )
 
@@ -174,7 +174,7 @@ def test_a_root_that_is_in_use_is_left_alone(seed: Path, tmp_path: Path) -> None
     (tmp_path / "node").mkdir()
     (tmp_path / "node" / "meta.db").touch()
     with pytest.raises(FileExistsError):
-        plant(seed, tmp_path / "node")
+        preload_images(seed, tmp_path / "node")
     assert (tmp_path / "node" / "meta.db").read_bytes() == b""
 
 
@@ -186,5 +186,5 @@ def test_the_key_of_the_images_is_known_before_their_programs_are_built(tmp_path
     keys = set()
     for system in ("as installed", "with an update"):
         manifest.write_text(system)
-        keys.add(layout.key(definitions.load(tmp_path), made, VERSIONS))
+        keys.add(layout.cache_key(definitions.load(tmp_path), made, VERSIONS))
     assert len(keys) == 2

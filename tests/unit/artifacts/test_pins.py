@@ -95,7 +95,7 @@ def test_everything_that_the_lab_starts_is_pinned() -> None:
 
 def test_locks_hold_hashes_and_no_address() -> None:
     """Which index serves a wheel is the machine's business; what is in it is not."""
-    every = (pins.load(variants=[name]) for name in variants.names())
+    every = (pins.load(variants=[name]) for name in variants.list_names())
     assert {tree.lock for one in every for tree in one.pythons} == set(pins.LOCKS.glob("*.lock"))
     for lock in pins.LOCKS.glob("*.lock"):
         text = lock.read_text()

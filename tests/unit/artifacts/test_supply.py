@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from clusterspec.provisioning.converge import converge
-from clusterspec.provisioning.events import Outcome, Pauses, PhaseEvent, Wait
+from clusterspec.provisioning.events import ArtifactWaitTimer, Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.lab.artifacts import build, pins, processes, supply
 from clusterspec.provisioning.lab.artifacts.progress import silent
@@ -53,11 +53,11 @@ def test_the_wait_is_shown_and_is_not_charged_to_the_gate():
 
 
 def test_a_pause_is_time_in_which_units_wait_and_none_works():
-    pauses = Pauses(now=lambda: 400.0)
+    pauses = ArtifactWaitTimer(now=lambda: 400.0)
     event = PhaseEvent("b", "01", "pki", 90.0, 20.0, Outcome.READY)
-    pauses.waiting(Wait("01", "etcd", "", "", 300.0, float("inf")))
-    pauses.waiting(Wait("01", "apiserver", "", "", 250.0, float("inf")))
-    pauses.waiting(Wait("01", "acme", "", "", 390.0, 600.0))
+    pauses.waiting(WaitEvent("01", "etcd", "", "", 300.0, float("inf")))
+    pauses.waiting(WaitEvent("01", "apiserver", "", "", 250.0, float("inf")))
+    pauses.waiting(WaitEvent("01", "acme", "", "", 390.0, 600.0))
     for each in (event, replace(event, started=200.0), replace(event, started=400.0)):
         pauses.finished(each)
     assert [pauses.after(moment) for moment in (0.0, 90.0, 200.0, 400.0)] == [270.0, 270.0, 180.0, 0.0]

@@ -39,7 +39,7 @@ def test_the_hosted_zone_has_the_schema_of_the_labs_system(tmp_path: Path, monke
     schema = vps_name_server.SCHEMA.copy_in(tmp_path / "system")
     schema.parent.mkdir(parents=True)
     schema.write_text(TABLES)
-    inventory = Strict.of(load(composition.inventory(["gateway"])))
+    inventory = Strict.of(load(composition.compose_inventory(["gateway"])))
     artifacts = SimpleNamespace(system=tmp_path / "system")
     lab = SimpleNamespace(inventory=inventory, dns=inventory.dns, artifacts=artifacts, root=tmp_path.joinpath)
     hosted_zone._make_database(lab, Secret("key", "made-up-for-this-test"))

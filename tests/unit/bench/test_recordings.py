@@ -85,7 +85,7 @@ def test_a_log_is_cut_as_the_kubelet_cuts_it(query, expected):
 
 
 def test_the_collector_reads_a_recording_at_its_time():
-    snapshot = health.take(RecordedApi(cluster()))
+    snapshot = health.capture_snapshot(RecordedApi(cluster()))
     assert snapshot.taken.isoformat() == "2030-01-02T03:05:00+00:00"
     assert "line 4" in snapshot.log(health.Ref("Pod", "kavu", "web"), "web", previous=True)
 

@@ -38,7 +38,7 @@ from clusterspec.probes.web import pages
 from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.sessions import Announced
-from clusterspec.resources.accounts import UNEXPECTED
+from clusterspec.resources.accounts import MALFORMED_RESPONSE_ERRORS
 from tests.architecture.code import ROOT
 from tests.unit.blinding.outcomes import BAD, Outcome, blind
 from tests.unit.blinding.walk import HOST, Place, call, functions
@@ -69,12 +69,15 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "test_planned_applications.py",
     ),
     "probes.pools.dial_from": ("changes a client that has sent nothing", "test_http.py"),
-    "probes.recovery.admission.refusals": (
+    "probes.recovery.admission.report_rejected_pods": (
         "lists by `snapshots.take`, and only after a refusal",
         "test_recovery.py",
     ),
-    "probes.recovery.databases.accepts": ("reads the status of the database's client", "test_recovery.py"),
-    "probes.recovery.images.unpullable": (
+    "probes.recovery.databases.accepts_password": (
+        "reads the status of the database's client",
+        "test_recovery.py",
+    ),
+    "probes.recovery.images.find_unpullable": (
         "lists by `snapshots.take`, and only what a template needs",
         "test_recovery.py",
     ),
@@ -82,7 +85,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "returns a client that has sent nothing",
         "test_vault.py",
     ),
-    "probes.sessions.session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
+    "probes.sessions.open_session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
 }
 """Functions without an outcome of their own: why, and their test in `tests/{unit,integration}/probes`."""
 LEGITIMATE: Mapping[tuple[str, str], str] = {
@@ -106,7 +109,7 @@ LEGITIMATE: Mapping[tuple[str, str], str] = {
     ("probes.oidc.authentik.asks", "*"): "the page is then read as a refusal",
     ("probes.resolvers.resolvers", "*"): "no nameserver in the file is itself the fault",
     ("probes.usage.top_nodes", "*"): "the scenario compares the names with those of the inventory",
-    ("probes.vault.ask", "*"): "it returns the answer itself, which the other functions read",
+    ("probes.vault.try_call", "*"): "it returns the answer itself, which the other functions read",
     ("probes.vault.accepts_role", "403"): "the scenario requires that an unknown role is not accepted",
 }
 """Answers that are bad for other functions only."""
@@ -209,7 +212,7 @@ def is_wrong(got: Got, outcome: Outcome) -> bool:
             (".audit.settings", ".audit.list_token_expiries", ".audit.list_robot_expiries")
         )
         writes = got.name.endswith((".remove", ".open_temporary_admin"))
-        caught = (OSError, *UNEXPECTED) if writes else (OSError,) if audits else ()
+        caught = (OSError, *MALFORMED_RESPONSE_ERRORS) if writes else (OSError,) if audits else ()
         return not isinstance(got.value, (CannotObserve, Failed, *caught))
     return not failed(got.value, outcome)
 

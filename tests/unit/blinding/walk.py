@@ -35,7 +35,7 @@ from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.observability.traces import Trace
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.oidc.tokens import Client
-from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.volumes.mounts import Mount
 from clusterspec.probes.web.ingresses import Ingress
@@ -66,8 +66,8 @@ class Place:
         return Api(self.kubeconfig, self.vantage, timeout=self.timeout)
 
     @property
-    def walker(self) -> Walker:
-        return Walker(self.vantage, self.roots, timeout=self.timeout)
+    def walker(self) -> LoginSession:
+        return LoginSession(self.vantage, self.roots, timeout=self.timeout)
 
     @property
     def client(self) -> VaultClient:
@@ -177,7 +177,7 @@ ONLY_LISTEN = (talos_api.connect_anonymously,)
 
 def call(function: Callable[..., object], place: Place) -> object:
     """Call a function that looks from this place, with arguments that fit its signature."""
-    if function is snapshots.take:  # without a kind it sends nothing
+    if function is snapshots.take_snapshot:  # without a kind it sends nothing
         return function(place.api, "Pod")
     return function(**dict(_arguments(function, place)))
 

@@ -6,10 +6,10 @@ import copy
 from datetime import UTC, datetime
 
 from clusterspec import changes
-from clusterspec.changes.key import Key
+from clusterspec.changes.key import HmacKey
 from clusterspec.health import Ref
 
-KEY = Key(b"0f6b2c9e-5d41-4a7b-9c3e-8e1f2a6d7b40")
+KEY = HmacKey(b"0f6b2c9e-5d41-4a7b-9c3e-8e1f2a6d7b40")
 EARLIER, WRITTEN = "2030-01-01T00:00:00Z", "2030-01-02T12:00:00Z"
 WEB = Ref("Deployment", "shop", "web")
 APPS = Ref("Kustomization", "flux-system", "apps")
@@ -123,8 +123,10 @@ def at_commit(cluster, commit):
 
 def fingerprint(cluster, day=2, key=KEY):
     complete = {kind: ["*"] for kind in (*VERSIONS, "ConfigMap", "Secret", "Service")}
-    return changes.of_objects(list(cluster.values()), key, datetime(2030, 1, day, tzinfo=UTC), complete)
+    return changes.build_from_objects(
+        list(cluster.values()), key, datetime(2030, 1, day, tzinfo=UTC), complete
+    )
 
 
 def differences(before, after):
-    return changes.differences(fingerprint(before), fingerprint(after, 3))
+    return changes.list_differences(fingerprint(before), fingerprint(after, 3))

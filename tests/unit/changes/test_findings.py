@@ -133,7 +133,7 @@ def test_runs_of_a_cluster_that_was_never_green_are_compared_by_their_findings(t
         "Resolved findings\n  Deployment blog/web: CrashLoopBackOff",
         "Still there\n  Deployment wiki/web: CrashLoopBackOff",
     ]
-    new = history.document(tmp_path / "runs" / now.id)["changes"]["findings"]["new"]
+    new = history.load_results(tmp_path / "runs" / now.id)["changes"]["findings"]["new"]
     assert new == saved_runs.diff_runs(then, now)["findings"]["new"]
     assert [finding["object"] for finding in new] == [SHOP.object]
     story = terminal.explain_scenario(*saved_runs.load_scenario_history(tmp_path, None, "workloads"), {})

@@ -9,7 +9,7 @@ from dataclasses import replace
 import pytest
 
 from clusterspec import changes, health
-from clusterspec.changes.key import Key
+from clusterspec.changes.key import HmacKey
 from clusterspec.health import Ref
 from clusterspec.redaction.redactor import Redactor
 from tests.unit.changes.objects import (
@@ -72,7 +72,7 @@ def test_an_object_is_added_or_removed_only_where_both_could_see_it():
     del after["ConfigMap shop/web"]
     assert said(shop(), after) == ["ConfigMap shop/web: deleted", "Deployment shop/new: created"]
     assert (
-        changes.differences(
+        changes.list_differences(
             replace(fingerprint(shop()), complete={}), replace(fingerprint(after), complete={})
         )
         == ()
@@ -135,7 +135,9 @@ def test_no_value_is_stored_and_no_guess_can_be_tried_without_the_key(secret, tm
     assert secret not in content
     assert KEY.secret.decode() not in content
     # All that depends on the secret depends on the key.
-    assert stored(with_secret(secret), tmp_path, Key()) == stored(with_secret("other"), tmp_path, Key())
+    assert stored(with_secret(secret), tmp_path, HmacKey()) == stored(
+        with_secret("other"), tmp_path, HmacKey()
+    )
     assert content != stored(with_secret("other"), tmp_path)
 
 
@@ -151,12 +153,12 @@ def test_a_token_as_the_key_of_a_map_is_not_stored(tmp_path):
     )
 
 
-@pytest.mark.parametrize("key", [Key(), Key(b"another")])
+@pytest.mark.parametrize("key", [HmacKey(), HmacKey(b"another")])
 def test_without_a_common_key_the_version_tells_of_a_hidden_change(key):
     after = shop()
     write(after["ConfigMap shop/web"])["data"]["app.ini"] = ""
     container(write(after[str(WEB)]))["env"][0]["value"] = "postgres://db:5432/other"
-    found = changes.differences(fingerprint(shop()), fingerprint(after, key=key))
+    found = changes.list_differences(fingerprint(shop()), fingerprint(after, key=key))
     assert [changed.what for changed in found] == [
         "data.app.ini changed",
         "a value that is not recorded was updated",
@@ -166,13 +168,13 @@ def test_without_a_common_key_the_version_tells_of_a_hidden_change(key):
 def test_a_snapshot_has_a_fingerprint_that_differs_only_by_real_changes():
     after = shop()
     container(write(after[str(WEB)]))["image"] = "registry.example/app:2.0"
-    of_snapshot = changes.of_snapshot(health.of_objects(after.values()))
-    assert [found.object for found in changes.differences(fingerprint(shop()), of_snapshot)] == [WEB]
+    of_snapshot = changes.build_from_snapshot(health.snapshot_from_objects(after.values()))
+    assert [found.object for found in changes.list_differences(fingerprint(shop()), of_snapshot)] == [WEB]
 
 
 def test_it_is_read_as_it_was_saved(tmp_path):
     changes.save(fingerprint(shop()), tmp_path / changes.FILE)
-    assert changes.of_run(tmp_path) == fingerprint(shop())
+    assert changes.load_run_fingerprint(tmp_path) == fingerprint(shop())
 
 
 def test_an_object_whose_name_is_a_credential_of_the_run_is_left_out(tmp_path):
@@ -183,7 +185,7 @@ def test_an_object_whose_name_is_a_credential_of_the_run_is_left_out(tmp_path):
     saved = changes.load(tmp_path / changes.FILE)
     assert WEB in saved.objects
     assert b"horse" not in gzip.decompress((tmp_path / changes.FILE).read_bytes())
-    assert changes.differences(fingerprint(cluster), saved) == ()
+    assert changes.list_differences(fingerprint(cluster), saved) == ()
 
 
 @pytest.mark.parametrize(
@@ -202,7 +204,7 @@ def test_another_file_is_refused_with_the_reason(content, why, tmp_path):
     (tmp_path / changes.FILE).write_bytes(content)
     with pytest.raises(changes.Unreadable, match=why):
         changes.load(tmp_path / changes.FILE)
-    assert changes.of_run(tmp_path) is None
+    assert changes.load_run_fingerprint(tmp_path) is None
 
 
 def test_argo_cd_has_applied_what_it_has_synced_and_not_what_it_has_compared():
@@ -224,7 +226,7 @@ def test_argo_cd_has_applied_what_it_has_synced_and_not_what_it_has_compared():
 
 
 def test_the_path_of_a_host_has_what_serves_it_and_nothing_beside_it():
-    found = changes.path(fingerprint(shop()), Ref("Host", "", "shop.example.org"))
+    found = changes.find_dependencies(fingerprint(shop()), Ref("Host", "", "shop.example.org"))
     assert {str(ref): distance for ref, distance in found.items()} == {
         "Host shop.example.org": 0,
         "Ingress shop/web": 1,
@@ -241,8 +243,11 @@ def test_the_path_of_a_host_has_what_serves_it_and_nothing_beside_it():
 def test_a_custom_resource_has_its_controller_on_its_path_and_a_controller_its_stores():
     found, controller = fingerprint(shop()), Ref("Deployment", "secrets", "external-secrets")
     store, consumer = Ref("ClusterSecretStore", "", "vault"), Ref("ExternalSecret", "shop", "web")
-    assert {store, controller} <= changes.path(found, consumer).keys()
-    assert (store in changes.path(found, controller), consumer in changes.path(found, controller)) == (
+    assert {store, controller} <= changes.find_dependencies(found, consumer).keys()
+    assert (
+        store in changes.find_dependencies(found, controller),
+        consumer in changes.find_dependencies(found, controller),
+    ) == (
         True,
         False,
     )
@@ -257,7 +262,7 @@ def test_policies_named_settings_and_selected_rules_are_on_a_path():
         made("Prometheus a/main", spec={"ruleSelector": {}, "ruleNamespaceSelector": {}}),
         made("PrometheusRule b/disks", spec={}),
     ]
-    found = changes.path(
+    found = changes.find_dependencies(
         fingerprint(by_name(items)), Ref("Deployment", "a", "proxy"), Ref("Prometheus", "a", "main")
     )
     assert [str(ref) for ref in found][2:] == [
@@ -271,7 +276,7 @@ def test_what_has_left_a_path_has_changed_on_it():
     after = shop()
     del after["Ingress shop/web"]
     container(after["Deployment shop/blog"])["image"] = "other"
-    found = changes.changed_on_path(
+    found = changes.list_changes_on_path(
         fingerprint(shop()), fingerprint(after), [Ref("Host", "", "shop.example.org")]
     )
     assert [(str(changed.object), changed.action) for changed in found] == [("Ingress shop/web", "removed")]
@@ -287,4 +292,4 @@ def test_a_new_revision_is_not_blamed_for_what_another_client_has_written(writer
 def test_a_value_that_an_earlier_release_has_kept_is_no_change():
     now, path = fingerprint(shop()), "spec.template.spec.containers[main].env[DATABASE].value"
     state = replace(now.objects[WEB], fields={**now.objects[WEB].fields, path: "db"})
-    assert changes.differences(replace(now, objects={**now.objects, WEB: state}), now) == ()
+    assert changes.list_differences(replace(now, objects={**now.objects, WEB: state}), now) == ()

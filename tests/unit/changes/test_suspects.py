@@ -8,11 +8,11 @@ import pytest
 
 from clusterspec import changes
 from clusterspec.changes import runs
-from clusterspec.changes.paths import Start
+from clusterspec.changes.paths import PathStart
 from clusterspec.health import Ref
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import archive, console, store
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Cause, Verdict
 from clusterspec.reports.recorder import Recorder
 from tests.unit.changes.objects import (
@@ -28,7 +28,7 @@ from tests.unit.changes.objects import (
 )
 from tests.unit.reports.made import run, scenario
 
-SHOP = [Start(Ref("Host", "", "shop.example.org"), is_subject=True)]
+SHOP = [PathStart(Ref("Host", "", "shop.example.org"), is_subject=True)]
 PASSES, FAILS = scenario("answers"), scenario("answers", Verdict.FAIL)
 CRASH = Cause(str(WEB), "CrashLoopBackOff", "it ends", "Read its log.", change="a guess by time")
 BLOG_CRASH = Cause("Deployment shop/blog", "CrashLoopBackOff")
@@ -45,9 +45,9 @@ class Nights:
         record = run(*scenarios, id=f"203001{self.day:02}T000000Z-0000", started=began, target=target)
         if cluster is not None:
             taken = replace(fingerprint(cluster, self.day), cluster=built)
-            runs.keep(taken, store.run_folder(self.out, record.id), Redactor())
-            record = runs.with_changes(record, taken, self.out, self.checkouts, lambda _: starts)
-        return digest(record, Recorder(self.out).whole_run(record)[0])
+            runs.save_fingerprint(taken, store.run_folder(self.out, record.id), Redactor())
+            record = runs.annotate_with_changes(record, taken, self.out, self.checkouts, lambda _: starts)
+        return build_digest(record, Recorder(self.out).whole_run(record)[0])
 
 
 @pytest.fixture

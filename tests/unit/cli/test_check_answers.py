@@ -14,7 +14,7 @@ from clusterspec.findings import catalogue
 from clusterspec.health import Ref
 from clusterspec.health.snapshot import UnreadLog
 from clusterspec.reports import brief, console, results
-from clusterspec.reports.digest import Step
+from clusterspec.reports.digest import NextStep
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended, running
 
@@ -41,7 +41,7 @@ def check(tmp_path, capsys, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
     def run(sites, *options, kinds=KINDS, unread=None, unread_logs=()):
-        snapshot = health.of_objects(
+        snapshot = health.snapshot_from_objects(
             [item for site in sites for item in site.items],
             [log for site in sites for log in site.logs],
             taken=datetime.now(UTC),
@@ -269,21 +269,21 @@ def test_a_terminal_gets_colour_and_lines_that_fit(check, monkeypatch, no_color,
 @pytest.mark.parametrize(
     ("remediation", "step"),
     [
-        ("Read its log: `kubectl logs web`", Step("Read its log", "kubectl logs web")),
-        ("`kubectl logs web`", Step("", "kubectl logs web")),
-        ("Set `a b` in the chart.", Step("Set `a b` in the chart.")),
-        ("Remove the key: `debug`", Step("Remove the key: `debug`")),
+        ("Read its log: `kubectl logs web`", NextStep("Read its log", "kubectl logs web")),
+        ("`kubectl logs web`", NextStep("", "kubectl logs web")),
+        ("Set `a b` in the chart.", NextStep("Set `a b` in the chart.")),
+        ("Remove the key: `debug`", NextStep("Remove the key: `debug`")),
     ],
 )
 def test_a_next_step_ends_in_its_command(remediation, step):
-    assert Step.from_remediation(remediation) == step
+    assert NextStep.from_remediation(remediation) == step
 
 
 def test_since_has_the_date_only_after_a_day():
     now = datetime(2030, 6, 30, 12, tzinfo=UTC)
-    assert re.fullmatch(r"since \d\d:\d\d", console.since("2030-06-30T10:00:00Z", now))
-    assert console.since("2030-06-20T12:00:00Z", now).startswith("since 2030-06-2")
-    assert console.since("1970-01-01T00:00:00Z", now) == console.since("", now) == ""
+    assert re.fullmatch(r"since \d\d:\d\d", console.format_since("2030-06-30T10:00:00Z", now))
+    assert console.format_since("2030-06-20T12:00:00Z", now).startswith("since 2030-06-2")
+    assert console.format_since("1970-01-01T00:00:00Z", now) == console.format_since("", now) == ""
 
 
 def test_every_rule_is_listed_explained_and_in_the_manual(capsys):

@@ -135,7 +135,7 @@ def test_the_questions_about_runs_are_answered_in_json(ask):
 
 
 def test_the_roles_need_neither_a_run_nor_an_inventory(ask):
-    assert report.ROLES == rbac.PROFILES
+    assert report.RBAC_PROFILES == rbac.PROFILES
     assert ("ClusterRole", "clusterspec-read") in {
         (each["kind"], each["metadata"]["name"]) for each in ask("report rights")["items"]
     }

@@ -8,7 +8,7 @@ from pathlib import Path
 import yaml
 
 from clusterspec import paths
-from clusterspec.cli import GROUPS, main, parser
+from clusterspec.cli import COMMAND_GROUPS, main, parser
 
 README = (paths.ROOT / "README.md").read_text(encoding="utf-8")
 
@@ -41,7 +41,7 @@ def test_a_file_called_example_is_the_users_and_has_a_page_only_on_request(tmp_p
 def test_the_help_lists_each_command_once_under_what_it_needs():
     sections = re.findall(r"(?m)^commands (.*):\n((?: .*\n)+)", parser().format_help())
     listed = {title: re.findall(r"(?m)^  (\S+)", rows) for title, rows in sections}
-    assert list(listed) == list(GROUPS)
+    assert list(listed) == list(COMMAND_GROUPS)
     assert "check" in listed["that need only a kubeconfig"]
     assert [name for names in listed.values() for name in names] == list(parser().subcommands)
 

@@ -11,7 +11,7 @@ from pytest_bdd.steps import step_function_context_registry
 
 from clusterspec import paths, testing
 from clusterspec.cli import main, parser, parsing
-from clusterspec.cli.output import MEANINGS
+from clusterspec.cli.output import EXIT_STATUS_DESCRIPTIONS
 from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 from clusterspec.steps.vocabulary.library.declaration import LIBRARY
 from tests.unit.cli.test_grammar import leaves
@@ -39,8 +39,10 @@ def test_every_command_status_and_shared_option_is_in_the_reference():
     implied = {"judge", "run"}
     words = [set(leaf.prog.split()[:2]) | (set(leaf.prog.split()) - implied) for leaf in leaves()]
     assert [each for each in words if not any(each <= row for row in rows)] == []
-    assert all(f"| {status:d} | {meaning} |" in COMMANDS for status, meaning in MEANINGS.items())
-    assert all(f"| `{option} " in COMMANDS for option in parsing.SHARED)
+    assert all(
+        f"| {status:d} | {meaning} |" in COMMANDS for status, meaning in EXIT_STATUS_DESCRIPTIONS.items()
+    )
+    assert all(f"| `{option} " in COMMANDS for option in parsing.SHARED_OPTIONS)
 
 
 def shell_lines(text):

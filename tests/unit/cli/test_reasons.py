@@ -12,7 +12,7 @@ from clusterspec.cli import main
 from clusterspec.cli.output import Failure
 from clusterspec.cli.user_settings import parse_disabled_rules
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import distinct, in_order
+from clusterspec.findings.order import deduplicate_findings, sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.health.operators.failure_words import camel_case
 from clusterspec.health.scenarios import results
@@ -75,13 +75,13 @@ def test_the_failed_states_of_backup_tools_are_known():
     ("name", "matches"), [("AlertNotRouted", True), ("NoRoute", True), ("NoRule", False)]
 )
 def test_a_former_reason_accepts_and_disables(name, matches):
-    assert bool(acceptance.accept([UNROUTED], [entry(name)], TODAY).accepted) is matches
+    assert bool(acceptance.apply_acceptances([UNROUTED], [entry(name)], TODAY).accepted) is matches
     assert bool(acceptance.find_matching_entries("Receiver null", "AlertNotRouted", [entry(name)])) is matches
-    judged = results.sort([UNROUTED], Expectations(disabled=frozenset({name})), (), TODAY)
+    judged = results.classify_findings([UNROUTED], Expectations(disabled=frozenset({name})), (), TODAY)
     assert (not judged.open) is matches
 
 
 def test_findings_of_one_object_and_reason_keep_their_messages():
     other = Finding.of(ALERT_NOT_ROUTED, UNROUTED.object, "another alert is lost")
-    kept = in_order(distinct([UNROUTED, other, UNROUTED]))
+    kept = sort_findings(deduplicate_findings([UNROUTED, other, UNROUTED]))
     assert [finding.message for finding in kept] == [other.message, UNROUTED.message]

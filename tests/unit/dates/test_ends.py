@@ -12,7 +12,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.cluster import Accepted
 from clusterspec.probes.capacity import credentials, levels
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import FileLocation
 from clusterspec.repository.waivers import Waiver, Waivers
 from tests.apiserver.site import Site
 from tests.unit.dates.year import DAY, HOUR, at, moments, written
@@ -33,10 +33,12 @@ def token(ends):
 
 def reasons(site, now, **expectations):
     complete = {item["kind"]: "*" for item in site.items}
-    snapshot = health.of_objects(site.items, taken=at(now), complete=complete)
+    snapshot = health.snapshot_from_objects(site.items, taken=at(now), complete=complete)
     return {
         finding.reason
-        for finding in health.findings(snapshot.with_expectations(Expectations(**expectations)))
+        for finding in health.list_confirmed_findings(
+            snapshot.with_expectations(Expectations(**expectations))
+        )
     }
 
 
@@ -91,10 +93,10 @@ def test_an_acceptance_holds_through_its_last_day():
     finding = Finding("Node laptop", "NotReady", "it is away", "")
     for last, today, has_ended in days():
         entry = Accepted(object="Node laptop", finding="NotReady", reason="it travels", expires=last)
-        assert bool(health.accept([finding], [entry], today).open) == has_ended, (last, today)
+        assert bool(health.apply_acceptances([finding], [entry], today).open) == has_ended, (last, today)
 
 
 def test_a_waiver_holds_through_its_last_day():
     for last, today, has_ended in days():
-        waiver = Waiver(Place("waivers.toml", 1), "pinned", "Deployment shop/web", "soon", last)
+        waiver = Waiver(FileLocation("waivers.toml", 1), "pinned", "Deployment shop/web", "soon", last)
         assert bool(Waivers((waiver,)).problems([waiver], ["pinned"], today)) == has_ended, (last, today)

@@ -41,8 +41,8 @@ def test_drills_take_turns_through_a_year():
 
 def test_a_written_time_is_read_again_and_sorts_as_time_does():
     chance = random.Random(1)
-    stamps = [text.timestamp(at(moment, chance.choice(OFFSETS))) for moment in moments()]
-    assert [text.moment(stamp).timestamp() for stamp in stamps] == moments()
+    stamps = [text.format_timestamp(at(moment, chance.choice(OFFSETS))) for moment in moments()]
+    assert [text.parse_utc_time(stamp).timestamp() for stamp in stamps] == moments()
     assert all(one < later for one, later in pairwise(stamps))
 
 

@@ -80,10 +80,10 @@ LOOKS: Mapping[str, Sequence[object]] = {
     "alert_undelivered": (replace(LOOK, alerts=(Alert(SPACE, "unheard", failed=True),)),),
     "artifacts_unavailable": HEALTHY,
     "branch_wrong": (_source(troubles.NO_BRANCH),),
-    "dependency_endless": (_kustomization(troubles.DEPENDENCY, "flux-system/other"),),
+    "dependency_endless": (_kustomization(troubles.DEPENDENCY_NOT_READY, "flux-system/other"),),
     "dependency_misspelt": (_kustomization(troubles.NO_DEPENDENCY, "flux-system/unknown"),),
-    "deploy_key_revoked": (_source(troubles.REFUSED),),
-    "git_host_key_changed": (_source(troubles.HOST_KEY),),
+    "deploy_key_revoked": (_source(troubles.AUTH_FAILED),),
+    "git_host_key_changed": (_source(troubles.HOST_KEY_MISMATCH),),
     "git_server_unknown": (_source(troubles.UNREACHABLE),),
     "release_pending": (
         replace(LOOK, releases=(replace(RELEASE, upgrades=(replace(UPGRADE, status="pending-upgrade"),)),)),

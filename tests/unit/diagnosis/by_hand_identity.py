@@ -21,7 +21,13 @@ from clusterspec.diagnosis.chapters.identity import (
 )
 from clusterspec.diagnosis.snapshot import Unavailable
 from clusterspec.probes.oidc.relying_party import Start
-from clusterspec.probes.oidc.signin import CREDENTIALS, FORBIDDEN, REDIRECT_URI, Denied, LoginPage
+from clusterspec.probes.oidc.signin import (
+    REASON_CREDENTIALS,
+    REASON_FORBIDDEN,
+    REASON_REDIRECT_URI,
+    Denied,
+    LoginPage,
+)
 from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.oidc.walk import Page
 from clusterspec.probes.outcomes import Untrusted
@@ -114,13 +120,13 @@ def _described(answer: object) -> Mapping[str, Any]:
     return {ISSUER: answer}
 
 
-REFUSED = Denied(REDIRECT_URI, 400, "Invalid parameter: redirect_uri")
+REFUSED = Denied(REASON_REDIRECT_URI, 400, "Invalid parameter: redirect_uri")
 HEALTHY: Sequence[object] = (LOOK,)
 HEALTHY_FACTS: Sequence[object] = (
     # The answers to a wrong client secret, to a wrong password, and to a user outside the allowed group.
     KNOWN_BY_ANOTHER_SECRET,
-    Denied(CREDENTIALS, 200, "Invalid username or password."),
-    Denied(FORBIDDEN, 401, "Access denied"),
+    Denied(REASON_CREDENTIALS, 200, "Invalid username or password."),
+    Denied(REASON_FORBIDDEN, 401, "Access denied"),
     Logins({"kubernetes/": "kubernetes", "oidc/": "oidc", "token/": "token"}),
 )
 LOOKS: Mapping[str, Sequence[object]] = {

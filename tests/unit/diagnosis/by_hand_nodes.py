@@ -106,7 +106,7 @@ CONTROL_PLANE = control_plane.Observations(
     servers=dict.fromkeys(CONTROL, READY),
     anonymous=dict.fromkeys(CONTROL, UNAUTHORIZED),
     members=dict.fromkeys(CONTROL, OPEN),
-    leaders=dict.fromkeys(control_plane.COMPONENTS, LEADER),
+    leaders=dict.fromkeys(control_plane.LEADER_ELECTED_COMPONENTS, LEADER),
     workloads=(DNS, SPEAKERS, METRICS),
 )
 ON_REQUEST = AddressPool("ingress-pool", ("10.0.3.2/32",), auto_assign=False)

@@ -8,9 +8,14 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import FACTS, RootCauseMatcher, discover, link_issues_to_scenarios
+from clusterspec.diagnosis.causes import (
+    FACTS_ATTACHMENT_SUFFIX,
+    RootCauseMatcher,
+    discover,
+    link_issues_to_scenarios,
+)
 from clusterspec.diagnosis.chapters import control_plane, nodes, public_path
-from clusterspec.diagnosis.known_issue import CHAPTER, _rank_pattern, always, never
+from clusterspec.diagnosis.known_issue import BREADTH_CATEGORY, _rank_pattern, confirm_always, match_never
 from clusterspec.diagnosis.snapshot import Unavailable
 from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.probes.cluster.apiserver import ApiHealth, HttpStatus
@@ -19,9 +24,9 @@ from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, junit, past, results, summary, terminal
 from clusterspec.reports.model import Attachment, Cause, Run, Scenario, Step, Verdict
-from clusterspec.reports.roots import roots
+from clusterspec.reports.roots import group_by_root_cause
 from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.runner.causes import assign_causes, known_causes, with_causes
+from clusterspec.runner.causes import assign_causes, known_causes, reanalyze_causes
 from tests.unit.diagnosis.test_recordings import RECORDINGS, cause_of, evidence, made
 
 UNSEEN = Unavailable("not in the inventory")
@@ -53,7 +58,9 @@ def red(snapshot, verdict=Verdict.UNKNOWN, scenario="storage-class-default"):
         verdict,
         feature_file="features/mine/classes.feature",
         steps=(Step("Then", "it holds", verdict, error="no", fact=fact),),
-        attachments=(Attachment(f"control plane{FACTS}", text=json.dumps(facts.encode(snapshot))),),
+        attachments=(
+            Attachment(f"control plane{FACTS_ATTACHMENT_SUFFIX}", text=json.dumps(facts.encode(snapshot))),
+        ),
     )
 
 
@@ -91,8 +98,8 @@ def test_a_suspect_is_printed_as_one_everywhere_with_a_step_that_only_looks(tmp_
     scenario = assign_causes(red(plane(NO_ETCD, Refused())), RootCauseMatcher(map_causes_to_scenarios()))
     run = Run("1", "c", "t", "2026-01-01T10:00:00Z", scenarios=(scenario,), incidents=known_causes())
     judged = evaluate_run(run)
-    found, document = roots(run, judged), results.results(run, judged)
-    observed, *lines = summary.lines(found)
+    found, document = group_by_root_cause(run, judged), results.build_document(run, judged)
+    observed, *lines = summary.format_root_causes(found)
     assert observed == "Failed: storage-class-default: no."
     assert (
         lines[0]
@@ -104,7 +111,7 @@ def test_a_suspect_is_printed_as_one_everywhere_with_a_step_that_only_looks(tmp_
     )
     assert "etcd-quorum-lost (suspect): 1 run" in why
     page = html.render(run, judged, tmp_path, Redactor())
-    for text in (summary.sentence(found[0]), why, page):
+    for text in (summary.format_cause_line(found[0]), why, page):
         assert "To check:" in text
         assert "suspect" in text.lower()
         assert "estore a snapshot" not in text
@@ -115,7 +122,7 @@ def test_a_suspect_in_a_saved_run_loses_the_advice_to_restore(tmp_path):
     slug = "etcd-quorum-lost"
     saved = Cause("EtcdMember nuc", slug, "It is down.", "Restore a snapshot.", suspect=True, slug=slug)
     run = Run("1", "c", "t", "", scenarios=(replace(red(UNSEEN), diagnosis=(saved,), causes=(slug,)),))
-    (cause,) = with_causes(run, tmp_path).scenarios[0].diagnosis
+    (cause,) = reanalyze_causes(run, tmp_path).scenarios[0].diagnosis
     assert cause.remediation.startswith("On nuc, check that etcd is running")
     assert replace(cause, remediation=saved.remediation) == replace(saved, rule="EtcdQuorumLost")
 
@@ -124,12 +131,13 @@ def test_every_issue_that_can_be_a_suspect_has_a_step_that_only_looks():
     issues = [
         issue
         for issue in link_issues_to_scenarios(map_causes_to_scenarios()).values()
-        if issue.matches is not never and issue.object
+        if issue.matches is not match_never and issue.object
     ]
     doubtful = [
         issue
         for issue in issues
-        if issue.confirms is not always or any(_rank_pattern(pattern) >= CHAPTER for pattern in issue.about)
+        if issue.confirms is not confirm_always
+        or any(_rank_pattern(pattern) >= BREADTH_CATEGORY for pattern in issue.about)
     ]
     assert len(doubtful) > 40
     assert [issue.slug for issue in doubtful if not issue.inspection] == []

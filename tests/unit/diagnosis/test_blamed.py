@@ -10,10 +10,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.reports import codec
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.runner.log import Log
+from clusterspec.runner.log import ScenarioLog
 from clusterspec.runner.verdicts import Outcome
 from clusterspec.tracing.arbitration import assign_causes
 
@@ -31,7 +31,9 @@ def waits():
 
 
 def failed(*traced, name="wiki", step=asserts):
-    log = Log(Scenario(name, "Mine", name, steps=(Step("Then", "it is fresh"),), diagnosis=traced), keep=None)
+    log = ScenarioLog(
+        Scenario(name, "Mine", name, steps=(Step("Then", "it is fresh"),), diagnosis=traced), keep=None
+    )
     log.step_begins()
     with pytest.raises(AssertionError) as error, blaming(STALE, Ref("CronJob", name, "index")):
         step()
@@ -42,7 +44,7 @@ def failed(*traced, name="wiki", step=asserts):
 
 def problems(*scenarios):
     run = Run("1", "c", "t", "", scenarios=scenarios)
-    return [entry.cause.object for entry in digest(run, evaluate_run(run)).problems]
+    return [entry.cause.object for entry in build_digest(run, evaluate_run(run)).problems]
 
 
 @pytest.mark.parametrize(

@@ -173,10 +173,10 @@ NESTED = {
 
 def test_values_are_found_however_deeply_they_are_nested() -> None:
     document = json.loads(json.dumps(facts.encode(NESTED)))
-    assert list(facts.facts(document, NetworkFailure)) == [Refused()]
-    assert list(facts.facts(document, Record)) == [Record("a.", "A", 1, "x")]
-    assert [each.outcome for each in facts.facts(document, ApiHealth)] == [Refused()]
-    assert list(facts.facts(document, StorageClass)) == []
+    assert list(facts.find_instances(document, NetworkFailure)) == [Refused()]
+    assert list(facts.find_instances(document, Record)) == [Record("a.", "A", 1, "x")]
+    assert [each.outcome for each in facts.find_instances(document, ApiHealth)] == [Refused()]
+    assert list(facts.find_instances(document, StorageClass)) == []
 
 
 def test_what_could_not_be_observed_is_a_fact() -> None:
@@ -219,7 +219,7 @@ def test_a_field_that_was_stored_as_text_is_a_reference_again() -> None:
     ],
 )
 def test_a_finding_of_an_earlier_release_is_read(kind: str, fields: dict[str, Any]) -> None:
-    (read,) = facts.facts([{"type": kind, "fields": {"reason": "OOMKilled", **fields}}], Finding)
+    (read,) = facts.find_instances([{"type": kind, "fields": {"reason": "OOMKilled", **fields}}], Finding)
     assert (read.object.name, read.rule, read.warning) == ("a", OOM_KILLED, True)
     assert read.evidence == ("log: no memory",)
 
@@ -239,7 +239,7 @@ def test_of_bytes_only_length_and_hash_are_recorded() -> None:
 def test_a_mapping_that_looks_like_a_typed_value_is_none() -> None:
     value = {"type": "probes.outcomes.Refused", "fields": {}}
     assert again(value) == value
-    assert list(facts.facts(facts.encode(value), Refused)) == []
+    assert list(facts.find_instances(facts.encode(value), Refused)) == []
 
 
 @pytest.mark.parametrize(
@@ -256,7 +256,7 @@ def test_a_mapping_that_looks_like_a_typed_value_is_none() -> None:
 )
 def test_an_old_record_is_never_an_error(document: Any) -> None:
     assert facts.decode(document) is None
-    assert list(facts.facts([document], StorageClass)) == []
+    assert list(facts.find_instances([document], StorageClass)) == []
 
 
 def test_a_value_without_a_type_is_text() -> None:

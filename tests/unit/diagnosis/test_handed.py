@@ -10,13 +10,13 @@ from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import RootCauseMatcher, discover
 from clusterspec.findings.finding import Finding
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.reports.causes import cause_of, finding_of
+from clusterspec.reports.causes import cause_to_finding, finding_to_cause
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
-from clusterspec.reports.roots import roots
+from clusterspec.reports.roots import group_by_root_cause
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner.assertion_values import find_failing_elements
 from clusterspec.runner.causes import assign_causes
-from clusterspec.runner.log import Log
+from clusterspec.runner.log import ScenarioLog
 from clusterspec.runner.verdicts import Outcome
 from clusterspec.steps.vocabulary.record import no_findings
 from clusterspec.tracing.arbitration import merge_causes
@@ -39,7 +39,7 @@ def records(log):
 
 
 def failed(step):
-    log = Log(Scenario("mine", "Mine", "Mine works", steps=(Step("Then", "it works"),)), keep=None)
+    log = ScenarioLog(Scenario("mine", "Mine", "Mine works", steps=(Step("Then", "it works"),)), keep=None)
     log.step_begins()
     with pytest.raises(AssertionError) as error:
         step(log)
@@ -51,7 +51,10 @@ def failed(step):
 def test_each_finding_is_a_cause(step):
     run = Run("1", "c", "t", "", scenarios=(failed(step),))
     assert run.scenarios[0].causes == ("SignUpOpen", "AlmostFull")
-    assert [(each.title, each.certainty, each.incident.cure) for each in roots(run, evaluate_run(run))] == [
+    assert [
+        (each.title, each.certainty, each.incident.cure)
+        for each in group_by_root_cause(run, evaluate_run(run))
+    ] == [
         ("Application gitea: SignUpOpen: a visitor can register", "confirmed", "Turn registration off."),
         ("Suspect: PersistentVolumeClaim wiki/data: AlmostFull: 95 % used", "suspect", ""),
     ]
@@ -78,13 +81,15 @@ def test_of_a_failed_wait_only_the_elements_that_fail_are_observed(value, until,
 def test_a_known_issue_does_not_confirm_an_optional_key_of_its_object():
     optional = Cause("ConfigMap shop/web", "KeyNotFound", "it has no key debug", suspect=True)
     known = Cause(optional.object, "object-not-in-git", "It was installed by hand.", slug="object-not-in-git")
-    assert list(map(cause_of, merge_causes([finding_of(optional)], [finding_of(known)], {}))) == [known]
+    assert list(
+        map(finding_to_cause, merge_causes([cause_to_finding(optional)], [cause_to_finding(known)], {}))
+    ) == [known]
 
 
 def test_advice_about_a_cycle_stands_beside_the_cycle_and_not_beside_a_finding_of_its_object():
     subject, cycle = "Deployment secrets/operator", discover()["dependson-cycle"]
-    finding = finding_of(Cause(subject, "ScaledToZero", "it is scaled to 0", "Scale it up."))
-    issue = finding_of(Cause(subject, cycle.slug, cycle.cause, cycle.remediation, slug=cycle.slug))
+    finding = cause_to_finding(Cause(subject, "ScaledToZero", "it is scaled to 0", "Scale it up."))
+    issue = cause_to_finding(Cause(subject, cycle.slug, cycle.cause, cycle.remediation, slug=cycle.slug))
     (cause,) = merge_causes([finding], [issue], {})
     assert (cause.message, cause.remediation) == (cycle.cause, cycle.remediation)
     assert cause.evidence == (f"{subject}: ScaledToZero: it is scaled to 0",)
@@ -95,7 +100,7 @@ def test_a_wildcard_and_the_pods_that_it_misleads_are_one_cause():
     in_pods = Finding(in_zone.object, "WildcardSearched", "pods are misled", "Change the list.", ("ndots:5",))
     zone, pods = (failed(lambda _log, one=one: no_findings([one])) for one in (in_zone, in_pods))
     run = Run("1", "c", "t", "", scenarios=(zone, replace(pods, id="pods")))
-    (root,) = roots(run, evaluate_run(run))
+    (root,) = group_by_root_cause(run, evaluate_run(run))
     assert (root.incident.slug, root.cause.reason, len(root.results)) == (
         "zone-has-wildcard",
         in_pods.reason,

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from clusterspec.diagnosis import causes, facts, snapshot
-from clusterspec.diagnosis.causes import FACTS, RootCauseMatcher
+from clusterspec.diagnosis.causes import FACTS_ATTACHMENT_SUFFIX, RootCauseMatcher
 from clusterspec.diagnosis.chapters import storage
 from clusterspec.diagnosis.known_issue import KnownIssue
 from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable, value_or
@@ -101,7 +101,7 @@ def _red(*attachments: Attachment, fact: object = None) -> Scenario:
 def _attached(classes: tuple[StorageClass, ...] | Unavailable) -> Attachment:
     empty = storage.Observations(**dict.fromkeys(storage.COLLECTORS, ()))
     text = json.dumps(facts.encode(dataclasses.replace(empty, classes=classes)))
-    return Attachment(f"storage{FACTS}", "application/json", text=text)
+    return Attachment(f"storage{FACTS_ATTACHMENT_SUFFIX}", "application/json", text=text)
 
 
 def test_a_cause_is_named_by_a_look_or_by_an_observation() -> None:
@@ -119,7 +119,7 @@ def test_a_cause_is_named_by_a_look_or_by_an_observation() -> None:
     )
     assert (
         RootCauseMatcher(map_causes_to_scenarios()).causes(
-            _red(Attachment(f"storage{FACTS}", text="could not be collected"))
+            _red(Attachment(f"storage{FACTS_ATTACHMENT_SUFFIX}", text="could not be collected"))
         )
         == ()
     )

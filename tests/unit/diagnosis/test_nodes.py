@@ -43,7 +43,7 @@ def _subject(programs: Mapping[str, tuple[NodeService, ...]] | None = None) -> C
 
 def test_a_node_that_does_not_answer_is_left_out() -> None:
     given = _subject()
-    found = nodes.on_each_node(given, lambda name: given.on_node(name).name)
+    found = nodes.probe_each_node(given, lambda name: given.on_node(name).name)
     assert found == {name: name for name in ("controlplane0", "controlplane1", "controlplane2")}
 
 

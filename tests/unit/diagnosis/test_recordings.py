@@ -15,7 +15,7 @@ import pytest
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import discover, link_issues_to_scenarios, load_issue_tables
 from clusterspec.diagnosis.chapters import certificates
-from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, has_violation, never
+from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, has_violation, match_never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import catalogue
 from clusterspec.faults.placeholders import expand_text
@@ -200,7 +200,7 @@ def test_every_fault_of_a_converted_cause_has_a_recording() -> None:
     alone = {
         one.slug
         for one in KNOWN_ISSUES
-        if one.unproven and one.matches is not never and one.matches is not has_violation
+        if one.unproven and one.matches is not match_never and one.matches is not has_violation
     }
     assert set(map(fault_of, RECORDINGS)) == shown | (alone - ASPECTS.keys())
 

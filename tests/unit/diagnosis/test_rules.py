@@ -18,11 +18,11 @@ from clusterspec.inventory.cluster import Accepted
 from clusterspec.probes.outcomes import Refused
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, console, html, summary
-from clusterspec.reports.causes import cause_of
-from clusterspec.reports.digest import digest
+from clusterspec.reports.causes import finding_to_cause
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict, Violation
 from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.runner.causes import assign_causes, with_causes
+from clusterspec.runner.causes import assign_causes, reanalyze_causes
 from tests.unit.diagnosis import test_recordings as recordings
 from tests.unit.diagnosis.test_advice import NO_ETCD, plane, red
 
@@ -55,17 +55,17 @@ def get_status(failure, **options):
 def find_causes(recording):
     issue = discover()[recordings.cause_of(recording)]
     evidence = next(filter(issue.matches, recordings.evidence(recording)))
-    return [cause_of(finding) for finding in issue.findings(evidence, recordings.SETTINGS)]
+    return [finding_to_cause(finding) for finding in issue.findings(evidence, recordings.SETTINGS)]
 
 
 def test_every_known_issue_has_exactly_one_rule():
     assigned = [*slugs.ALIASES.values(), *(slug for cases in slugs.CASES.values() for slug in cases)]
-    rule_names = {*catalogue.reasons(), *catalogue.list_repository_checks()}
+    rule_names = {*catalogue.list_reasons(), *catalogue.list_repository_checks()}
     assert sorted(assigned) == sorted(discover())
     assert set(slugs.RULE_NAMES.values()) <= rule_names
     assert rule_names.isdisjoint(assigned)
     assert all(map(is_known, (*assigned, "one-owner")))
-    assert not any(catalogue.rule_of_slug(slug).shallow for slug in recordings.WRITTEN)
+    assert not any(catalogue.find_rule_by_slug(slug).shallow for slug in recordings.WRITTEN)
 
 
 @pytest.mark.parametrize("recording", recordings.RECORDINGS)
@@ -73,7 +73,7 @@ def test_a_known_issue_keeps_its_stored_reason_and_is_filtered_by_either_name(re
     causes = find_causes(recording)
     failure, slug = make_failure(*causes), recordings.cause_of(recording)
     run = make_run(failure)
-    printed = digest(run, evaluate_run(run)).problems[0].reason
+    printed = build_digest(run, evaluate_run(run)).problems[0].reason
     assert (causes[0].reason, causes[0].slug, causes[0].rule) == (slug, slug, printed)
     assert get_status(failure, disable=["StepFailed"]) == 1
     for name in (printed, slug):
@@ -118,25 +118,25 @@ def test_a_suspect_decides_no_exit_status():
 
 def test_a_disabled_cause_is_no_problem_beside_another_one():
     run = make_run(make_failure(TRACED, Cause("Secret a/b", "NotFound")), disable=["BuildFailed"])
-    assert [entry.reason for entry in digest(run, evaluate_run(run)).problems] == ["NotFound"]
+    assert [entry.reason for entry in build_digest(run, evaluate_run(run)).problems] == ["NotFound"]
 
 
 @pytest.mark.parametrize("causes", [(), (BLAMED,)])
 def test_a_saved_run_keeps_its_exit_status(causes, tmp_path):
     run = make_run(make_failure(*causes), disable=["UnexpectedAnswer", "StepFailed"])
-    assert evaluate_run(with_causes(run, tmp_path)).exit_code == 0
+    assert evaluate_run(reanalyze_causes(run, tmp_path)).exit_code == 0
 
 
 def test_every_observation_precedes_a_suspect_in_every_output(tmp_path):
     errors = [f"HTTP 40{number}" for number in range(5)]
     failures = (make_failure(SUSPECT, name=f"s{number}", error=error) for number, error in enumerate(errors))
-    run = with_causes(make_run(*failures), tmp_path)
+    run = reanalyze_causes(make_run(*failures), tmp_path)
     judged = evaluate_run(run)
-    result = digest(run, judged)
+    result = build_digest(run, judged)
     for output in (
-        "\n".join(console.lines(result, console.Style())),
-        json.dumps(brief.document(result)),
-        summary.sentence(result.problems[0].root),
+        "\n".join(console.format_digest(result, console.Style())),
+        json.dumps(brief.build_document(result)),
+        summary.format_cause_line(result.problems[0].root),
         html.render(run, judged, tmp_path, Redactor()).partition('<li class="root')[2],
     ):
         assert max(map(output.index, errors)) < output.index("Node n2") < output.index("KubeletStopped")

@@ -5,7 +5,7 @@ import pytest
 from clusterspec.diagnosis import request_rules, traced_issues
 from clusterspec.diagnosis.signatures import SIGNATURES
 from clusterspec.health import Ref
-from clusterspec.reports.causes import cause_of, finding_of
+from clusterspec.reports.causes import cause_to_finding, finding_to_cause
 from clusterspec.reports.model import Cause, Hop
 
 
@@ -27,11 +27,11 @@ def test_a_recorded_cause_is_written_as_it_was_read(name, detail):
     cause = Cause(
         name, "Why", "so", "Do.", ("seen",), path=(Hop(name, "ok", detail),), latent=True, since="then"
     )
-    assert cause_of(finding_of(cause)) == cause
+    assert finding_to_cause(cause_to_finding(cause)) == cause
 
 
 def test_a_recorded_cause_has_its_object_and_its_rule():
-    read = finding_of(Cause("Service shop/web", "ErrorAnswer"))
+    read = cause_to_finding(Cause("Service shop/web", "ErrorAnswer"))
     assert (read.object, read.rule, read.shallow) == (
         Ref("Service", "shop", "web"),
         request_rules.ERROR_ANSWER,
@@ -40,7 +40,7 @@ def test_a_recorded_cause_has_its_object_and_its_rule():
 
 
 def test_every_sign_has_its_row():
-    assert {sign.slug for sign in SIGNATURES} <= {issue.slug for issue in traced_issues.issues()}
+    assert {sign.slug for sign in SIGNATURES} <= {issue.slug for issue in traced_issues.load_issues()}
 
 
 @pytest.mark.parametrize(
@@ -72,4 +72,4 @@ def test_every_sign_has_its_row():
     ],
 )
 def test_a_traced_cause_gets_the_name_of_its_sign(cause, slug):
-    assert traced_issues.with_slug(cause).slug == slug
+    assert traced_issues.attach_slug(cause).slug == slug

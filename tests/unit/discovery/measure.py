@@ -15,16 +15,16 @@ from pathlib import Path
 from typing import Any, get_args
 
 from clusterspec.discovery.cluster import Cluster, add_secret_keys
-from clusterspec.discovery.draft import Sources, facts_of, render_draft
+from clusterspec.discovery.draft import DiscoverySources, collect_facts, render_draft
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.grammar import (
     REQUIRED,
     Key,
-    adapter,
+    get_table_keys,
+    get_type_adapter,
     is_list,
     is_named,
     is_table,
-    keys,
     unwrap_type,
 )
 from clusterspec.inventory.load import validate_document
@@ -64,10 +64,10 @@ class Measure:
         return "\n".join([*lines, f"  missing: {', '.join(self.missing)}"])
 
 
-def confirmed(sources: Sources) -> Inventory:
+def confirmed(sources: DiscoverySources) -> Inventory:
     """Return the draft as it is once its owner has confirmed every guess."""
     api = Api(sources.kubeconfig, sources.workstation)
-    facts = facts_of(sources, add_secret_keys(Cluster.of(api), api), [])
+    facts = collect_facts(sources, add_secret_keys(Cluster.of(api), api), [])
     sure = [replace(fact, guess=False) for fact in sorted(facts, key=lambda fact: fact.guess)]
     return validate_document(tomllib.loads(render_draft(sure, sources.path).text), sources.path)
 
@@ -84,13 +84,13 @@ def measure(draft: Inventory, truth: Inventory) -> Measure:
 
 def differing(inventory: Inventory) -> dict[str, Any]:
     """Return each key whose value differs from its default, but for those that the owner chooses."""
-    document = adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
+    document = get_type_adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
     return {key: value for key, value in _flat(Inventory, document) if not key.startswith(CHOSEN)}
 
 
 def _flat(hint: Any, value: Any, place: str = "") -> Iterator[tuple[str, Any]]:
     if is_table(hint):
-        for name, key in keys(unwrap_type(hint)).items():
+        for name, key in get_table_keys(unwrap_type(hint)).items():
             if value.get(name) not in (None, _default(key)):
                 yield from _flat(key.hint, value[name], f"{place}.{name}")
     elif is_named(hint):
@@ -106,7 +106,7 @@ def _flat(hint: Any, value: Any, place: str = "") -> Iterator[tuple[str, Any]]:
 def _default(key: Key) -> Any:
     if key.default is REQUIRED:
         return None
-    return adapter(key.hint).dump_python(key.default, mode="json", exclude_none=True)
+    return get_type_adapter(key.hint).dump_python(key.default, mode="json", exclude_none=True)
 
 
 def truth(lab: dict[str, Any], *, identity: str, kubeconfig: Path, context: str = "it") -> dict[str, Any]:

@@ -156,9 +156,9 @@ def empty(inventory: Inventory, folder: Path, root: str = "a root certificate") 
 def variables(lab: PaperLab) -> dict[str, dict[str, str]]:
     """The ConfigMaps from which Flux takes variables."""
     return {
-        "cluster-settings": settings.values(lab),
-        "relying-parties-outputs": relying_parties.values(lab),
-        "trust-outputs": trust.values(lab),
+        "cluster-settings": settings.build_flux_variables(lab),
+        "relying-parties-outputs": relying_parties.build_flux_variables(lab),
+        "trust-outputs": trust.build_flux_variables(lab),
         "vault-configuration-outputs": vault_configuration.OUTPUTS,
         "zone-outputs": zone.OUTPUTS,
     }
@@ -205,14 +205,16 @@ def _files(lab: PaperLab) -> None:
     """The root certificates that other units have made."""
     (lab.pki / "shared").mkdir(parents=True)
     certificates.create_ca(lab.pki / "shared/ca", "the cluster's authority")
-    needed = (acme.https_authority(lab), upstream_registry.ca_file(lab), lab.persistent / "sealing.crt")
-    for file in (*needed, *(acme.roots(lab, name) for name in ("production", "staging"))):
+    needed = (acme.https_ca_file(lab), upstream_registry.ca_file(lab), lab.persistent / "sealing.crt")
+    for file in (*needed, *(acme.root_ca_file(lab, name) for name in ("production", "staging"))):
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(lab.objects.root)
-    sealed_files.file(lab).write_text(json.dumps({"spec": {"encryptedData": {sealed_files.KEY: "sealed"}}}))
+    sealed_files.manifest_path(lab).write_text(
+        json.dumps({"spec": {"encryptedData": {sealed_files.KEY: "sealed"}}})
+    )
     for backup in sealed_files.BACKUPS:
         sealed = {"encryptedData": dict.fromkeys(("key", "password"), "sealed")}
-        sealed_files.file(lab, backup).write_text(json.dumps({"spec": sealed}))
+        sealed_files.manifest_path(lab, backup).write_text(json.dumps({"spec": sealed}))
     (lab.persistent / "backup_host.pub").write_text("ssh-ed25519 AAAA backup_host")
     name = trust.SECRET
     metadata = {"name": name, "namespace": lab.inventory.services["cert-manager"].namespace}

@@ -13,7 +13,7 @@ from typing import Any
 
 import tomli_w
 
-from clusterspec.discovery.draft import Sources
+from clusterspec.discovery.draft import DiscoverySources
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.load import validate_document
 from tests.unit.discovery import paper, town
@@ -58,7 +58,7 @@ GONE = "worker1"
 class Stranger:
     """A cluster, and what its owner would write. asked: the requests to its API."""
 
-    sources: Sources
+    sources: DiscoverySources
     truth: Inventory
     objects: paper.Objects
     asked: list[str]
@@ -113,7 +113,7 @@ def stranger(folder: Path, *, other: bool) -> Iterator[Stranger]:
             },
         )
         vps = town.Town("the VPS", printed=town.vps(lab))
-        sources = Sources(
+        sources = DiscoverySources(
             folder / "kubeconfig", workstation, folder / "mine.toml", ssh="root@vps.example", vps=vps
         )
         whole = truth(change(document), identity=paper.IDENTITY, kubeconfig=folder / "kubeconfig")

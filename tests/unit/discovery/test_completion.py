@@ -31,7 +31,7 @@ def file(tmp_path):
 
 def complete(file):
     draft = render_draft([Fact(key, value, "a test") for key, value in FACTS.items()], file)
-    text, conflicts = complete_inventory(userfiles.text(file), draft.text, file)
+    text, conflicts = complete_inventory(userfiles.read_text(file), draft.text, file)
     rewrite_file(file, text)
     return conflicts
 
@@ -57,8 +57,8 @@ def test_all_values_and_characters_are_kept(file, text):
     file.write_bytes(text.encode())
     assert is_incomplete(load(file))
     assert complete(file) == []
-    assert contains(userfiles.toml(file), tomllib.loads(text))
-    remaining = iter(userfiles.text(file))
+    assert contains(userfiles.read_toml(file), tomllib.loads(text))
+    remaining = iter(userfiles.read_text(file))
     assert all(character in remaining for character in text)
     inventory = load(file)
     assert (inventory.cluster.context, inventory.nodes[0].name, is_incomplete(inventory)) == (
@@ -73,7 +73,7 @@ def test_all_values_and_characters_are_kept(file, text):
 def test_encoding_and_line_endings_are_kept(file, encoding, newline):
     file.write_bytes(SMALL.encode())
     complete(file)
-    expected = userfiles.text(file)
+    expected = userfiles.read_text(file)
     file.write_bytes(SMALL.replace("\n", newline).encode(encoding))
     complete(file)
     assert file.read_bytes() == expected.replace("\n", newline).encode(encoding)

@@ -133,14 +133,16 @@ def test_an_object_that_one_finder_cannot_read_costs_only_its_part(monkeypatch):
     odd = program("prometheus", "prom/prometheus")
     odd["Service"][0]["spec"]["ports"] = [{"name": "without a number"}]
     known, notes = cluster(odd, program("grafana", "grafana/grafana", 3000)), []
-    monkeypatch.setattr(draft, "given", lambda *_: WAY)
+    monkeypatch.setattr(draft, "collect_option_facts", lambda *_: WAY)
     monkeypatch.setattr(draft, "_list_slow_tasks", lambda *_: ())
-    assert "dashboards.service" in {fact.key for fact in draft.facts_of(None, known.cluster, notes)}
+    assert "dashboards.service" in {fact.key for fact in draft.collect_facts(None, known.cluster, notes)}
     assert "discover_metrics could not parse an object (KeyError)" in notes
 
 
 def test_a_silent_worker_may_be_optional():
-    (fact,) = networks.optional_nodes(cluster(node("laptop", ready="Unknown"), node("sick", ready="False")))
+    (fact,) = networks.discover_optional_nodes(
+        cluster(node("laptop", ready="Unknown"), node("sick", ready="False"))
+    )
     assert (fact.key, fact.value, fact.guess) == ("cluster.optional_nodes", ["laptop"], True)
 
 

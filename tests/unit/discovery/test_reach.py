@@ -89,7 +89,7 @@ def test_a_closed_port_is_left_out_and_a_failure_of_the_cluster_is_not(network, 
     ],
 )
 def test_the_git_server_is_read_from_every_form_of_address(url, server):
-    assert reach.git_server(url) == server
+    assert reach.parse_git_server(url) == server
 
 
 @pytest.mark.parametrize(
@@ -150,7 +150,9 @@ def test_a_pod_network_that_the_plugin_ignores_is_not_drafted(address, drafted):
         "data": {"podSubnet": "10.244.0.0/16"},
     }
     pod = {"metadata": {"namespace": "wiki", "name": "wiki"}, "status": {"podIP": address}}
-    assert [fact.value for fact in networks.ranges(cluster(ConfigMap=(settings,), Pod=(pod,)))] == drafted
+    assert [
+        fact.value for fact in networks.discover_cidrs(cluster(ConfigMap=(settings,), Pod=(pod,)))
+    ] == drafted
 
 
 @pytest.mark.parametrize(("schedule", "drafted"), [("0 3 * * *", 1), ("@daily", 1), ("0 3 * * 0", 0)])
@@ -166,4 +168,4 @@ def test_only_daily_snapshots_are_promised_as_that(schedule, drafted):
     [("v1.34.9+k3s1", True), ("v1.31.0-eks-1", True), ("v1.30.0", False), ("v1.35.0", False), ("", False)],
 )
 def test_a_kubelet_may_be_three_minor_versions_older_than_the_api(kubelet, supported):
-    assert skew.supports("v1.34.3", kubelet) is supported
+    assert skew.is_supported("v1.34.3", kubelet) is supported

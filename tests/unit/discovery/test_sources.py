@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.discovery import front, machines
-from clusterspec.discovery.draft import Sources, draft
+from clusterspec.discovery.draft import DiscoverySources, build_draft
 from clusterspec.discovery.fact import Fact
 from clusterspec.inventory.load import validate_document
 from clusterspec.probes.vantage import Completed
@@ -36,8 +36,8 @@ def test_the_products_are_recognised_as_their_charts_install_them(tmp_path: Path
     with paper.served(owners.built(owner), tmp_path):
         vip = str(owner.vips.api)
         place = Town(printed="[]", ports={vip: moved(tmp_path / "kubeconfig", vip)})
-        sources = Sources(tmp_path / "kubeconfig", place, tmp_path / "mine.toml")
-        made, found = draft(sources), measure(confirmed(sources), owner)
+        sources = DiscoverySources(tmp_path / "kubeconfig", place, tmp_path / "mine.toml")
+        made, found = build_draft(sources), measure(confirmed(sources), owner)
     assert found.wrong.keys() - set(GIVEN) == set(), str(found)
     assert [key for key in found.missing if key.startswith("services.")] == [
         "services.gitea.upload_megabytes"
@@ -107,7 +107,7 @@ agentydragon.com www.agentydragon.com;
 git.test-cluster.agentydragon.com;
 --clusterspec-metrics
 """
-    assert values(list(front.read(said, "test-cluster.agentydragon.com"))) == {
+    assert values(list(front.parse_vps_facts(said, "test-cluster.agentydragon.com"))) == {
         "vps.services": "systemd",
         "vantages.vps.address": "172.235.48.86",
         "vantages.vps.tailnet_address": "100.64.0.3",

@@ -5,9 +5,9 @@ import subprocess
 from dataclasses import replace
 
 from clusterspec import paths
-from clusterspec.drills.drill import Drill
-from clusterspec.drills.model import Place
-from clusterspec.drills.site import Site
+from clusterspec.drills.drill import RestoreTest
+from clusterspec.drills.model import ContainerRef
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.inventory import load
 from clusterspec.inventory.cluster import Waiting
 from clusterspec.inventory.drills import Drills
@@ -32,8 +32,8 @@ class Paper:
         self.states = {}
         timeouts = dict.fromkeys(INVENTORY.patience, Waiting(0.01))
         inventory = replace(INVENTORY, drills=Drills(**drills), patience=timeouts)
-        self.site = Site(self, inventory, self, lambda *_place: self)
-        self.drill = Drill(self.site, lambda: objects.taken(self.objects))
+        self.site = RestoreNamespace(self, inventory, self, lambda *_place: self)
+        self.drill = RestoreTest(self.site, lambda: objects.taken(self.objects))
 
     def made(self, kind):
         return [item for item in self.created if item["kind"] == kind]
@@ -102,4 +102,4 @@ def local_shell(**variables):
             return Completed(tuple(argv), done.returncode, *output)
 
     paper = Paper(None)
-    return Site(paper, INVENTORY, paper, lambda *_place: Here()).shell(Place("", ""))
+    return RestoreNamespace(paper, INVENTORY, paper, lambda *_place: Here()).shell(ContainerRef("", ""))

@@ -3,9 +3,9 @@
 import os
 import time
 
-from clusterspec.drills.comparison.originals import Mount, Original
-from clusterspec.drills.comparison.starts import Start
-from clusterspec.drills.model import Files, Place
+from clusterspec.drills.comparison.originals import Mount, ProductionContainer
+from clusterspec.drills.comparison.starts import BackupStart
+from clusterspec.drills.model import ContainerRef, RestoredFiles
 from tests.unit.drills.paper import local_shell
 
 
@@ -18,11 +18,11 @@ def next_second():
 
 def original(folder, start, shell=None):
     shell = shell or local_shell(PATH=os.environ["PATH"])
-    return Original("shop", "web-0", (Mount(str(folder)),), Start(start, "then"), shell)
+    return ProductionContainer("shop", "web-0", (Mount(str(folder)),), BackupStart(start, "then"), shell)
 
 
 def restored(folder):
-    return Files("copy", Place("", ""), str(folder), {}, {})
+    return RestoredFiles("copy", ContainerRef("", ""), str(folder), {}, {})
 
 
 def lost(result):

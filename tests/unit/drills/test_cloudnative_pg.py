@@ -5,7 +5,7 @@ import json
 import pytest
 
 from clusterspec.drills import cloudnative_pg, isolation, recovery_network
-from clusterspec.drills.model import CannotDrill, Server
+from clusterspec.drills.model import CannotDrill, RestoredServer
 from clusterspec.findings.finding import Found
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
@@ -111,7 +111,7 @@ def test_it_reads_the_path_of_its_source_with_copies_of_only_the_keys_that_it_ne
     copies = {item["metadata"]["name"]: [*item["data"]] for item in paper.made("Secret")}
     assert copies == {selector["name"]: [selector["key"]] for selector in store["s3Credentials"].values()}
     assert store_of(shop)["s3Credentials"]["accessKeyId"]["name"] == "s3"
-    assert paper.drill.copy.server == Server("copy-1", "postgres", "postgresql", "shop")
+    assert paper.drill.copy.server == RestoredServer("copy-1", "postgres", "postgresql", "shop")
 
 
 def test_it_recovers_the_last_completed_backup_of_the_present_path(shop):
@@ -187,7 +187,7 @@ def test_beside_other_copies_it_reaches_only_the_api(port, rule):
         "endpoints": [{"addresses": ["192.0.2.1"]}],
         "ports": [{"port": port}],
     }
-    assert cloudnative_pg.policy("copy", [endpoints])["spec"]["egress"][1:] == [rule]
+    assert cloudnative_pg.build_isolation_policy("copy", [endpoints])["spec"]["egress"][1:] == [rule]
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from datetime import datetime
 import pytest
 
 from clusterspec.drills.comparison import questions, rules, selection, starts, trees
-from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope
 from clusterspec.drills.model import CannotDrill
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import Copied
@@ -81,7 +81,7 @@ def test_other_ways_to_exclude(shop):
     paper = restored(
         shop, "--exclude-larger-than 2M --exclude-if-present .skip; mysqldump --ignore-table=shop.log"
     )
-    assert selection.read_exclusions(paper.site, paper.drill.copy) == selection.Selection(
+    assert selection.read_exclusions(paper.site, paper.drill.copy) == selection.BackupExclusions(
         (), (".skip",), 2**21, ("shop.log",), dumps=True
     )
 
@@ -102,4 +102,4 @@ def test_a_loss_is_the_backup_s_and_a_doubt_is_a_warning(shop):
 
 def test_an_original_without_a_shell_is_never_green(shop):
     with pytest.raises(CannotDrill, match="cannot be compared with its copy: no container"):
-        questions.compare_files(restored(shop).drill, Scope())
+        questions.compare_files(restored(shop).drill, ComparisonScope())

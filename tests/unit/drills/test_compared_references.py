@@ -8,7 +8,7 @@ import sqlite3
 import pytest
 
 from clusterspec.drills.comparison import sqlite, tables
-from clusterspec.drills.comparison.result import Comparison, Scope
+from clusterspec.drills.comparison.result import Comparison, ComparisonScope
 
 START = 1_700_000_000
 SCHEMA = """
@@ -38,6 +38,8 @@ def test_only_a_new_parent_explains_a_missing_row(user_id: int, created: int, *,
     assert backup
     result = Comparison("rows", "")
     tables.compare(
-        tables.Databases("gitea.db", original, backup, START, has_one_writer=True), Scope(), result
+        tables.DatabasePair("gitea.db", original, backup, START, has_one_writer=True),
+        ComparisonScope(),
+        result,
     )
     assert ("external_login_user" in str(result.doubts), result.losses) == (is_doubted, [])

@@ -69,7 +69,7 @@ def test_a_shared_disk_keeps_its_reserve_however_large_the_backup(shop, backup):
 )
 def test_only_a_whole_file_system_of_the_claims_size_is_dedicated(shop, whole, mount, dedicated):
     paper = Paper(with_restic(shop), disk(whole, 85, backup=80, mount=mount))
-    assert claims.size_for(80 * GIB) == 100 * GIB
+    assert claims.compute_pvc_size(80 * GIB) == 100 * GIB
     assert has_room(lambda: paper.drill.restore("shop/data")) == dedicated
 
 
@@ -303,4 +303,4 @@ def test_a_foreign_policy_needs_consent_if_it_allows_the_copy_something(shop, sp
 def test_projected_volume_keeps_only_known_sources(credential):
     allowed = [{key: {"name": "a"}} for key in ("configMap", "secret", "downwardAPI", "clusterTrustBundle")]
     volume = {"name": "settings", "projected": {"sources": [{credential: {"path": "key"}}, *allowed]}}
-    assert pods.settings_volume(volume) == {"name": "settings", "projected": {"sources": allowed}}
+    assert pods.copy_config_volume(volume) == {"name": "settings", "projected": {"sources": allowed}}

@@ -10,7 +10,7 @@ import pytest
 from clusterspec import health
 from clusterspec.drills import isolation
 from clusterspec.drills.comparison import selection
-from clusterspec.drills.drill import Drill
+from clusterspec.drills.drill import RestoreTest
 from clusterspec.drills.model import CannotDrill
 from clusterspec.findings.finding import Found
 from clusterspec.probes.outcomes import CannotObserve
@@ -46,7 +46,9 @@ class Recording:
     def drill(self, paper):
         complete = dict.fromkeys(KINDS | {one["kind"] for one in self.items}, "*")
         taken = self.taken + timedelta(minutes=5)
-        return Drill(paper.site, lambda: health.of_objects(self.items, taken=taken, complete=complete))
+        return RestoreTest(
+            paper.site, lambda: health.snapshot_from_objects(self.items, taken=taken, complete=complete)
+        )
 
 
 class NodeAgent(Paper):

@@ -44,8 +44,8 @@ def row_after(out, *runs):
     objects.volsync(site)
     for drilled in runs:
         restores.save_result(out, "home", drilled)
-    snapshot = memory.recall(objects.taken(site), out)
-    (row,) = table.rows(snapshot)
+    snapshot = memory.sync_backup_history(objects.taken(site), out)
+    (row,) = table.build_rows(snapshot)
     return row, " ".join(" ".join(format_table([row], snapshot.taken, Style())).split())
 
 

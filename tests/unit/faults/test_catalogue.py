@@ -14,7 +14,7 @@ from pytest_bdd.gherkin_parser import Scenario, get_gherkin_document
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.diagnosis import causes
-from clusterspec.diagnosis.known_issue import never
+from clusterspec.diagnosis.known_issue import match_never
 from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults import symptoms, target_access
 from clusterspec.faults.catalogue import discover, map_causes_to_scenarios
@@ -238,7 +238,7 @@ def test_what_a_fault_turns_red_is_not_written_again_as_what_its_cause_explains(
 def test_an_incident_explains_some_scenario() -> None:
     known = causes.link_issues_to_scenarios(map_causes_to_scenarios())
     assert [
-        slug for slug, each in INCIDENTS.items() if each.matches is not never and not known[slug].about
+        slug for slug, each in INCIDENTS.items() if each.matches is not match_never and not known[slug].about
     ] == []
 
 
@@ -327,12 +327,12 @@ def test_a_symptom_is_asked_with_the_names_of_the_inventory(monkeypatch: pytest.
 
     here: Any = object()
     seen_from_here = dataclasses.replace(TARGET, vantages={"workstation": here})
-    monkeypatch.setattr(target_access, "api", lambda _target: None)  # pyright: ignore[reportUnknownLambdaType]
+    monkeypatch.setattr(target_access, "connect_api", lambda _target: None)  # pyright: ignore[reportUnknownLambdaType]
     monkeypatch.setattr(symptoms.kubernetes, "deployment", workload("Deployment"))
     monkeypatch.setattr(symptoms.kubernetes, "daemonset", workload("DaemonSet"))
     monkeypatch.setattr(symptoms.kubernetes, "pods", lambda _api, _namespace: ())
     monkeypatch.setattr(symptoms.tls, "handshake", handshake)
-    monkeypatch.setattr(symptoms, "get", get)
+    monkeypatch.setattr(symptoms, "get_object", get)
     gates = (
         symptoms.detect_no_pods("sealed-secrets"),
         symptoms.detect_no_pods("metallb", "DaemonSet"),

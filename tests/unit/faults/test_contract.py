@@ -31,7 +31,7 @@ from clusterspec.faults.kinds import (
     zones,
 )
 from clusterspec.faults.kinds.base import Change, FaultKind
-from clusterspec.faults.kinds.patches import EACH, TextReplaced, apply_patch
+from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced, apply_patch
 from clusterspec.faults.kinds.together import Together
 from clusterspec.inventory import Planned
 from clusterspec.provisioning.secret import Secret
@@ -413,7 +413,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
         "is_service_running",
         lambda _target, host, program: f"{host} {program}" not in made.down,
     )
-    monkeypatch.setattr(zones, "run", made.run)
+    monkeypatch.setattr(zones, "run_powerdns_command", made.run)
     monkeypatch.setattr(zones, "get_server_vantage", lambda *_asked: None)
     monkeypatch.setattr(zones, "query_serial", lambda *_asked: 7)
     monkeypatch.setattr(process.supervisor, "send_command", lambda *_asked: None)
@@ -442,8 +442,10 @@ def _again(_target: object, file: Path) -> None:
 
 
 EDIT = {"data": {"text": TextReplaced((("to={vips.dns}", "to={vips.ingress}"),))}}
-ARGUMENTS = {"spec": {"template": {"spec": {"containers": {EACH: {"args": TextReplaced((("1", "2"),))}}}}}}
-PATHS = {"spec": {"rules": {EACH: {"http": {"paths": {EACH: {"path": "/elsewhere"}}}}}}}
+ARGUMENTS = {
+    "spec": {"template": {"spec": {"containers": {EACH_ELEMENT: {"args": TextReplaced((("1", "2"),))}}}}}
+}
+PATHS = {"spec": {"rules": {EACH_ELEMENT: {"http": {"paths": {EACH_ELEMENT: {"path": "/elsewhere"}}}}}}}
 KINDS: Mapping[str, Kind] = {
     "object": kubernetes.ObjectChanged(f"{APPS}/app", {"metadata": {"labels": {"a": "b"}}}),
     "object made anew": kubernetes.ObjectChanged(f"{APPS}/app", {"spec": {"paused": True}}, anew=True),
@@ -493,8 +495,8 @@ KINDS: Mapping[str, Kind] = {
     "SOA": zones.ZoneChanged("@ SOA", changes=((r"^\S+", "b."),)),
     "serial": zones.SerialReset(),
     "refresh": zones.RefreshChanged(OTHER_ZONE, 7200),
-    "zone kind": zones.ZoneChanged(zones.KIND, ("primary",), restarts="{vps.name_server}"),
-    "zone kind at the VPS": zones.ZoneChanged(zones.KIND, ("primary",), server=zones.VPS),
+    "zone kind": zones.ZoneChanged(zones.ZONE_KIND, ("primary",), restarts="{vps.name_server}"),
+    "zone kind at the VPS": zones.ZoneChanged(zones.ZONE_KIND, ("primary",), server=zones.VPS),
     "zone metadata": zones.ZoneChanged("RIGHT"),
     "realm": identity.ProviderChanged("realm", {"life": 3600}),
     "client": identity.ProviderChanged("client gitea", {"public": True, "attributes": {"alg": "HS256"}}),

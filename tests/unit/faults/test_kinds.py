@@ -90,8 +90,8 @@ def test_the_original_comes_back_with_its_rights(tmp_path: Path) -> None:
     file = tmp_path / "kubelet.yaml"
     file.write_text("anonymous: false")
     file.chmod(0o600)
-    files.change(file, lambda text: text.replace("false", "true"))
-    files.change(file, lambda text: text.replace("false", "true"))
+    files.edit_file(file, lambda text: text.replace("false", "true"))
+    files.edit_file(file, lambda text: text.replace("false", "true"))
     assert (file.read_text(), file.stat().st_mode & 0o777, files.has_backup(file)) == (
         "anonymous: true",
         0o600,
@@ -116,7 +116,7 @@ def test_a_copy_that_was_interrupted_is_no_original(tmp_path: Path) -> None:
     file = tmp_path / "kubelet.yaml"
     file.write_text("whole")
     (tmp_path / "kubelet.yaml.part").write_text("wh")
-    files.change(file, lambda _text: "changed")
+    files.edit_file(file, lambda _text: "changed")
     files.restore(file)
     assert file.read_text() == "whole"
 

@@ -22,7 +22,7 @@ def shown(monkeypatch: pytest.MonkeyPatch, *names: str, wanted: int) -> bool:
     """Whether the Deployment "operator" counts as having no pods, in a namespace with these."""
     workload = Workload("Deployment", "space", "operator", wanted, wanted, wanted)
     found = tuple(Pod(name, "space", "worker0", "Running", ready=True) for name in names)
-    monkeypatch.setattr(target_access, "api", lambda _target: None)  # pyright: ignore[reportUnknownLambdaType]
+    monkeypatch.setattr(target_access, "connect_api", lambda _target: None)  # pyright: ignore[reportUnknownLambdaType]
     monkeypatch.setattr(symptoms.kubernetes, "deployment", lambda *_asked: workload)
     monkeypatch.setattr(symptoms.kubernetes, "pods", lambda *_asked: found)
     return detect_ready_pods("Deployment", "space", "operator", 0).holds(TARGET)

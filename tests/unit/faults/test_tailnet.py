@@ -9,7 +9,7 @@ import pytest
 from clusterspec.faults.catalogue import discover
 from clusterspec.faults.kinds import tailnet
 from clusterspec.inventory import Capabilities, Credential, Vps, needs
-from clusterspec.inventory.tailnet import API_KEY, Tailnet
+from clusterspec.inventory.tailnet import HEADSCALE_API_CREDENTIAL, Tailnet
 from clusterspec.probes.outcomes import Refused
 from clusterspec.probes.tailnet.headscale import Headscale, Member
 from clusterspec.probes.vantage import Completed
@@ -68,7 +68,7 @@ def owners(live, service: str | None = "headscale"):
         target().inventory,
         tailnet=Tailnet("https://control.example", ("sudo", "tailscale"), service),
         vps=Vps("systemd"),
-        credentials={API_KEY: Credential(environment="KEY")},
+        credentials={HEADSCALE_API_CREDENTIAL: Credential(environment="KEY")},
         capabilities=Capabilities(),
     )
     return replace(target(), provider="existing", inventory=inventory, vantages={"vps": live})

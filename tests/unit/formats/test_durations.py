@@ -14,7 +14,12 @@ from clusterspec.cli import parsing
     ("written", "seconds"), [("7d", 604800), ("1w1d", 691200), ("1h0m0.5s", 3600.5), ("5ms", 0.005)]
 )
 def test_a_file_an_option_and_an_object_agree(written, seconds):
-    assert durations.parse(written) == parsing.parse_seconds(written) == durations.seconds(written) == seconds
+    assert (
+        durations.parse(written)
+        == parsing.parse_seconds(written)
+        == durations.extract_seconds(written)
+        == seconds
+    )
 
 
 @pytest.mark.parametrize("written", ["", "90", "1M", "1y", "1h30", "-1s", "1 day", "9" * 30 + "h"])
@@ -31,4 +36,4 @@ def test_go_has_no_days():
     ("said", "days"), [("15d or 512MiB", 15), ("512MB", 0), ("1y", 365), ("2M", 62), ("", 0), (None, 0)]
 )
 def test_a_duration_is_found_in_a_products_words(said, days):
-    assert durations.duration(said).days == days
+    assert durations.extract_timedelta(said).days == days

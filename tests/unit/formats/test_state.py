@@ -57,12 +57,12 @@ def test_a_private_file_replaces_a_public_one_and_leaves_nothing_beside_it(tmp_p
 def test_a_lock_has_one_holder_at_a_time(tmp_path):
     lock, busy = tmp_path / "new" / "lock", UserError("it is held", "")
     with (
-        locks.exclusive(lock),
+        locks.lock_exclusively(lock),
         pytest.raises(UserError, match="it is held"),
-        locks.exclusive(lock, busy=busy),
+        locks.lock_exclusively(lock, busy=busy),
     ):
         pass
-    with locks.exclusive(lock, busy=busy):
+    with locks.lock_exclusively(lock, busy=busy):
         assert lock.exists()
 
 

@@ -72,7 +72,7 @@ def test_pins_are_read_and_written_again(tmp_path):
 
 
 def test_a_run_loses_no_value_and_has_its_evidence(stored):
-    red, green = store.folders(stored / "out")
+    red, green = store.list_run_folders(stored / "out")
     for folder in (red, green):
         recorded = node_ids.upgrade_results(json.loads((folder / "run.json").read_text()))
         read = codec.to_json(store.load(folder))
@@ -83,7 +83,7 @@ def test_a_run_loses_no_value_and_has_its_evidence(stored):
         each for one in store.load(red).scenarios for each in attachments.list_attachments(one) if each.path
     ]
     assert kept != []
-    assert all(attachments.content(red, each) for each in kept)
+    assert all(attachments.read_content(red, each) for each in kept)
 
 
 def test_results_satisfy_the_schema_of_their_version(stored):
@@ -94,7 +94,7 @@ def test_results_satisfy_the_schema_of_their_version(stored):
 
 def test_judged_again_a_run_keeps_its_verdicts_and_its_cause(stored):
     before = json.loads((stored / "out/results.json").read_text())
-    green = store.folders(stored / "out")[1] / "results.json"
+    green = store.list_run_folders(stored / "out")[1] / "results.json"
     green.write_text(
         json.dumps(json.loads(green.read_text()) | {"selection": ""})
     )  # only full runs are compared with
@@ -128,15 +128,15 @@ def test_every_former_id_is_that_of_a_scenario():
         for file in paths.FEATURES.rglob("*.feature")
         for name in re.findall(r"@id:(\S+)", file.read_text())
     }
-    assert len(set(node_ids.ids().values())) == 350
-    assert {each.partition("[")[0] for each in node_ids.ids().values()} <= written
+    assert len(set(node_ids.load_id_mapping().values())) == 350
+    assert {each.partition("[")[0] for each in node_ids.load_id_mapping().values()} <= written
 
 
 def test_the_expected_numbers_of_a_run_still_count(tmp_path):
-    run = store.load(store.folders(unpacked(OLDER, tmp_path) / "out")[1])
+    run = store.load(store.list_run_folders(unpacked(OLDER, tmp_path) / "out")[1])
     run = codec.from_json(type(run), codec.to_json(run) | {"expected": {"conformance": 3}, "selection": ""})
     assert evaluate_run(run).why_red == ("Only 2 of the 3 pinned conformance scenarios were recorded.",)
-    assert results.results(run, evaluate_run(run))["expected"] == {"conformance": 3}
+    assert results.build_document(run, evaluate_run(run))["expected"] == {"conformance": 3}
     assert not evaluate_run(replace(run, expected={"conformance": 2})).red
 
 
@@ -178,7 +178,7 @@ def _abandoned(folder):
     ("name", "read"),
     [
         ("out/runs/*/run.json", lambda folder: store.load(store.find(folder / "out"))),
-        ("out/runs/*/results.json", lambda folder: history.document(store.find(folder / "out"))),
+        ("out/runs/*/results.json", lambda folder: history.load_results(store.find(folder / "out"))),
         ("phases.jsonl", lambda folder: events.read(folder / "phases.jsonl")),
         ("journal.jsonl", Journal.below),
         ("faults/*.json", _abandoned),

@@ -119,7 +119,7 @@ def test_dots_in_strings_and_comments_are_no_depth(tmp_path):
     (tmp_path / "it").write_text(
         f"# {dots}\n'{dots}' = \"\\\"{dots}\"\nb = '''\n'{dots}'''\nc = \"\"\"\n{dots}\"\"\"\nd = {[1.5] * 50}"
     )
-    assert list(userfiles.toml(tmp_path / "it").values()) == [f'"{dots}', f"'{dots}", dots, [1.5] * 50]
+    assert list(userfiles.read_toml(tmp_path / "it").values()) == [f'"{dots}', f"'{dots}", dots, [1.5] * 50]
 
 
 def test_spaces_in_pins_do_not_count():
@@ -131,11 +131,11 @@ def test_spaces_in_pins_do_not_count():
 
 def test_each_user_has_folders_of_their_own(tmp_path, monkeypatch):
     monkeypatch.setattr(process_locks.tempfile, "tempdir", str(tmp_path))
-    with process_locks.folder("trial", "abc123") as first:
+    with process_locks.create_locked_folder("trial", "abc123") as first:
         assert first.parent.stat().st_mode & 0o777 == 0o700
         # For this other user, the folder of their name belongs to somebody else.
         monkeypatch.setattr(os, "getuid", lambda: 54321)
         (process_locks.get_parent_directory("trial") / "planted-1").mkdir(parents=True)
-        with process_locks.folder("trial", "abc123") as second:
+        with process_locks.create_locked_folder("trial", "abc123") as second:
             assert second.parent == tmp_path
         assert process_locks.find_orphaned_folders("trial") == ()

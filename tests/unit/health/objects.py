@@ -40,7 +40,7 @@ def asks(memory):
 
 
 def expecting(site, **expectations):
-    return health.of_objects(site.items, taken=datetime.now(UTC)).with_expectations(
+    return health.snapshot_from_objects(site.items, taken=datetime.now(UTC)).with_expectations(
         Expectations(**expectations)
     )
 

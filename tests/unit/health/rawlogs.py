@@ -12,7 +12,7 @@ from clusterspec.health import Ref
 from clusterspec.health.logs import excerpts
 from clusterspec.health.logs.requests import ApiLogs
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.snapshots.files import of_raw_logs
+from clusterspec.health.snapshots.files import snapshot_from_raw_logs
 from tests.apiserver.site import ago
 
 GOES_ON = (125, 95, 65, 35, 5)
@@ -26,7 +26,9 @@ def log(text, ages=GOES_ON, others=()):
 
 def with_log(site, text):
     """The snapshot of a site whose pod web-0 has this log."""
-    return of_raw_logs(site.items, {Run(Ref("Pod", site.name, "web-0"), "app"): text}, datetime.now(UTC))
+    return snapshot_from_raw_logs(
+        site.items, {Run(Ref("Pod", site.name, "web-0"), "app"): text}, datetime.now(UTC)
+    )
 
 
 class Answering:
@@ -49,9 +51,9 @@ class Answering:
 
 def with_answers(site, api):
     """The snapshot of a site whose logs come from this API."""
-    objects = health.of_objects(site.items, taken=datetime.now(UTC))
+    objects = health.snapshot_from_objects(site.items, taken=datetime.now(UTC))
     source = ApiLogs(api, objects)
-    logs, unread = excerpts.gather(objects, source)
-    snapshot = health.of_objects(site.items, logs, objects.taken)
+    logs, unread = excerpts.collect_excerpts(objects, source)
+    snapshot = health.snapshot_from_objects(site.items, logs, objects.taken)
     snapshot.unread_logs = tuple(source.reclassify_failures(unread))
     return snapshot

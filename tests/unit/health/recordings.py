@@ -113,7 +113,7 @@ def loaded(folder, content):
 
 
 def colour(snapshot):
-    found = {scenario.verdict for scenario in verdicts.scenarios(snapshot, (), date.min)}
+    found = {scenario.verdict for scenario in verdicts.evaluate_scenarios(snapshot, (), date.min)}
     if Verdict.FAIL in found:
         return "red"
     return "unknown" if Verdict.UNKNOWN in found or Verdict.PASS not in found else "green"

@@ -13,7 +13,7 @@ OTHER_ACME = {"acme": {"server": "https://acme.example.org/directory"}}
 
 
 def levels(site, *reasons):
-    found = health.findings(health.of_objects(site.items))
+    found = health.list_confirmed_findings(health.snapshot_from_objects(site.items))
     return [finding.level for finding in found if finding.reason in reasons]
 
 

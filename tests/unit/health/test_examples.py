@@ -8,7 +8,7 @@ from clusterspec import health
 from clusterspec.findings import catalogue
 from clusterspec.health import analysis
 from clusterspec.health.analysis import collect_findings
-from clusterspec.health.scenarios.selection import on_request
+from clusterspec.health.scenarios.selection import select_opt_in_findings
 from tests.apiserver.site import Site
 from tests.unit.health import examples
 
@@ -25,15 +25,15 @@ def cases(registered):
 
 def snapshot_of(build):
     site = Site("shop")
-    return build(site) or health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
+    return build(site) or health.snapshot_from_objects(site.items, site.logs, taken=datetime.now(UTC))
 
 
 def findings_of(snapshot, rule):
     """Those of the analyzers, those that only its scenario asks for, and the suspects of a walk from a host."""
-    traced = health.trace(snapshot, Site("shop").host, "http").finding
+    traced = health.trace_root_cause(snapshot, Site("shop").host, "http").finding
     return [
         *(finding for findings in snapshot.derived(collect_findings).values() for finding in findings),
-        *on_request(snapshot, rule.check),
+        *select_opt_in_findings(snapshot, rule.check),
         *filter(None, [traced]),
     ]
 
@@ -58,7 +58,9 @@ def test_a_harmless_example_is_not(rule, build):
     assert [
         str(finding) for finding in found if finding.rule is rule and not (finding.young or finding.suspect)
     ] == []
-    assert [str(finding) for finding in health.findings(snapshot) if finding.level == "problem"] == []
+    assert [
+        str(finding) for finding in health.list_confirmed_findings(snapshot) if finding.level == "problem"
+    ] == []
 
 
 def test_the_order_of_the_analyzers_decides_no_finding(monkeypatch):

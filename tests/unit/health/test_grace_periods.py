@@ -35,7 +35,7 @@ def test_no_finding_stays_within_its_grace_period(rule, delay):
             build.__name__
         )
         assert [
-            row.name for row in table.rows(snapshot) if row.state == "not yet" and not row.findings
+            row.name for row in table.build_rows(snapshot) if row.state == "not yet" and not row.findings
         ] == [], build.__name__
 
 
@@ -75,7 +75,7 @@ def snapshot_new_plan(add_plan):
 
 
 def list_states(snapshot):
-    return [row.state for row in table.rows(snapshot) if row.backups]
+    return [row.state for row in table.build_rows(snapshot) if row.backups]
 
 
 @pytest.mark.parametrize("name", NEW_PLANS)
@@ -93,7 +93,7 @@ def test_a_backup_that_never_succeeds_becomes_a_problem(name, delay):
 )
 def test_a_first_backup_gets_a_week_only_while_it_runs(active, days, level):
     snapshot = snapshot_new_plan(lambda site: add_volsync_with_mover(site, active))
-    findings = health.findings(advance_clock(snapshot, timedelta(days=days)))
+    findings = health.list_confirmed_findings(advance_clock(snapshot, timedelta(days=days)))
     assert [finding.level for finding in findings if finding.reason == "Overdue"] == [level]
 
 

@@ -15,9 +15,9 @@ from tests.unit.health.rawlogs import log, with_log
 
 
 def found(site):
-    taken = health.of_objects(site.items, taken=datetime.now(UTC))
+    taken = health.snapshot_from_objects(site.items, taken=datetime.now(UTC))
     snapshot = health.Snapshot(taken.objects.values(), taken.taken, taken.complete, logs=site.logs)
-    return [(str(one.object), one.reason, one.check) for one in health.findings(snapshot)]
+    return [(str(one.object), one.reason, one.check) for one in health.list_confirmed_findings(snapshot)]
 
 
 def wrote(manager, top, *fields, since=60):
@@ -305,7 +305,9 @@ def test_a_stateful_set_that_cannot_update_its_pod(updated, count, stuck):
     site = database()
     site.item("StatefulSet")["status"].update(replicas=1, updatedReplicas=updated)
     site.warn("FailedUpdate", "pod updates may not change fields", "StatefulSet", "db", count)
-    assert [one.reason for one in health.findings(health.of_objects(site.items))] == ["FailedUpdate"] * stuck
+    assert [
+        one.reason for one in health.list_confirmed_findings(health.snapshot_from_objects(site.items))
+    ] == ["FailedUpdate"] * stuck
 
 
 @pytest.mark.parametrize(

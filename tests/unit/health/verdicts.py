@@ -7,13 +7,13 @@ from clusterspec.health.causes import walk
 
 
 def taken(site):
-    return health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
+    return health.snapshot_from_objects(site.items, site.logs, taken=datetime.now(UTC))
 
 
 def causes(site):
     """The finding at the root of each failure. site: or a snapshot."""
     snapshot = site if isinstance(site, health.Snapshot) else taken(site)
-    return [cause.finding for cause in health.roots(snapshot)]
+    return [cause.finding for cause in health.find_root_causes(snapshot)]
 
 
 def only_cause(site):
@@ -27,4 +27,8 @@ def names(site):
 
 def starting(site):
     """The workloads that are not judged yet."""
-    return [str(finding.object) for finding in walk.within_grace(taken(site)) if finding.check == "workloads"]
+    return [
+        str(finding.object)
+        for finding in walk.list_findings_in_grace(taken(site))
+        if finding.check == "workloads"
+    ]

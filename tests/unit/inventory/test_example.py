@@ -47,7 +47,8 @@ def test_it_loads_with_all_that_is_commented_out(tmp_path, monkeypatch):
 def test_what_is_planned_exists_and_is_no_login_of_the_next_steps():
     named = scenarios.load_tags_by_name(paths.FEATURES, lambda: EXAMPLE)
     found = {
-        word: [str(one) for one in named if suites.selects(word, one)] for word in EXAMPLE.cluster.planned
+        word: [str(one) for one in named if suites.matches_selector(word, one)]
+        for word in EXAMPLE.cluster.planned
     }
     assert [word for word, ids in found.items() if not ids] == []
     planned = {each for ids in found.values() for each in ids}

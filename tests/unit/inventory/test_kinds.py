@@ -8,11 +8,11 @@ import pytest
 from pydantic import ValidationError
 
 from clusterspec.inventory import kinds
-from clusterspec.inventory.grammar import adapter
+from clusterspec.inventory.grammar import get_type_adapter
 
 
 def parse(kind: Any, raw: object) -> object:
-    return adapter(kind).validate_python(raw, context=kinds.Origin(Path()))
+    return get_type_adapter(kind).validate_python(raw, context=kinds.Origin(Path()))
 
 
 def refused(kind: Any, raw: object) -> str:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from clusterspec.inventory.ordinals import index, ordinal
+from clusterspec.inventory.ordinals import ordinal, parse_ordinal
 
 
 def test_every_place_has_a_word_of_its_own_that_leads_back_to_it() -> None:
-    assert [index(ordinal(place)) for place in range(130)] == list(range(130))
+    assert [parse_ordinal(ordinal(place)) for place in range(130)] == list(range(130))
 
 
 def test_words_are_english() -> None:
@@ -26,4 +26,4 @@ def test_words_are_english() -> None:
 @pytest.mark.parametrize("word", ["21th", "1st", "last", "x"])
 def test_another_word_is_none(word: str) -> None:
     with pytest.raises(ValueError, match=r"ordinal|invalid literal"):
-        index(word)
+        parse_ordinal(word)

@@ -9,7 +9,7 @@ from typing import get_args, get_type_hints
 import pytest
 
 from clusterspec.inventory import Inventory, LeftOut, Planned, Strict, load, write
-from clusterspec.inventory.planned import as_written
+from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.reports.model import Verdict
 from clusterspec.runner import verdicts
 
@@ -36,7 +36,7 @@ def test_a_section_that_is_there_is_the_file_s() -> None:
 def test_a_platform_without_traces_can_be_copied_and_compared():
     inventory = dataclasses.replace(load(GOOD / "with_everything.toml"), traces=None)
     copy = dataclasses.replace(Planned.of(inventory))
-    assert as_written(copy) == inventory
+    assert to_plain_inventory(copy) == inventory
     with pytest.raises(LeftOut, match=r"^the inventory has no \[traces\]$"):
         _ = copy.traces.service
 

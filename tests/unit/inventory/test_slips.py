@@ -9,8 +9,16 @@ from typing import Any, get_args
 import pytest
 
 from clusterspec.inventory import Inventory, InventoryErrors, load
-from clusterspec.inventory.expectations import KEYS
-from clusterspec.inventory.grammar import Place, is_list, is_named, is_table, keys, names_at, unwrap_type
+from clusterspec.inventory.expectations import HEALTH_SETTING_KEYS
+from clusterspec.inventory.grammar import (
+    KeyPath,
+    get_table_keys,
+    is_list,
+    is_named,
+    is_table,
+    list_keys_at,
+    unwrap_type,
+)
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.load import load_for_check
 from clusterspec.inventory.read import find_key_errors, read
@@ -28,20 +36,20 @@ OF_A_CHECK = {
 }
 
 
-def tables(hint: Any = Inventory, place: Place = ()) -> Iterator[Place]:
+def tables(hint: Any = Inventory, place: KeyPath = ()) -> Iterator[KeyPath]:
     """The place of each table with fixed keys."""
     kind = unwrap_type(hint)
     if is_table(kind):
         yield place
-        for name, key in keys(kind).items():
+        for name, key in get_table_keys(kind).items():
             yield from tables(key.hint, (*place, name))
     elif is_list(kind):
         yield from tables(get_args(kind)[0], (*place, 0))
     elif is_named(kind):
-        yield from tables(get_args(kind)[1], (*place, next(iter(names_at(place)), "any")))
+        yield from tables(get_args(kind)[1], (*place, next(iter(list_keys_at(place)), "any")))
 
 
-def document(place: Place, value: Any) -> Any:
+def document(place: KeyPath, value: Any) -> Any:
     for step in reversed(place):
         value = [value] if isinstance(step, int) else {step: value}
     return value
@@ -62,25 +70,25 @@ def misspelt(key: str) -> set[str]:
 TABLES = [*tables()]
 
 
-def found(table: Place, key: str) -> str:
+def found(table: KeyPath, key: str) -> str:
     (finding,) = find_key_errors(document((*table, key), 1), Origin(Path()))
     assert finding.key.endswith(key)
     return finding.found
 
 
 @pytest.mark.parametrize("table", TABLES, ids=lambda place: ".".join(map(str, place)))
-def test_every_misspelt_key_is_refused_with_a_suggestion(table: Place) -> None:
-    known = {*names_at(table), "timeouts"}
-    for key in names_at(table):
+def test_every_misspelt_key_is_refused_with_a_suggestion(table: KeyPath) -> None:
+    known = {*list_keys_at(table), "timeouts"}
+    for key in list_keys_at(table):
         for slip in misspelt(key) - known:
             said = found(table, slip)
             assert "did you mean" in said or len(key) <= 3, (key, slip, said)
 
 
 def test_every_key_in_another_table_is_refused_and_a_rare_one_with_its_place() -> None:
-    homes: dict[str, list[Place]] = {}
+    homes: dict[str, list[KeyPath]] = {}
     for table in TABLES:
-        for key in names_at(table):
+        for key in list_keys_at(table):
             homes.setdefault(key, []).append(table)
     for key, own in homes.items():
         for table in {(), ("cluster",), ("accepted", 0), ("nightly",)} - {*own}:
@@ -104,10 +112,13 @@ def said_by_a_check(folder: Path, text: str) -> tuple[bool, str]:
     return False, "\n".join(notes)
 
 
-@pytest.mark.parametrize("key", [*KEYS, "accepted"])
+@pytest.mark.parametrize("key", [*HEALTH_SETTING_KEYS, "accepted"])
 def test_a_key_of_a_check_is_named_in_every_other_table(tmp_path: Path, key: str) -> None:
     heads = ["", "[[accepted]]", "[check]", "[[cluster.promised_backups]]", "[[cluster]]"]
-    heads += (f"[[{name}]]" if is_list(each.hint) else f"[{name}]" for name, each in keys(Inventory).items())
+    heads += (
+        f"[[{name}]]" if is_list(each.hint) else f"[{name}]"
+        for name, each in get_table_keys(Inventory).items()
+    )
     for head in {*heads, "[timeouts]"} - {"" if key == "accepted" else "[cluster]", "[schema]"}:
         refused, said = said_by_a_check(tmp_path, f"{head}\n{key} = {OF_A_CHECK[key]}\n")
         assert refused or (head == "[extra]" and key in said), head

@@ -40,7 +40,7 @@ from clusterspec.inventory import (
     Vips,
     Vps,
     Waiting,
-    as_existing,
+    as_existing_cluster,
     load,
     write,
 )
@@ -240,7 +240,9 @@ def attached(tmp_path: Path, commands: PowerCommands | None = None) -> Inventory
     kubeconfig.touch()
     lab = load(INVENTORIES / "lab.toml")
     namespaces = {name: f"cs-1-{name}" for name in lab.vantages}
-    made = as_existing(lab, kubeconfig=kubeconfig, identity=IDENTITY, namespaces=namespaces, power=commands)
+    made = as_existing_cluster(
+        lab, kubeconfig=kubeconfig, identity=IDENTITY, namespaces=namespaces, power=commands
+    )
     path = tmp_path / "inventory.toml"
     path.write_text(write(made))
     return load(path)

@@ -6,8 +6,8 @@ import pytest
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.health.gitops.appliers import inventory
-from clusterspec.health.ingress.routes import routes as routes_of
+from clusterspec.health.gitops.appliers import list_status_inventory
+from clusterspec.health.ingress.routes import find_routes_for_host as routes_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import routes
 from clusterspec.kube.gitops import Revision, commit_of
@@ -54,7 +54,7 @@ def test_the_parts_of_a_revision(written, reference, digest, commit):
 )
 def test_a_verification_expects_a_push_on_the_branch_that_flux_follows(kind, ref, branch):
     kustomization = made("Kustomization", "apps", spec={"sourceRef": {"kind": kind, "name": "git"}})
-    (source,) = delivery.sources(snapshot(kustomization, made(kind, "git", spec={"ref": ref})))
+    (source,) = delivery.list_sources(snapshot(kustomization, made(kind, "git", spec={"ref": ref})))
     assert source.branch == branch
 
 
@@ -65,7 +65,9 @@ def test_an_inventory_names_a_role_with_a_colon_and_a_kind_of_another_group():
         "shop_web__Service",
         "damaged",
     ]
-    assert inventory({"status": {"inventory": {"entries": [{"id": written} for written in ids]}}}) == [
+    assert list_status_inventory(
+        {"status": {"inventory": {"entries": [{"id": written} for written in ids]}}}
+    ) == [
         "ClusterRole system:metrics",
         "Service.serving.knative.dev shop/web",
         "Service shop/web",

@@ -14,7 +14,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning import credentials, kubeconfig
 from clusterspec.provisioning.existing import ExistingProvider, WrongCluster
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.provisioning.rebuild import live
 from clusterspec.provisioning.rebuild.journal import Journal
 from tests.unit.kubeconfigs.clusters import write
@@ -42,7 +42,7 @@ def test_a_replaced_authority_does_not_admit_the_next_cluster_at_the_address(hom
 
 def test_a_worker_that_has_lost_the_copy_refuses_another_cluster(home, staging, production):
     file = write(home / "config", production, staging)
-    options = Options(identity="staging", kubeconfig=home / "gone")
+    options = ProviderOptions(identity="staging", kubeconfig=home / "gone")
     with pytest.raises(
         WrongCluster, match="leads to the cluster production, but this run began with staging"
     ):
@@ -66,15 +66,15 @@ def test_the_inventory_names_the_context_and_the_command_line_overrules_it(home,
     named = inventory_of(file, context="production")
     assert ExistingProvider(named).attach().identity == "production"
     assert identity(Api(credentials.kubeconfig(named), HERE)) == "production"
-    assert credentials.access(inventory_of(home / "no", kubeconfig=None, context="production")).files == (
-        file,
-    )
+    assert credentials.load_kube_context(
+        inventory_of(home / "no", kubeconfig=None, context="production")
+    ).files == (file,)
     other = write(home / "other", staging)
-    assert credentials.access(credentials.apply_kubeconfig_overrides(named, "~/other", "staging")).files == (
-        other,
-    )
+    assert credentials.load_kube_context(
+        credentials.apply_kubeconfig_overrides(named, "~/other", "staging")
+    ).files == (other,)
     with pytest.raises(UserError, match=r'has no context "prod"(?s:.*)staging, production'):
-        credentials.access(credentials.apply_kubeconfig_overrides(named, None, "prod"))
+        credentials.load_kube_context(credentials.apply_kubeconfig_overrides(named, None, "prod"))
 
 
 BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for n in range(40))

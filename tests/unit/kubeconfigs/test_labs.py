@@ -51,7 +51,9 @@ def port():
 @pytest.fixture
 def file(tmp_path, port):
     """The kubeconfig of a lab."""
-    certificates.sign(authority_of(LAB, tmp_path).with_suffix(""), tmp_path / "admin", "kubernetes-admin")
+    certificates.issue_certificate(
+        authority_of(LAB, tmp_path).with_suffix(""), tmp_path / "admin", "kubernetes-admin"
+    )
     cluster = {
         "server": f"https://127.0.0.1:{port}",
         "certificate-authority-data": encoded(tmp_path / "ca.crt"),

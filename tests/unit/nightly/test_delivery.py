@@ -26,7 +26,9 @@ def to_bucket(url: str, name: str = "reports") -> None:
     place = Bucket(url, name, "key", "key")
     named = {"key": Credential(environment="MADE_UP_KEY")}
     inventory = dataclasses.replace(LAB, nightly=Nightly(bucket=place), credentials=named)
-    bucket.test(NightlyConfig(inventory, Path(), "smoke", Path(), Path(), cast("Any", None)), place)
+    bucket.upload_test_object(
+        NightlyConfig(inventory, Path(), "smoke", Path(), Path(), cast("Any", None)), place
+    )
 
 
 SENDERS: dict[str, Callable[[str], None]] = {
@@ -36,7 +38,9 @@ SENDERS: dict[str, Callable[[str], None]] = {
     "gatus": lambda url: heartbeat.report_outcome(
         Heartbeat("gatus", url + GATUS, "a"), Secret("a", TOKEN), RED
     ),
-    "issues": lambda url: issues.update(Issues(url, "ops/cluster", "a"), Secret("a", TOKEN), RED),
+    "issues": lambda url: issues.open_or_close_issue(
+        Issues(url, "ops/cluster", "a"), Secret("a", TOKEN), RED
+    ),
     "bucket": to_bucket,
     "notifications": lambda url: notifications.notify(
         Secret("a", f"{url.replace('http', 'json')}/hook"), RED
@@ -75,7 +79,7 @@ def test_an_error_that_stays_ends_the_attempts(watchers: Services, send: Callabl
 def test_an_answer_that_never_ends_is_given_up(
     watchers: Services, send: Callable[[str], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(delivery, "DEADLINE", 0.2)
+    monkeypatch.setattr(delivery, "DEADLINE_SECONDS", 0.2)
     watchers.proxy += [TRICKLE] * 4
     with pytest.raises(NotDelivered, match=r"no complete response within|did not accept"):
         send(watchers.url)
@@ -145,7 +149,7 @@ def test_a_pause_beyond_the_deadline_is_not_waited_for(watchers: Services) -> No
 def test_the_hosted_healthchecks_says_in_the_body_what_it_has_not_recorded(watchers: Services) -> None:
     beat, watchers.hosted = Heartbeat("healthchecks", watchers.url, "a"), True
     with pytest.raises(NotDelivered, match="does not know the check in mistyped"):
-        heartbeat.test(beat, Secret("mistyped", CHECK.replace("5", "6")))
+        heartbeat.send_test_ping(beat, Secret("mistyped", CHECK.replace("5", "6")))
     watchers.proxy.append(Reply(200, "OK (rate limited)"))
     heartbeat.report_outcome(beat, Secret("saved on Windows", f"{CHECK}\r"), GREEN)
     assert watchers.pings == [("success", GREEN.text)]

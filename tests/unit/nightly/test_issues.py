@@ -27,7 +27,7 @@ class Forge:
 
     def hears(self, *nights: NightlyRun) -> None:
         for night in nights:
-            issues.update(self.tracker, self.writer, night)
+            issues.open_or_close_issue(self.tracker, self.writer, night)
 
     def ask(self, method: str, path: str = "", **body: str) -> Any:
         url = f"{self.tracker.url}/api/v1/repos/{self.tracker.repository}/issues{path}"
@@ -72,10 +72,10 @@ def test_the_issue_is_found_behind_a_page_of_others(forge: Forge) -> None:
 
 def test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue(forge: Forge) -> None:
     with pytest.raises(NotDelivered, match=r"403.*write:issue"):
-        issues.test(forge.tracker, forge.reader)
+        issues.check_access(forge.tracker, forge.reader)
     with pytest.raises(NotDelivered, match="404"):
-        issues.test(replace(forge.tracker, repository="ops/absent"), forge.writer)
-    issues.test(forge.tracker, forge.writer)
+        issues.check_access(replace(forge.tracker, repository="ops/absent"), forge.writer)
+    issues.check_access(forge.tracker, forge.writer)
     assert forge.states() == []
 
 

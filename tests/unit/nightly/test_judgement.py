@@ -90,7 +90,7 @@ def test_without_a_record_the_night_is_unknown(tmp_path: Path, code: int, reason
 
 def published(out: Path) -> str:
     made = run(*GREEN, pins=PINS)
-    publish.publish(out, save(out, made), made, Redactor())
+    publish.write_reports(out, save(out, made), made, Redactor())
     return made.id
 
 

@@ -130,7 +130,9 @@ def test_a_broken_memory_is_an_empty_one(order: NightlyConfig) -> None:
 
 
 def test_a_test_message_changes_nothing(order: NightlyConfig, watchers: Services) -> None:
-    assert channels.test(order) == dict.fromkeys(("notifications", "issues", "heartbeat"), "works")
+    assert channels.send_test_messages(order) == dict.fromkeys(
+        ("notifications", "issues", "heartbeat"), "works"
+    )
     assert [event for event, _ in watchers.pings] == ["log"]
     assert watchers.issues == []
 
@@ -170,7 +172,7 @@ def test_each_address_hears_each_change_once_whatever_the_others_do(
 def test_a_defect_in_one_channel_stops_no_other(
     order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(notifications, "announce", lambda *_: {}[TOKEN])
+    monkeypatch.setattr(notifications, "try_notify", lambda *_: {}[TOKEN])
     assert [*channels.report_outcome(order, RED)] == ["The notifications failed: KeyError."]
     assert (len(watchers.issues), watchers.pings[-1][0]) == (1, "fail")
 

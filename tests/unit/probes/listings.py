@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 from types import SimpleNamespace
 
 from clusterspec import health
-from clusterspec.kube.objects import EVERYWHERE
+from clusterspec.kube.objects import ALL_NAMESPACES
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.snapshots import _PATHS
 
@@ -20,12 +20,14 @@ def api_of(*objects):
 
 
 def objects_of(*objects, kinds=_PATHS):
-    return snapshots.take(api_of(*objects), *kinds)
+    return snapshots.take_snapshot(api_of(*objects), *kinds)
 
 
 def snapshot_of(*objects):
     items = [*objects_of(*objects).objects.values()]
-    return health.of_objects(items, taken=datetime.now(UTC), complete=dict.fromkeys(_PATHS, (EVERYWHERE,)))
+    return health.snapshot_from_objects(
+        items, taken=datetime.now(UTC), complete=dict.fromkeys(_PATHS, (ALL_NAMESPACES,))
+    )
 
 
 def item(kind, name, namespace="shop", metadata=(), **more):

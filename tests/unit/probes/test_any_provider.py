@@ -165,7 +165,7 @@ REPLIES: Mapping[str, tuple[Answers, bool, bool]] = {
 
 @pytest.mark.parametrize(("answers", "refuses", "is_outage"), REPLIES.values(), ids=REPLIES)
 def test_the_reply_to_a_request(visit: Visit, answers: Answers, *, refuses: bool, is_outage: bool) -> None:
-    reply = authorization.reply(visit(answers), request())
+    reply = authorization.follow_authorization(visit(answers), request())
     assert (reply.refuses, reply.is_outage) == (refuses, is_outage)
 
 
@@ -184,7 +184,7 @@ def provider(accepts: Callable[[str], bool], refusal: Said, *, knows_prompt: boo
 @pytest.mark.parametrize("refusal", [page("no", 400), page("no"), page("no", 500), redirect("/done?error=x")])
 def test_a_foreign_redirect_uri_is_refused(visit: Visit, refusal: Said, *, knows_prompt: bool) -> None:
     stranger = visit(provider(CALLBACK.__eq__, refusal, knows_prompt=knows_prompt))
-    found = authorization.foreign_redirect(stranger, request())
+    found = authorization.try_foreign_redirects(stranger, request())
     assert str(found) == f"for the client 'app', {PROVIDER} refuses all foreign redirect URIs"
 
 
@@ -194,14 +194,16 @@ def test_a_foreign_redirect_uri_is_refused(visit: Visit, refusal: Said, *, knows
 )
 def test_a_foreign_redirect_uri_is_accepted(visit: Visit, served: Sites, prefix: str, host: str) -> None:
     stranger = visit(provider(lambda uri: uri.startswith(prefix), page("no", 400), knows_prompt=True))
-    assert authorization.foreign_redirect(stranger, request()).accepted == f"https://{host}/oauth2/callback"
+    assert (
+        authorization.try_foreign_redirects(stranger, request()).accepted == f"https://{host}/oauth2/callback"
+    )
     assert query(served.asked[0])["redirect_uri"] == CALLBACK
     assert {asked.headers["Host"] for asked in served.asked} == {PROVIDER}
 
 
 @pytest.mark.parametrize("always", [SHELL, page(FORM)])
 def test_a_provider_that_checks_after_the_login_decides_nothing(visit: Visit, always: Said) -> None:
-    found = authorization.foreign_redirect(visit({ENDPOINT: always}), request())
+    found = authorization.try_foreign_redirects(visit({ENDPOINT: always}), request())
     assert (found.accepted, found.undecided) == ("", "checks a redirect URI only after a login, if at all")
 
 
@@ -215,7 +217,9 @@ def test_a_session_decides_what_is_checked_after_the_login(
             redirect(f"{uri}?code=c") if logins.has_session(asked) and uri.startswith(prefix) else page(FORM)
         )
 
-    found = authorization.foreign_redirect(visit({ENDPOINT: late}), request(), {"Cookie": logins.SESSION})
+    found = authorization.try_foreign_redirects(
+        visit({ENDPOINT: late}), request(), {"Cookie": logins.SESSION}
+    )
     assert (found.undecided, [finding.reason for finding in found.findings]) == (
         "",
         ["RedirectUriOpen"] * is_open,
@@ -225,7 +229,7 @@ def test_a_session_decides_what_is_checked_after_the_login(
 @pytest.mark.parametrize("status", [400, 429, 500, 503])
 def test_a_refusal_needs_the_own_uri_as_its_witness(visit: Visit, status: int) -> None:
     with pytest.raises(CannotObserve):
-        authorization.foreign_redirect(visit({ENDPOINT: page("no", status)}), request())
+        authorization.try_foreign_redirects(visit({ENDPOINT: page("no", status)}), request())
 
 
 @pytest.mark.parametrize(
@@ -250,16 +254,18 @@ def test_the_document_is_found_from_a_request(visit: Visit, endpoint: str, issue
             ),
         }
     )
-    found = issuers.search(stranger, stranger.entrance(FRONT))
+    found = issuers.find_provider(stranger, stranger.entrance(FRONT))
     assert found is not None
     assert (found.issuer, [*issuers.document_findings(found), *issuers.key_findings(found)]) == (issuer, [])
 
 
 def test_a_search_ends_without_a_document_or_at_an_outage(visit: Visit) -> None:
     stranger = visit({DOCUMENT: SHELL})
-    assert issuers.search(stranger, stranger.entrance(FRONT)) is None
+    assert issuers.find_provider(stranger, stranger.entrance(FRONT)) is None
     stranger = visit({DOCUMENT: page("", 503)})
-    assert issuers.search(stranger, stranger.entrance(FRONT)).outage.startswith(f"{DOCUMENT}: HTTP 503")
+    assert issuers.find_provider(stranger, stranger.entrance(FRONT)).outage.startswith(
+        f"{DOCUMENT}: HTTP 503"
+    )
 
 
 KEYS = f"{ISSUER}/keys"

@@ -55,24 +55,24 @@ def test_a_missing_cron_job_is_none() -> None:
     path = "/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot"
     status = {"lastSuccessfulTime": "2025-12-10T08:00:00Z"}
     api: Any = Cluster({path: {"spec": {"schedule": "17 3 * * *", "suspend": True}, "status": status}})
-    found = backups.cron_job(api, "kube-system", "etcd-snapshot")
+    found = backups.get_cron_job(api, "kube-system", "etcd-snapshot")
     assert found == backups.CronJob("17 3 * * *", suspended=True, last=datetime(2025, 12, 10, 8, tzinfo=UTC))
-    assert backups.cron_job(api, "vault", "vault-snapshot") is None
+    assert backups.get_cron_job(api, "vault", "vault-snapshot") is None
 
 
 def test_a_cron_job_without_a_success() -> None:
     api: Any = Cluster(
         {"/apis/batch/v1/namespaces/a/cronjobs/b": {"spec": {"schedule": "@daily"}, "status": {}}}
     )
-    assert str(backups.cron_job(api, "a", "b")) == "schedule '@daily', never succeeded"
+    assert str(backups.get_cron_job(api, "a", "b")) == "schedule '@daily', never succeeded"
 
 
 def test_a_job_is_counted_in_pods() -> None:
     status: dict[str, Any] = {"failed": 1}
     api: Any = Cluster({"/apis/batch/v1/namespaces/a/jobs/b": {"status": status}})
-    assert backups.job(api, "a", "b") == Job("b", 0, 1)
+    assert backups.get_job(api, "a", "b") == Job("b", 0, 1)
     status["conditions"] = [{"type": "Failed", "status": "True", "reason": "BackoffLimitExceeded"}]
-    assert str(backups.job(api, "a", "b")) == "b: 0 succeeded, 1 failed, given up (BackoffLimitExceeded)"
+    assert str(backups.get_job(api, "a", "b")) == "b: 0 succeeded, 1 failed, given up (BackoffLimitExceeded)"
 
 
 def test_the_newest_snapshot_comes_last() -> None:
@@ -85,7 +85,7 @@ def test_the_newest_snapshot_comes_last() -> None:
             )
         }
     )
-    older, newer = backups.snapshots(pod)
+    older, newer = backups.list_snapshots_in_pod(pod)
     assert older == Snapshot("/snapshots/etcd-20260101T000000Z.db", 20, datetime(2026, 1, 1, tzinfo=UTC))
     assert newer.file == "/snapshots/etcd-20260102T000000Z.db"
 
@@ -104,7 +104,7 @@ def test_revisions_are_read_from_the_file_and_from_the_server() -> None:
     [
         (backups.etcd_revision, (1, "", "context deadline exceeded")),
         (backups.etcd_revision, (0, "what?", "")),
-        (backups.snapshots, (2, "", "cd: /snapshots: No such file")),
+        (backups.list_snapshots_in_pod, (2, "", "cd: /snapshots: No such file")),
     ],
 )
 def test_a_failed_command_is_not_observed(
@@ -135,7 +135,7 @@ def test_finds_the_folder_of_a_local_volume(volumes: list[dict[str, Any]], found
     path = "/apis/batch/v1/namespaces/vault/cronjobs/vault-snapshot"
     job = {"spec": {"jobTemplate": {"spec": {"template": {"spec": JOB}}}}}
     api: Any = Cluster({path: job, "/api/v1/persistentvolumes": {"items": volumes}})
-    assert backups.folder(api, "vault", "vault-snapshot") == found
+    assert backups.find_snapshot_dir(api, "vault", "vault-snapshot") == found
 
 
 def test_a_missing_volume_is_not_one_on_the_network() -> None:
@@ -143,12 +143,12 @@ def test_a_missing_volume_is_not_one_on_the_network() -> None:
     job = {"spec": {"jobTemplate": {"spec": {"template": {"spec": JOB}}}}}
     api: Any = Cluster({path: job, "/api/v1/persistentvolumes": {"items": []}})
     with pytest.raises(CannotObserve, match="no bound volume"):
-        backups.folder(api, "vault", "vault-snapshot")
+        backups.find_snapshot_dir(api, "vault", "vault-snapshot")
 
 
 def test_finds_snapshots_below_the_root_of_a_node() -> None:
     node = Pod({"/bin/sh": (0, "vault-1.snap 0 1764288000\n", "")})
-    (found,) = backups.snapshots_on(node, "/v/c")
+    (found,) = backups.list_snapshots_on_node(node, "/v/c")
     assert (found.file, found.size) == ("/proc/1/root/v/c/vault-1.snap", 0)
     assert "cd /proc/1/root/v/c &&" in node.asked[0][2]
 

@@ -84,7 +84,7 @@ def test_quotas_pods_ranges_and_pools():
         )
     ]
     cluster = objects_of(quota, *taken, *pools, node("a", podCIDR="10.1.0.0/29"), *workload(on="aaaaa"))
-    assert today(counts.quotas(cluster)) == ["ResourceQuota shop/q: QuotaNearlyFull"]
+    assert today(counts.measure_quotas(cluster)) == ["ResourceQuota shop/q: QuotaNearlyFull"]
     assert today(counts.measure_pools(cluster)) == ["IPAddressPool shop/small: PoolNearlyFull"]
     assert today(counts.measure_nodes(cluster)) == ["Node a: PodRangeNearlyFull"]
     assert today(counts.measure_networks(cluster, ip_network("10.1.0.0/29"), None)) == [

@@ -179,7 +179,7 @@ def service(name, address, *balanced, metadata=()):
 
 
 def test_an_address_that_an_agent_lacks_is_named():
-    wanted = cilium.frontends(
+    wanted = cilium.map_service_frontends(
         cluster(
             service(
                 "web",
@@ -205,7 +205,7 @@ def test_an_address_that_an_agent_lacks_is_named():
 def test_the_responders_are_those_of_the_cilium_nodes():
     addresses = [("InternalIP", "fd00::1"), ("InternalIP", "192.0.2.1"), ("CiliumInternalIP", "10.0.0.1")]
     spec = {"addresses": [{"type": kind, "ip": ip} for kind, ip in addresses], "health": {"ipv4": "10.0.0.7"}}
-    found = cilium_mesh.responders(cluster(item("CiliumNode", "a", "", spec=spec)))
+    found = cilium_mesh.list_health_responders(cluster(item("CiliumNode", "a", "", spec=spec)))
     assert list(map(str, found)) == ["a at 192.0.2.1", "the pods of a at 10.0.0.7"]
 
 

@@ -11,7 +11,7 @@ from unittest.mock import Mock
 import pytest
 
 from clusterspec.probes import deadlines, host_load
-from clusterspec.probes.browser.session import SECONDS, Visitor
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, Visitor
 from clusterspec.probes.cluster import labs
 from clusterspec.probes.outcomes import TimedOut, classify
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually, holds
@@ -121,7 +121,7 @@ def test_browser_timeout_follows_the_load(host: BusyHost) -> None:
     Visitor(context, Mock(), Mock(), None)
     host.set_slowdown(2, 60)
     dict(call.args for call in context.on.call_args_list)["request"](None)
-    context.set_default_timeout.assert_called_with(2 * SECONDS * 1000)
+    context.set_default_timeout.assert_called_with(2 * PAGE_TIMEOUT_SECONDS * 1000)
 
 
 @pytest.mark.parametrize(

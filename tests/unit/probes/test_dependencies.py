@@ -88,7 +88,7 @@ def platform() -> Listed:
 
 def needs(listed: Listed) -> Needs:
     api: Any = Cluster(listed)
-    return dependencies.needs(api, NAMESPACES)
+    return dependencies.build_graph(api, NAMESPACES)
 
 
 def test_an_application_depends_on_vault_and_the_root_certificate() -> None:

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.probes.observability import collection, firing, flows, promql, relabelling
-from clusterspec.probes.observability.history import Flow, Past
+from clusterspec.probes.observability.history import Flow, HistoryCache
 from clusterspec.probes.observability.intervals import Week
 from clusterspec.probes.observability.retention import DAY, HOUR
 from clusterspec.probes.observability.shipping import Labels, Pipeline
@@ -30,7 +30,7 @@ NOW = 1_800_000_000
     ],
 )
 def test_the_metrics_of_an_expression_are_found(expression, read):
-    assert [(selector.metric, selector.job) for selector in promql.selectors(expression)] == read
+    assert [(selector.metric, selector.job) for selector in promql.extract_selectors(expression)] == read
 
 
 def test_thresholds_become_comparisons_that_keep_every_series():
@@ -126,7 +126,7 @@ def test_runs_build_the_week_by_which_a_silent_namespace_is_known():
 
     store, running = SimpleNamespace(counts=counts), [{"metadata": {"namespace": "worker"}}]
     nights = [
-        list(flows.check_log_lines(store, "namespace", Past(remember), running, NOW - ago * DAY))
+        list(flows.check_log_lines(store, "namespace", HistoryCache(remember), running, NOW - ago * DAY))
         for ago in range(12, -1, -1)
     ]
     assert not any(nights[:-1])
@@ -221,15 +221,17 @@ def test_firing_alerts_are_found_without_an_inventory():
         alert("Watchdog", "critical"),
         alert("Pulse", "critical", generatorURL="http://prometheus/graph?g0.expr=vector%281%29&g0.tab=1"),
     ]
-    found = firing.firing(WithoutPortForwarding(replicas, {path: answer(200, json.dumps(alerts))}))
+    found = firing.read_firing_alerts(
+        WithoutPortForwarding(replicas, {path: answer(200, json.dumps(alerts))})
+    )
     assert [(finding.object, finding.reason, finding.warning) for finding in found.findings] == [
         ("Node one", "DiskFull", False),
         ("Node one", "DiskSlow", True),
     ]
     with pytest.raises(firing.Refused):
-        firing.firing(WithoutPortForwarding(replicas, {path: answer(403, "")}))
+        firing.read_firing_alerts(WithoutPortForwarding(replicas, {path: answer(403, "")}))
     with pytest.raises(CannotObserve, match="not a list of alerts"):
-        firing.firing(WithoutPortForwarding(replicas, {path: answer(200, "{}")}))
+        firing.read_firing_alerts(WithoutPortForwarding(replicas, {path: answer(200, "{}")}))
 
 
 def test_programs_with_a_similar_name_are_not_asked():
@@ -239,4 +241,4 @@ def test_programs_with_a_similar_name_are_not_asked():
         pod("operator", "prometheus-operator"),
         pod("agent", "prometheus:v3.5.0", args=["--config.file=/a", "--agent"]),
     ]
-    assert firing.firing(WithoutPortForwarding(pods, {})) is None
+    assert firing.read_firing_alerts(WithoutPortForwarding(pods, {})) is None

@@ -8,7 +8,7 @@ import pytest
 from clusterspec.drills.comparison.result import Comparison
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import collection, flows, notifications
-from clusterspec.probes.observability.history import Past
+from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.shipping import Labels, Pipeline
 from clusterspec.probes.outcomes import CannotObserve
 from tests.unit.probes.test_effects import NOW, answer, pod
@@ -18,7 +18,7 @@ EMPTY = SimpleNamespace(object=SERVICE, json=lambda *_, **__: {"data": {"result"
 
 
 def test_missing_notification_counters_prove_nothing():
-    past = Past(lambda update: update({}))
+    past = HistoryCache(lambda update: update({}))
     assert not notifications.has_sent_any(EMPTY)
     with pytest.raises(CannotObserve, match="has no series"):
         list(notifications.find_failing_integrations(EMPTY, SERVICE, NOW))
@@ -29,7 +29,7 @@ def test_missing_notification_counters_prove_nothing():
 
 def test_a_log_store_with_only_old_lines_is_not_steady():
     store = SimpleNamespace(server=EMPTY, counts=lambda _, __, end: {("own",): 9} if end < NOW else {})
-    past = Past(lambda update: update({}))
+    past = HistoryCache(lambda update: update({}))
     with pytest.raises(CannotObserve, match="no lines from the last 300 s"):
         list(flows.check_log_lines(store, "namespace", past, [pod("web")], NOW))
     assert past.has_baseline()

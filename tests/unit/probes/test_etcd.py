@@ -30,14 +30,14 @@ def certs(tmp_path: Path) -> etcd.Certificates:
 
 def test_reads_the_status_of_a_member(here: LocalVantage, web: WebServer, certs: etcd.Certificates) -> None:
     web.replies["/v3/maintenance/status"] = (200, STATUS)
-    found = etcd.status(here, web.url, certs)
+    found = etcd.get_member_status(here, web.url, certs)
     assert found == etcd.Status("8211f1d0f64f3269", "8211f1d0f64f3269", "3.7.3")
     assert str(found) == "8211f1d0f64f3269 leads, etcd 3.7.3"
     web.replies["/v3/maintenance/status"] = (
         200,
         {**STATUS, "leader": "0", "errors": ["etcdserver: no leader"]},
     )
-    found = etcd.status(here, web.url, certs)
+    found = etcd.get_member_status(here, web.url, certs)
     assert str(found) == "8211f1d0f64f3269 knows no leader, etcd 3.7.3, errors: etcdserver: no leader"
 
 
@@ -46,13 +46,15 @@ def test_an_error_is_a_refusal(here: LocalVantage, web: WebServer, certs: etcd.C
         503,
         {"code": 14, "message": "etcdserver: request timed out", "details": []},
     )
-    assert etcd.status(here, web.url, certs) == etcd.EtcdRefused(503, "etcdserver: request timed out")
+    assert etcd.get_member_status(here, web.url, certs) == etcd.EtcdRefused(
+        503, "etcdserver: request timed out"
+    )
 
 
 def test_other_failures(here: LocalVantage, web: WebServer, certs: etcd.Certificates) -> None:
-    assert etcd.status(here, "http://127.0.0.1:1", certs) == Refused()
+    assert etcd.get_member_status(here, "http://127.0.0.1:1", certs) == Refused()
     web.replies["/v3/maintenance/status"] = (200, b"<html>")
-    assert isinstance(etcd.status(here, web.url, certs), Malformed)
+    assert isinstance(etcd.get_member_status(here, web.url, certs), Malformed)
     assert etcd.EtcdRefused(503, "x") != TimedOut()
 
 
@@ -62,9 +64,9 @@ def test_a_member_that_never_started_has_no_name(
     first = {"ID": "9372538179322589801", "name": "a", "peerURLs": ["https://10.0.1.1:2380"]}
     absent = {"ID": "17", "peerURLs": ["https://10.0.9.9:2380"], "isLearner": True}
     web.replies["/v3/cluster/member/list"] = 200, {"members": [first, absent]}
-    assert etcd.members(here, web.url, certs) == (
+    assert etcd.list_members(here, web.url, certs) == (
         etcd.Member("11", "", ("https://10.0.9.9:2380",), (), learner=True),
         etcd.Member("8211f1d0f64f3269", "a", ("https://10.0.1.1:2380",), ()),
     )
     web.replies["/v3/cluster/member/list"] = 503, {"message": "etcdserver: no leader"}
-    assert etcd.members(here, web.url, certs) == etcd.EtcdRefused(503, "etcdserver: no leader")
+    assert etcd.list_members(here, web.url, certs) == etcd.EtcdRefused(503, "etcdserver: no leader")

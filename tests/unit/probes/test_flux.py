@@ -9,8 +9,8 @@ from urllib.parse import urlencode
 
 import pytest
 
-from clusterspec.kube.flux import GROUP, OWNER, OWNER_NAMESPACE_LABEL
-from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
+from clusterspec.kube.flux import FLUX_GROUP, OWNER_NAME_LABEL, OWNER_NAMESPACE_LABEL
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.gitops import applied, flux, ownership
 from clusterspec.probes.gitops import flux_troubles as troubles
 from clusterspec.probes.gitops.flux import Alert, Download, Kustomization
@@ -21,7 +21,7 @@ from tests.unit.probes.servers import WebServer
 
 FLUX, HELM = answers("flux"), answers("helm_controller")
 GROUPS = {
-    "source": ("v1", flux.SOURCES),
+    "source": ("v1", flux.SOURCE_PLURALS),
     "kustomize": ("v1", ("kustomizations",)),
     "helm": ("v2", ("helmreleases",)),
     "notification": ("v1beta3", ("alerts", "providers")),
@@ -30,7 +30,7 @@ GROUPS = {
 
 def has(web: WebServer, path: str, items: Any) -> None:
     # Flux' objects are served only to a request that leaves out those of scenarios.
-    chosen = f"&{urlencode({'labelSelector': NOT_OURS})}" if GROUP in path else ""
+    chosen = f"&{urlencode({'labelSelector': NON_TEST_SELECTOR})}" if FLUX_GROUP in path else ""
     web.replies[f"{path}?limit=500{chosen}"] = 200, {"kind": "List", "metadata": {}, "items": items}
 
 
@@ -50,7 +50,7 @@ def _served(web: WebServer) -> None:
 
 def test_a_source_has_a_revision_or_a_trouble(api: Api, web: WebServer) -> None:
     has(web, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories", FLUX["GitRepositories"].json)
-    nowhere, platform = flux.sources(api)
+    nowhere, platform = flux.list_sources(api)
     assert (platform.ready, platform.branch, platform.interval) == (True, "main", timedelta(minutes=1))
     assert (platform.commit, platform.asked) == (
         "4b825dc642cb6eb9a060e54bf8d69288fbee4904",
@@ -61,7 +61,7 @@ def test_a_source_has_a_revision_or_a_trouble(api: Api, web: WebServer) -> None:
 
 def test_a_kustomization_has_its_objects_and_dependencies(api: Api, web: WebServer) -> None:
     has(web, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations", FLUX["Kustomizations"].json)
-    (core,) = flux.kustomizations(api)
+    (core,) = flux.list_kustomizations(api)
     assert core.needs == ("flux-system/cert-manager", "apps/base")
     assert core.source == "GitRepository flux-system/flux-system"
     assert core.objects == {
@@ -75,12 +75,12 @@ def test_a_status_of_an_older_specification_is_not_ready(api: Api, web: WebServe
     items = FLUX["Kustomizations"].json
     items[0]["metadata"]["generation"] = 4
     has(web, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations", items)
-    assert [one.ready for one in flux.kustomizations(api)] == [False]
+    assert [one.ready for one in flux.list_kustomizations(api)] == [False]
 
 
 def test_two_upgrades_after_one_commit_are_restless(api: Api, web: WebServer) -> None:
     has(web, "/apis/helm.toolkit.fluxcd.io/v2/helmreleases", HELM["HelmReleases"].json)
-    (loki,) = flux.helm_releases(api)
+    (loki,) = flux.list_helm_releases(api)
     assert loki.ready
     assert [one.number for one in loki.upgrades] == [625, 624]
     assert loki.has_upgrade_loop(datetime(2026, 12, 22, 15, 50, tzinfo=UTC))
@@ -90,14 +90,14 @@ def test_two_upgrades_after_one_commit_are_restless(api: Api, web: WebServer) ->
 def test_without_helm_controller_nothing_is_said_about_releases(api: Api, web: WebServer) -> None:
     web.replies["/apis"] = 200, {"groups": []}
     with pytest.raises(CannotObserve, match="the cluster does not serve them"):
-        flux.helm_releases(api)
+        flux.list_helm_releases(api)
 
 
 def test_an_alert_that_failed_has_an_event(api: Api, web: WebServer) -> None:
     alerts = [{"metadata": {"namespace": "flux-system", "name": name}, "spec": {}} for name in ("all", "few")]
     has(web, "/apis/notification.toolkit.fluxcd.io/v1beta3/alerts", alerts)
     has(web, "/api/v1/namespaces/flux-system/events", FLUX["the events of an Alert that fails"].json)
-    assert flux.alerts(api) == (
+    assert flux.list_alerts(api) == (
         Alert("flux-system", "all", failed=True),
         Alert("flux-system", "few", failed=False),
     )
@@ -111,11 +111,11 @@ def test_downloads_one_byte_of_an_artifact(
     api: Api, web: WebServer, status: int, body: bytes, failure: str
 ) -> None:
     has(web, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories", FLUX["GitRepositories"].json)
-    nowhere, platform = flux.sources(api)
+    nowhere, platform = flux.list_sources(api)
     proxy = "/api/v1/namespaces/flux-system/services/source-controller:80/proxy"
     web.replies[f"{proxy}/gitrepository/flux-system/flux-system/4b825dc6.tar.gz"] = status, body
-    assert flux.download(api, platform) == Download("flux-system/flux-system", failure)
-    assert flux.download(api, nowhere).failure
+    assert flux.try_artifact_download(api, platform) == Download("flux-system/flux-system", failure)
+    assert flux.try_artifact_download(api, nowhere).failure
 
 
 @pytest.mark.parametrize(
@@ -130,7 +130,7 @@ def test_a_policy_that_keeps_the_api_server_out_is_no_lost_artifact(api, web, st
     source = flux.Source("GitRepository", "a", "b", ready=True, artifact="http://source.a.svc/b.tar.gz")
     answer = {"kind": "Status", "message": message}
     web.replies["/api/v1/namespaces/a/services/source:80/proxy/b.tar.gz"] = status, answer
-    assert flux.download(api, source).blocked is blocked
+    assert flux.try_artifact_download(api, source).blocked is blocked
 
 
 GIT = "failed to checkout and determine revision: unable to list remote for 'ssh://git@git.example.org/cluster': "
@@ -139,11 +139,15 @@ GIT = "failed to checkout and determine revision: unable to list remote for 'ssh
 @pytest.mark.parametrize(
     ("reason", "message", "expected"),
     [
-        ("GitOperationFailed", f"{GIT}ssh: handshake failed: knownhosts: key mismatch", troubles.HOST_KEY),
+        (
+            "GitOperationFailed",
+            f"{GIT}ssh: handshake failed: knownhosts: key mismatch",
+            troubles.HOST_KEY_MISMATCH,
+        ),
         (
             "GitOperationFailed",
             f"{GIT}ssh: handshake failed: ssh: unable to authenticate, attempted methods [none publickey]",
-            troubles.REFUSED,
+            troubles.AUTH_FAILED,
         ),
         (
             "GitOperationFailed",
@@ -154,7 +158,7 @@ GIT = "failed to checkout and determine revision: unable to list remote for 'ssh
         (
             "AuthenticationFailed",
             """failed to get secret: secrets "flux-system" not found""",
-            troubles.NO_LOGIN,
+            troubles.NO_AUTH_SECRET,
         ),
         ("ArtifactFailed", "kustomization path not found: stat /tmp/x: no such file", troubles.NO_PATH),
         ("ArtifactFailed", "Source artifact not found, retrying in 30s", troubles.NO_ARTIFACT),
@@ -163,16 +167,16 @@ GIT = "failed to checkout and determine revision: unable to list remote for 'ssh
             "dependency 'flux-system/x' not found: no such object",
             troubles.NO_DEPENDENCY,
         ),
-        ("DependencyNotReady", "dependency 'flux-system/x' is not ready", troubles.DEPENDENCY),
-        ("BuildFailed", "kustomize build failed: accumulating resources", troubles.BUILD),
+        ("DependencyNotReady", "dependency 'flux-system/x' is not ready", troubles.DEPENDENCY_NOT_READY),
+        ("BuildFailed", "kustomize build failed: accumulating resources", troubles.BUILD_FAILED),
         ("HealthCheckFailed", "timeout waiting for: [Pod/a/b status: 'InProgress']", troubles.UNHEALTHY),
-        ("UpgradeFailed", "another operation is in progress", troubles.RELEASE),
+        ("UpgradeFailed", "another operation is in progress", troubles.RELEASE_FAILED),
         ("Progressing", "Reconciliation in progress", ""),
         ("SomethingNew", "", troubles.OTHER),
     ],
 )
 def test_tells_why_an_object_is_not_ready(reason: str, message: str, expected: str) -> None:
-    assert troubles.trouble(reason, message) == expected
+    assert troubles.classify_failure(reason, message) == expected
 
 
 def _kustomization(name: str, *objects: str) -> Kustomization:
@@ -193,7 +197,7 @@ def _object(name: str, manager: str, **metadata: Any) -> dict[str, Any]:
 
 
 def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
-    labels = {OWNER: "core", OWNER_NAMESPACE_LABEL: "flux-system"}
+    labels = {OWNER_NAME_LABEL: "core", OWNER_NAMESPACE_LABEL: "flux-system"}
     web.replies["/apis"] = 200, {"groups": []}
     kinds = [{"name": "configmaps", "kind": "ConfigMap", "verbs": ["list"]}]
     web.replies["/api/v1"] = 200, {"resources": kinds}
@@ -240,7 +244,7 @@ def test_an_edited_secret_of_a_certificate_is_not_one_that_was_made_by_hand(api:
 def test_reads_the_messages_that_a_website_got(api: Api, web: WebServer) -> None:
     path = f"/api/v1/namespaces/apps/pods/website:{applied.PORT}/proxy/received"
     web.replies[path] = 200, f"{json.dumps(FLUX['a message to a generic provider'].json)}\n\n".encode()
-    (message,) = applied.messages(api, "apps", "website")
+    (message,) = applied.read_notifications(api, "apps", "website")
     assert (message.about, message.severity, message.reason) == (
         "Kustomization apps/mistaken",
         "error",
@@ -248,4 +252,4 @@ def test_reads_the_messages_that_a_website_got(api: Api, web: WebServer) -> None
     )
     web.replies[path] = 200, b"<html>"
     with pytest.raises(CannotObserve, match="not a Flux notification"):
-        applied.messages(api, "apps", "website")
+        applied.read_notifications(api, "apps", "website")

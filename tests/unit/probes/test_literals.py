@@ -52,11 +52,11 @@ def _all_objects(monkeypatch: pytest.MonkeyPatch) -> None:
             (kind, item) for kind, found in api.kinds.items() if kind in (only or api.kinds) for item in found
         ]
 
-    monkeypatch.setattr(objects, "items", items)
+    monkeypatch.setattr(objects, "iter_objects", items)
 
 
 def found(cluster: Any) -> list[str]:
-    return [str(one) for one in literals.of_secrets(cluster).found]
+    return [str(one) for one in literals.find_secret_values(cluster).found]
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_finds_a_value_without_printing_it(text: str) -> None:
     cluster = Cluster(secrets=[secret(password=PASSWORD)], configmaps=[configuration(text)])
     (literal,) = found(cluster)
     assert literal == "configmaps app/settings: data.app.ini holds password of Secret app/kept"
-    assert PASSWORD not in str(literals.of_secrets(cluster))  # type: ignore[arg-type]
+    assert PASSWORD not in str(literals.find_secret_values(cluster))  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize("before", range(11))

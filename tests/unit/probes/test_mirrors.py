@@ -48,7 +48,9 @@ def test_invalid_toml_is_an_error() -> None:
 
 def test_reads_the_catalogue_of_a_distribution_registry(web: WebServer) -> None:
     web.replies["/docker-hub-proxy/v2/_catalog?n=1000"] = (200, {"repositories": ["library/one", "two"]})
-    assert registry.images(HERE, f"{web.url}/docker-hub-proxy") == frozenset({"library/one", "two"})
+    assert registry.list_repositories(HERE, f"{web.url}/docker-hub-proxy") == frozenset(
+        {"library/one", "two"}
+    )
 
 
 @pytest.mark.parametrize("endpoint", ["/v2/quay-proxy", "/quay-proxy"])
@@ -57,7 +59,7 @@ def test_reads_all_repositories_of_a_harbor_project(web: WebServer, endpoint: st
     web.replies = {path: (each.status, each.json) for path, each in recorded.items()}
     first = [{"name": f"quay-proxy/image-{number}"} for number in range(100)]
     web.replies["/api/v2.0/projects/quay-proxy/repositories?page=1&page_size=100"] = (200, first)
-    found = registry.images(HERE, f"{web.url}{endpoint}")
+    found = registry.list_repositories(HERE, f"{web.url}{endpoint}")
     assert isinstance(found, frozenset)
     assert (len(found), "prometheus/busybox" in found) == (101, True)
 
@@ -65,12 +67,12 @@ def test_reads_all_repositories_of_a_harbor_project(web: WebServer, endpoint: st
 @pytest.mark.parametrize("reply", [{"repositories": 3}, {}, [], "no JSON"])
 def test_a_malformed_catalogue(web: WebServer, reply: object) -> None:
     web.replies["/v2/_catalog?n=1000"] = (200, reply)
-    assert isinstance(registry.images(HERE, web.url), Malformed)
+    assert isinstance(registry.list_repositories(HERE, web.url), Malformed)
 
 
 def test_an_unavailable_registry_differs_from_an_empty_one(web: WebServer) -> None:
     web.replies["/v2/_catalog?n=1000"] = (503, "no available server")
-    assert isinstance(registry.images(HERE, web.url), Malformed)
+    assert isinstance(registry.list_repositories(HERE, web.url), Malformed)
     web.replies["/v2/_catalog?n=1000"] = (200, {"repositories": []})
-    assert registry.images(HERE, web.url) == frozenset()
-    assert registry.images(HERE, "http://127.0.0.1:9") == Refused()
+    assert registry.list_repositories(HERE, web.url) == frozenset()
+    assert registry.list_repositories(HERE, "http://127.0.0.1:9") == Refused()

@@ -48,7 +48,7 @@ def shell(here: LocalVantage) -> Any:
 
 def test_reads_interfaces(recording: Callable[[str], str]) -> None:
     host = node.shell_host(Recorded(recording("busybox_ip.txt")))
-    eth0, eth1, lo = node.interfaces(host)
+    eth0, eth1, lo = node.list_interfaces(host)
     assert eth0 == node.Interface(
         "eth0", ("10.0.1.2/16", "10.0.3.1/32", "fe80::c44f:35ff:feb5:dc2a/64"), mtu=1500
     )
@@ -75,7 +75,7 @@ class Kubelet:
 
 @pytest.mark.parametrize("ahead", [0.0, -1.3, 100.25])
 def test_measures_the_clock(ahead: float) -> None:
-    offset = node.clock(cast("Any", Kubelet(ahead)), "worker0")
+    offset = node.measure_clock_offset(cast("Any", Kubelet(ahead)), "worker0")
     assert abs(offset.seconds - ahead) <= offset.uncertainty + 0.001
     assert offset.uncertainty < 0.2
 
@@ -118,11 +118,11 @@ def test_reads_the_services_of_s6(recording: Callable[[str], str]) -> None:
 
 
 def test_asks_s6_on_the_node(recording: Callable[[str], str]) -> None:
-    assert len(node.services(node.shell_host(Recorded(recording("s6.txt"))), "s6")) == 7
+    assert len(node.list_services(node.shell_host(Recorded(recording("s6.txt"))), "s6")) == 7
     with pytest.raises(CannotObserve, match="its init lists none"):
-        node.services(node.shell_host(Recorded("")), "s6")
+        node.list_services(node.shell_host(Recorded("")), "s6")
     with pytest.raises(CannotObserve, match="s6-svstat is not installed"):
-        node.services(node.shell_host(Recorded("s6-svstat is not installed on the node", 1)), "s6")
+        node.list_services(node.shell_host(Recorded("s6-svstat is not installed on the node", 1)), "s6")
 
 
 def test_reads_the_services_of_talos() -> None:
@@ -144,9 +144,9 @@ def test_reads_the_services_of_talos() -> None:
 @pytest.mark.parametrize("text", ["", "rpc error: code = Unavailable", "NODE   SERVICE\n10.0.1.1   apid"])
 def test_what_is_not_the_table_of_talos_is_unknown(text: str) -> None:
     with pytest.raises(CannotObserve, match=r"the services of 10\.0\.1\.1 from vantage://a recording"):
-        node.services(node.shell_host(Recorded(text)), "talos", node="10.0.1.1")
+        node.list_services(node.shell_host(Recorded(text)), "talos", node="10.0.1.1")
 
 
 def test_asks_talos_for_one_node() -> None:
-    words = talos.command("10.0.1.1", Path("/my config"))
+    words = talos.build_services_command("10.0.1.1", Path("/my config"))
     assert words == "talosctl --talosconfig '/my config' --nodes 10.0.1.1 services"

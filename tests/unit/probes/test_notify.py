@@ -99,4 +99,4 @@ class NoTcpdump:
 
 def test_without_tcpdump_it_cannot_be_observed() -> None:
     with pytest.raises(CannotObserve, match="DNS packets"):
-        notify.capture(NoTcpdump(), 0.1).traffic()
+        notify.start_capture(NoTcpdump(), 0.1).traffic()

@@ -11,7 +11,7 @@ import pytest
 from clusterspec.probes.observability import grafana, logs, retention, shipping, strangers, traces
 from clusterspec.probes.observability.logs import Question
 from clusterspec.probes.observability.retention import DAY, HOUR, Usage
-from clusterspec.probes.observability.servers import Backend, Failed, Server, findings
+from clusterspec.probes.observability.servers import Backend, Failed, Server, collect_findings
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
@@ -68,7 +68,7 @@ def numbered(*numbers):
 @pytest.mark.parametrize("most", [5000, 50, 7])
 def test_loki_is_read_page_by_page_within_its_limit(listening, most):
     entries = [*printed("a", "worker0", numbered(*range(60))), *printed("b", "worker1", ["same"] * 60)]
-    store = logs.store("loki", listening(loki(entries, most=most)))
+    store = logs.make_log_store("loki", listening(loki(entries, most=most)))
     found = store.lines(Question({"namespace": "own"}, NOW, NOW + 1))
     assert sorted(one.text for one in found) == sorted(text for _, _, text in entries)
     assert len(store.lines(Question({"pod": None}, NOW, NOW + 1, text="line 5"))) == 11
@@ -76,7 +76,7 @@ def test_loki_is_read_page_by_page_within_its_limit(listening, most):
 
 
 def test_more_lines_of_one_time_than_loki_returns_are_not_called_lost(listening):
-    store = logs.store("loki", listening(loki(printed("a", "worker0", numbered(*range(9))), most=2)))
+    store = logs.make_log_store("loki", listening(loki(printed("a", "worker0", numbered(*range(9))), most=2)))
     with pytest.raises(CannotObserve, match="2 lines have the same time"):
         store.lines(Question({"namespace": "own"}, NOW, NOW + 1))
 
@@ -84,8 +84,8 @@ def test_more_lines_of_one_time_than_loki_returns_are_not_called_lost(listening)
 def test_loki_is_asked_as_the_tenant(listening):
     server = listening(loki(printed("a", "worker0", ["x"]), tenant="home"))
     with pytest.raises(Failed, match="HTTP 401: no org id"):
-        logs.store("loki", server).values("namespace", NOW, NOW + 1)
-    store = logs.store("loki", replace(server, headers=logs.headers("loki", "home")))
+        logs.make_log_store("loki", server).values("namespace", NOW, NOW + 1)
+    store = logs.make_log_store("loki", replace(server, headers=logs.tenant_headers("loki", "home")))
     assert (store.values("namespace", NOW, NOW + 1), store.values("namespace", 0, 1)) == ({"own"}, set())
 
 
@@ -104,14 +104,14 @@ def test_loki_is_asked_as_the_tenant(listening):
 )
 def test_a_store_must_have_lines_as_old_as_its_promise_or_itself(listening, ages, installed, promised, found):
     server = listening(loki([({"namespace": "a"}, int(NOW - age) * NANO, "x") for age in ages]))
-    store = logs.store("loki", replace(server, created=NOW - installed))
-    assert [one.reason for one in retention.logs_lost(store, "namespace", promised, NOW)] == found
+    store = logs.make_log_store("loki", replace(server, created=NOW - installed))
+    assert [one.reason for one in retention.check_log_retention(store, "namespace", promised, NOW)] == found
 
 
 @pytest.mark.parametrize(("target", "days"), [("all", 31), ("all,table-manager", 7), ("querier", 7)])
 def test_the_retention_of_lokis_table_manager_counts_only_where_one_may_run(listening, target, days):
     config = recorded.Answer(LOKI["/config"].text.replace("target: all", f"target: {target}"))
-    assert logs.store("loki", listening(lambda *_: config)).retention() == days * DAY
+    assert logs.make_log_store("loki", listening(lambda *_: config)).retention() == days * DAY
 
 
 @pytest.mark.parametrize(
@@ -126,7 +126,9 @@ def test_the_retention_of_lokis_table_manager_counts_only_where_one_may_run(list
 )
 def test_numbered_lines(listening, api, numbers, node, refused, found):
     metrics = f'loki_discarded_samples_total{{reason="rate_limited",tenant="fake"}} {refused}\n'
-    store = logs.store("loki", listening(loki(printed("a", node, numbered(*numbers)), metrics=metrics)))
+    store = logs.make_log_store(
+        "loki", listening(loki(printed("a", node, numbered(*numbers)), metrics=metrics))
+    )
     pods = Printed("own", {"worker0": "a"}, NOW, {"rate_limited": 4})
     pipeline = Pipeline(api, store, Labels("namespace", "pod", "node_name"))
     assert [one.reason for one in pipeline.check_numbered_lines(pods, 3, NOW + 60)] == found
@@ -135,16 +137,16 @@ def test_numbered_lines(listening, api, numbers, node, refused, found):
 @pytest.mark.parametrize(
     ("texts", "found"),
     [
-        ([*shipping.TRACE, shipping.LONG], []),
-        (["\n".join(shipping.TRACE), json.dumps({"log": shipping.LONG})], []),
-        ([*shipping.TRACE, shipping.LONG[:16384], shipping.LONG[16384:]], ["LineCut"]),
-        ([*shipping.TRACE], ["LinesLost"]),
-        ([*reversed(shipping.TRACE), shipping.LONG], ["LinesMixed"]),
-        ([*map(str.strip, shipping.TRACE), shipping.LONG], ["LinesLost"]),
+        ([*shipping.STACK_TRACE_LINES, shipping.LONG_LINE], []),
+        (["\n".join(shipping.STACK_TRACE_LINES), json.dumps({"log": shipping.LONG_LINE})], []),
+        ([*shipping.STACK_TRACE_LINES, shipping.LONG_LINE[:16384], shipping.LONG_LINE[16384:]], ["LineCut"]),
+        ([*shipping.STACK_TRACE_LINES], ["LinesLost"]),
+        ([*reversed(shipping.STACK_TRACE_LINES), shipping.LONG_LINE], ["LinesMixed"]),
+        ([*map(str.strip, shipping.STACK_TRACE_LINES), shipping.LONG_LINE], ["LinesLost"]),
     ],
 )
 def test_long_lines(listening, api, texts, found):
-    store = logs.store("loki", listening(loki(printed("a", "worker0", texts))))
+    store = logs.make_log_store("loki", listening(loki(printed("a", "worker0", texts))))
     pipeline = Pipeline(api, store, Labels("namespace", "pod", "node_name"))
     assert [
         one.reason for one in pipeline.check_long_lines(Printed("own", {"worker0": "a"}, NOW, {}), NOW)
@@ -182,7 +184,9 @@ def test_a_loki_that_deletes_nothing_is_projected_from_what_it_holds(
 ):
     server = replace(listening(lambda *_: recorded.Answer(config)), created=NOW - 57 * DAY)
     monkeypatch.setattr(retention, "_query_volume_bytes", lambda *_: held * GIB)
-    usage = replace(retention.measure_log_store(logs.store("loki", server), server, NOW), volume=20 * GIB)
+    usage = replace(
+        retention.measure_log_store(logs.make_log_store("loki", server), server, NOW), volume=20 * GIB
+    )
     messages = [finding.message for finding in retention.check_space(usage, WEEK)]
     assert len(messages) == len(found)
     assert all(map(str.startswith, messages, found))
@@ -217,7 +221,7 @@ def test_node_dashboards(listening, title, how, found):
 
 def test_a_wrong_password_of_grafana_is_said(listening):
     server = listening(lambda *_: GRAFANA["any, wrong password"])
-    (found,) = findings(lambda: grafana.check_data_sources(server))
+    (found,) = collect_findings(lambda: grafana.check_data_sources(server))
     assert (found.reason, "Invalid username or password" in found.message) == ("Refused", True)
 
 
@@ -297,7 +301,7 @@ def test_every_published_address_of_a_namespace_is_an_entrance(web, api):
             },
         ),
     }
-    assert [(one.url, one.public) for one in strangers.entrances(api, "loki", "10.0.2.1")] == [
+    assert [(one.url, one.public) for one in strangers.list_exposed_addresses(api, "loki", "10.0.2.1")] == [
         ("https://logs.example/store", True),
         ("http://logs.example/store", True),
         ("http://10.0.3.9:80", False),
@@ -312,7 +316,7 @@ def test_a_service_leads_to_the_port_of_a_ready_pod(web, api):
         return {"metadata": {"name": name}, "spec": spec, "status": status}
 
     def reasons(backend):
-        return [one.reason for one in findings(lambda: backend() and ())]
+        return [one.reason for one in collect_findings(lambda: backend() and ())]
 
     backend, pods = Backend(api, "shop/it", 80, "/below/"), [pod("old", ready=False)]
     assert reasons(backend) == ["NotFound"]

@@ -15,18 +15,18 @@ from joserfc.jwk import OctKey, RSAKey
 from clusterspec.probes.oidc import codes, discovery, keys, tokens
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.keys import Keys
-from clusterspec.probes.oidc.pages import elements, extract_text, form
+from clusterspec.probes.oidc.pages import extract_text, find_form, parse_elements
 from clusterspec.probes.oidc.signin import (
-    CREDENTIALS,
-    DISABLED,
-    FORBIDDEN,
-    REDIRECT_URI,
+    REASON_CREDENTIALS,
+    REASON_DISABLED,
+    REASON_FORBIDDEN,
+    REASON_REDIRECT_URI,
     Callback,
     Denied,
     LoginPage,
 )
 from clusterspec.probes.oidc.tokens import Client, RefusedExchange, Tokens, Verifier
-from clusterspec.probes.oidc.walk import Page, Walker
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.outcomes import Malformed, Refused
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web.http import Response
@@ -62,7 +62,7 @@ def test_a_page_is_read_as_it_is_shown() -> None:
     page = '<title>Sign &amp; in</title><p class="a b">one <b>two</b><script>no</script></p><br>three'
     assert extract_text(page, "title") == "Sign & in"
     assert extract_text(page, "missing", "b") == "one two"
-    assert [each.tag for each in elements("<p>never closed<i>either")] == ["p", "i"]
+    assert [each.tag for each in parse_elements("<p>never closed<i>either")] == ["p", "i"]
 
 
 def test_a_form_has_its_own_fields_and_an_absolute_action() -> None:
@@ -71,10 +71,10 @@ def test_a_form_has_its_own_fields_and_an_absolute_action() -> None:
         '<form id="f" action="/go?a=1&amp;b=2"><input type="hidden" name="h" value="v">'
         '<input type="checkbox" name="remember"><input type="submit" name="login"></form>'
     )
-    found = form(page, "https://auth.example.org/start", "f")
+    found = find_form(page, "https://auth.example.org/start", "f")
     assert found is not None
     assert (found.action, found.fields) == ("https://auth.example.org/go?a=1&b=2", {"h": "v"})
-    assert form(page, "https://auth.example.org/start", "g") is None
+    assert find_form(page, "https://auth.example.org/start", "g") is None
 
 
 # Keycloak
@@ -97,7 +97,7 @@ def keycloak(refused: Said | None) -> Answer:
 
 
 def sign_in(at: Sites, kind: str) -> object:
-    return codes.sign_in(Walker(at, at.roots), kind, WANTED, "anna", PASSWORD)
+    return codes.sign_in(LoginSession(at, at.roots), kind, WANTED, "anna", PASSWORD)
 
 
 def test_keycloak_sends_back_who_gives_the_right_password(provider: Callable[[Answer], Sites]) -> None:
@@ -111,14 +111,14 @@ def test_keycloak_sends_back_who_gives_the_right_password(provider: Callable[[An
 @pytest.mark.parametrize(
     ("status", "body", "why"),
     [
-        (200, '<span id="input-error-username">Invalid username or password.</span>', CREDENTIALS),
+        (200, '<span id="input-error-username">Invalid username or password.</span>', REASON_CREDENTIALS),
         (
             200,
             '<span class="kc-feedback-text">Account is disabled, contact your administrator.</span>',
-            DISABLED,
+            REASON_DISABLED,
         ),
-        (401, '<div id="kc-error-message"><p>You are not in the group</p></div>', FORBIDDEN),
-        (400, '<div id="kc-error-message"><p>Invalid parameter: redirect_uri</p></div>', REDIRECT_URI),
+        (401, '<div id="kc-error-message"><p>You are not in the group</p></div>', REASON_FORBIDDEN),
+        (400, '<div id="kc-error-message"><p>Invalid parameter: redirect_uri</p></div>', REASON_REDIRECT_URI),
         (400, '<div id="kc-error-message"><p>Client not found.</p></div>', ""),
         (200, '<h1 id="kc-page-title">Update your password</h1>', ""),
     ],
@@ -134,12 +134,14 @@ def test_keycloak_says_why_it_refuses(
 def test_an_error_before_the_sign_in_is_no_sign_in_page(provider: Callable[[Answer], Sites]) -> None:
     body = '<div id="kc-error-message"><p>Invalid parameter: redirect_uri</p></div>'
     at = provider(lambda _asked: Said(body, 400))
-    assert codes.open_authorization(Walker(at, at.roots), "keycloak", WANTED) == Denied(REDIRECT_URI, 400, "")
+    assert codes.open_authorization(LoginSession(at, at.roots), "keycloak", WANTED) == Denied(
+        REASON_REDIRECT_URI, 400, ""
+    )
 
 
 def test_who_is_signed_in_already_is_sent_back_at_once(provider: Callable[[Answer], Sites]) -> None:
     at = provider(lambda _asked: Said("", 302, BACK))
-    assert codes.open_authorization(Walker(at, at.roots), "keycloak", WANTED) == Callback(BACK)
+    assert codes.open_authorization(LoginSession(at, at.roots), "keycloak", WANTED) == Callback(BACK)
 
 
 # authentik
@@ -194,9 +196,9 @@ def test_authentik_may_ask_for_both_at_once(provider: Callable[[Answer], Sites])
 @pytest.mark.parametrize(
     ("challenge", "why"),
     [
-        (STAGES["wrong password"], CREDENTIALS),
-        (STAGES["denied"], FORBIDDEN),
-        ({**STAGES["denied"], "error_message": None}, FORBIDDEN),
+        (STAGES["wrong password"], REASON_CREDENTIALS),
+        (STAGES["denied"], REASON_FORBIDDEN),
+        ({**STAGES["denied"], "error_message": None}, REASON_FORBIDDEN),
         ({"component": "ak-stage-captcha"}, ""),
     ],
 )
@@ -211,7 +213,9 @@ def test_authentik_says_why_it_refuses(
 
 def test_authentik_asks_where_the_executor_does(provider: Callable[[Answer], Sites]) -> None:
     asks = provider(authentik(IDENTIFICATION))
-    assert isinstance(codes.open_authorization(Walker(asks, asks.roots), "authentik", WANTED), LoginPage)
+    assert isinstance(
+        codes.open_authorization(LoginSession(asks, asks.roots), "authentik", WANTED), LoginPage
+    )
 
 
 # discovery, keys, tokens
@@ -246,7 +250,7 @@ def test_only_a_published_key_verifies() -> None:
 
 def test_keys_are_told_apart(web: WebServer, here: LocalVantage) -> None:
     web.replies["/jwks"] = (200, {"keys": [{"kid": "1", "kty": "RSA", "use": "enc"}, {"kty": "oct"}]})
-    found = keys.keys(here, f"{web.url}/jwks", None)
+    found = keys.fetch_signing_keys(here, f"{web.url}/jwks", None)
     assert isinstance(found, Keys)
     assert [(key.kty, key in found.signing) for key in found.found] == [("RSA", False), ("oct", True)]
 
@@ -254,7 +258,7 @@ def test_keys_are_told_apart(web: WebServer, here: LocalVantage) -> None:
 def test_a_code_is_exchanged_as_its_client(web: WebServer, here: LocalVantage) -> None:
     web.replies["/token"] = (200, {"id_token": "i.d.t", "access_token": "a", "expires_in": 300})
     client = Client("a b", Secret("secret", "s:t"), "https://app.example.org/callback")
-    came = tokens.exchange(here, f"{web.url}/token", client, "c", None, verifier=Verifier("v"))
+    came = tokens.redeem_code(here, f"{web.url}/token", client, "c", None, verifier=Verifier("v"))
     assert came == Tokens("i.d.t", "a")
     assert "i.d.t" not in f"{came} {came!r}"
     _method, _path, headers, body = web.asked[0]
@@ -265,11 +269,11 @@ def test_a_code_is_exchanged_as_its_client(web: WebServer, here: LocalVantage) -
 def test_a_refused_exchange_says_its_code(web: WebServer, here: LocalVantage) -> None:
     client = Client("app", None, "https://app.example.org/callback")
     web.replies["/token"] = (400, {"error": "invalid_grant", "error_description": "Code not valid"})
-    assert tokens.exchange(here, f"{web.url}/token", client, "c", None) == RefusedExchange(
+    assert tokens.redeem_code(here, f"{web.url}/token", client, "c", None) == RefusedExchange(
         400, "invalid_grant"
     )
     web.replies["/token"] = (502, b"Bad gateway")
-    assert tokens.exchange(here, f"{web.url}/token", client, "c", None) == RefusedExchange(502, "")
+    assert tokens.redeem_code(here, f"{web.url}/token", client, "c", None) == RefusedExchange(502, "")
 
 
 def test_the_challenge_is_that_of_the_standard() -> None:
@@ -279,7 +283,9 @@ def test_the_challenge_is_that_of_the_standard() -> None:
 
 
 def test_a_request_has_all_that_is_asked_for() -> None:
-    made = codes.request("https://auth.example.org/authorize", "app", "https://app/cb", ("openid", "email"))
+    made = codes.build_authorization_request(
+        "https://auth.example.org/authorize", "app", "https://app/cb", ("openid", "email")
+    )
     query = parse_qs(urlsplit(made.url).query)
     assert (query["scope"], query["state"], query["nonce"]) == (["openid email"], [made.state], [made.nonce])
     assert made.state not in repr(made)
@@ -297,7 +303,7 @@ def test_a_redirect_is_followed_as_far_as_told(provider: Callable[[Answer], Site
         return Said("", 302, steps[path]) if path in steps else Said("<title>there</title>")
 
     at = provider(answer)
-    walker = Walker(at, at.roots)
+    walker = LoginSession(at, at.roots)
     stopped = walker.follow(walker.get(f"https://{AUTH}/a"), lambda url: APP in url)
     assert isinstance(stopped, Page)
     assert (stopped.url, stopped.location) == (f"https://{AUTH}/b", f"https://{APP}/c")
@@ -311,4 +317,4 @@ def test_a_redirect_is_followed_as_far_as_told(provider: Callable[[Answer], Site
 
 def test_what_the_network_does_is_a_value(here: LocalVantage) -> None:
     url = "http://127.0.0.1:1/authorize"
-    assert codes.sign_in(Walker(here, None), "keycloak", url, "anna", PASSWORD) == Refused()
+    assert codes.sign_in(LoginSession(here, None), "keycloak", url, "anna", PASSWORD) == Refused()

@@ -47,7 +47,7 @@ def route(matcher, receiver="pager", **more):
 )
 def test_a_route_on_a_label_of_unknown_value_may_be_taken(monkeypatch, routes, labels, said):
     rule = rules.AlertingRule({"alertname": "Crashing", "severity": "warning", **labels}, "kube_pod_waiting")
-    monkeypatch.setattr(rules, "alerting", lambda _prometheus: (rule,))
+    monkeypatch.setattr(rules, "list_alerting_rules", lambda _prometheus: (rule,))
     original = yaml.safe_dump({"route": {"receiver": "pager", "routes": routes}, "receivers": RECEIVERS})
     server = SimpleNamespace(json=lambda _path: {"config": {"original": original}})
     found = [finding.message for finding in alertmanager.check_route(None, server, "Crashing", POD, "test")]

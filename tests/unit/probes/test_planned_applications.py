@@ -16,7 +16,7 @@ def test_each_stand_in_has_the_path_the_port_and_the_answer_of_its_product():
     for stem in (file.stem for file in STAND_INS.iterdir()):
         (name,) = (each for each in planned.PORTS if Container("", f"example.org/a/{stem}:1").runs(each))
         (file,) = images[stem].files
-        assert str(file.to).removesuffix("index.html") == f"/var/www{planned.MARKS[name][0]}"
+        assert str(file.to).removesuffix("index.html") == f"/var/www{planned.PRODUCT_MARKERS[name][0]}"
         assert images[stem].entrypoint[-1] == str(planned.PORTS[name])
         assert planned.identify_response(200, file.source.encode(), name).itself
 
@@ -59,4 +59,4 @@ def _cron_job(image, words, volume):
     ],
 )
 def test_a_backup_of_a_drive_copies_from_a_remote_to_a_volume(image, words, volume, remote):
-    assert drive.source(_cron_job(image, words, volume)) == remote
+    assert drive.find_remote_folder(_cron_job(image, words, volume)) == remote

@@ -9,14 +9,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.findings.order import in_order
-from clusterspec.health.scenarios.selection import of_scenario
+from clusterspec.findings.order import sort_findings
+from clusterspec.health.scenarios.selection import select_findings
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.outcomes import CannotObserve, TimedOut
 from clusterspec.probes.recovery import acme, admission, changes, databases, images, renewal
-from clusterspec.probes.recovery.templates import WORKLOADS, templates
+from clusterspec.probes.recovery.templates import WORKLOAD_KINDS, list_pod_templates
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.workloads.rollouts import NextPod
 from tests.unit.probes.listings import (
@@ -47,11 +47,11 @@ NO_NODE = ["Deployment shop/wiki: NextPodUnschedulable"]
 
 
 def judged(check, *objects):
-    return in_order(of_scenario(snapshot_of(*objects), check))
+    return sort_findings(select_findings(snapshot_of(*objects), check))
 
 
 def next_pods(api):
-    return templates(snapshots.take(api, *WORKLOADS))
+    return list_pod_templates(snapshots.take_snapshot(api, *WORKLOAD_KINDS))
 
 
 def asks(memory):
@@ -150,7 +150,7 @@ def test_a_missing_key_names_the_workload_and_no_value():
     ],
 )
 def test_pods_must_find_a_node_again(objects, expected, words):
-    found = in_order(rescheduling.check_rescheduling(snapshot_of(*objects)))
+    found = sort_findings(rescheduling.check_rescheduling(snapshot_of(*objects)))
     assert named(found) == expected
     assert all(words in each.message for each in found)
 
@@ -168,7 +168,8 @@ def test_pods_must_find_a_node_again(objects, expected, words):
 )
 def test_the_loss_of_a_node(objects, expected):
     assert (
-        named(in_order(rescheduling.check_node_loss(snapshot_of(node("a"), node("b"), *objects)))) == expected
+        named(sort_findings(rescheduling.check_node_loss(snapshot_of(node("a"), node("b"), *objects))))
+        == expected
     )
 
 
@@ -227,7 +228,7 @@ def values(content, written, container=FROM_KEY, **pod):
     cluster = api_of(
         secret("login", {"creationTimestamp": written}, url=content), *workload(container=container, **pod)
     )
-    return list(changes.values(cluster, next_pods(cluster)))
+    return list(changes.read_startup_values(cluster, next_pods(cluster)))
 
 
 @pytest.mark.parametrize(
@@ -271,18 +272,20 @@ def test_an_earlier_run_tells_a_restored_file_from_a_changed_one():
 def test_the_password_of_a_database_is_on_no_command_line():
     variable = {"name": "POSTGRES_PASSWORD", "valueFrom": {"secretKeyRef": {"name": "login", "key": "p"}}}
     server = {"image": "docker.io/bitnami/postgresql:16", "env": [variable]}
-    logins, ran = databases.logins(api_of(secret("login", p="canary"), *workload(container=server))), []
+    logins, ran = databases.list_logins(api_of(secret("login", p="canary"), *workload(container=server))), []
     refusal = place('FATAL:  password authentication failed for user "wiki"', 2, ran)
     assert named(databases.find_rejected_passwords(logins, refusal)) == [
         "Secret shop/login: PasswordRejected"
     ]
     assert [("canary" in str(argv), stdin) for argv, stdin in ran] == [(False, b"canary")]
     assert databases.find_rejected_passwords(logins, place("1")) == []
-    assert databases.accepts(logins[0], b"another", place("1")(logins[0]))
-    assert not databases.accepts(logins[0], b"another", refusal(logins[0]))
+    assert databases.accepts_password(logins[0], b"another", place("1")(logins[0]))
+    assert not databases.accepts_password(logins[0], b"another", refusal(logins[0]))
     with pytest.raises(CannotObserve):
         databases.find_rejected_passwords(logins, place("", 127))
-    assert databases.logins(api_of(secret("login", p="x"), *workload(container={"env": [variable]}))) == []
+    assert (
+        databases.list_logins(api_of(secret("login", p="x"), *workload(container={"env": [variable]}))) == []
+    )
 
 
 @pytest.mark.parametrize(
@@ -345,7 +348,7 @@ def test_the_registry_is_asked_with_the_pull_secrets(registry, here):
         )
         return [
             each.reason
-            for each in images.unpullable(
+            for each in images.find_unpullable(
                 cluster, next_pods(cluster), images.Registries([here], lambda _: roots)
             )
         ]
@@ -367,7 +370,7 @@ def test_only_a_node_may_get_what_is_denied_to_anybody_or_out_of_reach(registry,
     silent = images.Pull(images.Image.of("silent.example/app:1"))
     answers[silent] = TimedOut(5.0)
     assert images.list_served_repositories(answers) == {f"{host}/public"}
-    assert images.for_nodes_only(answers) == {images.Pull(private), silent}
+    assert images.find_node_only_pulls(answers) == {images.Pull(private), silent}
 
 
 @pytest.mark.parametrize(
@@ -381,7 +384,11 @@ def test_a_preloaded_image_must_be_on_every_node(on_b, policy, expected):
         *workload(container={"imagePullPolicy": policy}),
     )
     assert (
-        len(images.unpullable(cluster, next_pods(cluster), images.Registries([], lambda _: None), ["wiki:*"]))
+        len(
+            images.find_unpullable(
+                cluster, next_pods(cluster), images.Registries([], lambda _: None), ["wiki:*"]
+            )
+        )
         == expected
     )
 
@@ -401,7 +408,7 @@ def test_caa(records, wildcard, permitted):
 
 
 def test_a_renewal_by_the_webhook_for_powerdns(web, here, tmp_path, monkeypatch):
-    monkeypatch.setattr(acme, "account", lambda *_: acme.Account())
+    monkeypatch.setattr(acme, "look_up_account", lambda *_: acme.Account())
     zones = "/api/v1/servers/localhost/zones?zone=example.org."
     config = {"host": web.url, "apiKeySecretRef": {"name": "pdns", "key": "key"}}
     solver = {"selector": {"dnsZones": ["example.org"]}, "dns01": {"webhook": {"config": config}}}
@@ -423,7 +430,7 @@ def test_a_renewal_by_the_webhook_for_powerdns(web, here, tmp_path, monkeypatch)
             item("Issuer", "ca", spec={"acme": settings}), certificate, *secrets, kinds=renewal.KINDS
         )
         return named(
-            renewal.obstacles(cluster, renewal.Surroundings("cert-manager", here, here, ask, tmp_path))
+            renewal.find_blockers(cluster, renewal.Surroundings("cert-manager", here, here, ask, tmp_path))
         )
 
     web.replies[zones] = 200, [{"name": "example.org."}]
@@ -444,7 +451,7 @@ def test_what_refuses_a_next_pod_is_named():
     refused = (
         NextPod("Deployment shop/wiki", "no", **each) for each in ({"quota": "q"}, {"webhook": "h"}, {})
     )
-    assert named(admission.refusals(hooks, [NextPod("CronJob shop/fine"), *refused])) == [
+    assert named(admission.report_rejected_pods(hooks, [NextPod("CronJob shop/fine"), *refused])) == [
         "ResourceQuota shop/q: QuotaExceeded",
         "ValidatingWebhookConfiguration policy: NextPodRefused",
         "Deployment shop/wiki: NextPodRefused",
@@ -460,5 +467,7 @@ def test_what_refuses_a_next_pod_is_named():
 )
 def test_a_webhook_that_is_down_gets_other_advice_than_one_that_denies(refusal, advice):
     hooks = api_of(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
-    (finding,) = admission.refusals(hooks, [NextPod("Deployment shop/wiki", refusal, webhook="h")])
+    (finding,) = admission.report_rejected_pods(
+        hooks, [NextPod("Deployment shop/wiki", refusal, webhook="h")]
+    )
     assert finding.remediation.startswith(advice)

@@ -40,4 +40,4 @@ def test_a_loop_ends_at_the_limit():
 
 @pytest.mark.parametrize("location", ["https://[/login", f"{HOME}:port/"])
 def test_what_is_no_url_is_not_asked(location):
-    assert follow({"/": location}) == (redirects.NO_URL, [f"{HOME}/"])
+    assert follow({"/": location}) == (redirects.INVALID_REDIRECT, [f"{HOME}/"])

@@ -112,7 +112,7 @@ def test_a_wait_ends_at_the_first_refusal_and_the_next_one_sends_nothing(runs, d
         for _ in range(3):
             with pytest.raises(NeverHappened, match="refuses the password of admin") as ended:
                 eventually(
-                    lambda: servers.findings(lambda: grafana.check_data_sources(server)),
+                    lambda: servers.collect_findings(lambda: grafana.check_data_sources(server)),
                     not_,
                     expected="",
                     timeouts=LONG,
@@ -221,7 +221,7 @@ def test_vaults_client(runs, web, here, tmp_path):
     (tmp_path / "token").write_text(OUTDATED)
     client = vault.VaultClient(here, web.url, token=tmp_path / "token")
     with runs():
-        answers = [vault.ask(client, lambda api: api.sys.list_auth_methods()) for _ in range(2)]
+        answers = [vault.try_call(client, lambda api: api.sys.list_auth_methods()) for _ in range(2)]
     assert (answers, len(web.asked)) == ([vault.VaultRefused(403)] * 2, 1)
 
 
@@ -240,7 +240,7 @@ def test_an_oauth_client_gets_the_same_error_and_is_no_account_that_could_be_loc
     client = tokens.Client("gitea", Secret("a", OUTDATED), "https://git.example/")
     for _ in range(5):
         with runs():
-            answers = [tokens.exchange(here, f"{web.url}/token", client, code, None) for code in "ab"]
+            answers = [tokens.redeem_code(here, f"{web.url}/token", client, code, None) for code in "ab"]
         assert answers == [tokens.RefusedExchange(401, "unauthorized_client")] * 2
     assert len(web.asked) == 5
 
@@ -289,7 +289,9 @@ def test_a_git_server(runs, tmp_path, said, started):
     with runs():
         for _ in range(2):
             with pytest.raises(CannotObserve):
-                git.branches(place, git.Remote("https://git.example/a.git", token=tmp_path / "token"))
+                git.read_branch_heads(
+                    place, git.Remote("https://git.example/a.git", token=tmp_path / "token")
+                )
     assert place.started == started
 
 

@@ -22,8 +22,8 @@ from clusterspec.applications.harbor import api as harbor
 from clusterspec.applications.matrix import api as matrix
 from clusterspec.applications.vault import api as vault
 from clusterspec.probes.oidc.relying_party import (
-    CODE,
-    STATE,
+    REASON_CODE,
+    REASON_STATE,
     Access,
     Account,
     Refusal,
@@ -31,7 +31,7 @@ from clusterspec.probes.oidc.relying_party import (
     Start,
     parse_authorization_request,
 )
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.secret import Secret
 from tests.recorded import answers
@@ -82,7 +82,7 @@ def test_an_authorization_request_is_taken_apart_and_shows_no_secret() -> None:
 def test_every_login_start_leads_to_a_request(app: Callable[[Answer], Sites], name: str) -> None:
     data = json.dumps({"data": {"auth_url": AUTHORIZE}})
     at = app(lambda asked: Said(data) if asked.method == "POST" else Said("", 302, AUTHORIZE))
-    assert APPLICATIONS[name].api.begin(Walker(at, at.roots), Planned()) == parse_authorization_request(
+    assert APPLICATIONS[name].api.begin(LoginSession(at, at.roots), Planned()) == parse_authorization_request(
         AUTHORIZE
     )
 
@@ -90,7 +90,7 @@ def test_every_login_start_leads_to_a_request(app: Callable[[Answer], Sites], na
 @pytest.mark.parametrize("name", APPLICATIONS)
 def test_a_login_start_that_leads_nowhere_is_seen_as_it_is(app: Callable[[Answer], Sites], name: str) -> None:
     at = app(lambda _asked: Said("<title>Internal Server Error</title>", 500))
-    began = APPLICATIONS[name].api.begin(Walker(at, at.roots), Planned())
+    began = APPLICATIONS[name].api.begin(LoginSession(at, at.roots), Planned())
     assert not isinstance(began, Start)
     assert str(began).startswith("HTTP 500 from https://app.example.org/login")
 
@@ -110,8 +110,8 @@ def test_gitea_tells_on_its_sign_in_page_why_it_refuses(app: Callable[[Answer], 
     at = app(
         paths(callback=Said("", 303, "/user/login"), login=Said(said), settings=Said("", 303, "/user/login"))
     )
-    came = gitea.finish(Walker(at, at.roots), BACK)
-    assert came == Refusal(200, "state token mismatch", why=STATE)
+    came = gitea.finish(LoginSession(at, at.roots), BACK)
+    assert came == Refusal(200, "state token mismatch", why=REASON_STATE)
 
 
 def test_gitea_knows_who_has_signed_in(app: Callable[[Answer], Sites]) -> None:
@@ -126,7 +126,7 @@ def test_gitea_knows_who_has_signed_in(app: Callable[[Answer], Sites]) -> None:
         )
 
     at = app(answer)
-    assert gitea.finish(Walker(at, at.roots), BACK) == SignedIn("anna")
+    assert gitea.finish(LoginSession(at, at.roots), BACK) == SignedIn("anna")
 
 
 def test_gitea_tells_an_administrator_of_accounts(app: Callable[[Answer], Sites]) -> None:
@@ -160,8 +160,8 @@ def test_gitea_takes_a_token_when_the_password_was_generated_anew(app: Callable[
 
 def test_vault_says_why_it_refuses(app: Callable[[Answer], Sites]) -> None:
     at = app(lambda _asked: Said('{"errors":["Expired or missing OAuth state."]}', 400))
-    came = vault.finish(Walker(at, at.roots), BACK)
-    assert came == Refusal(400, "Expired or missing OAuth state.", why=STATE)
+    came = vault.finish(LoginSession(at, at.roots), BACK)
+    assert came == Refusal(400, "Expired or missing OAuth state.", why=REASON_STATE)
 
 
 def test_vault_s_administrators_are_those_of_a_group(app: Callable[[Answer], Sites]) -> None:
@@ -213,13 +213,13 @@ def test_a_login_token_of_matrix_becomes_a_session(app: Callable[[Answer], Sites
             whoami=Said('{"user_id": "@anna:example.org"}'),
         )
     )
-    assert matrix.finish(Walker(at, at.roots), BACK) == SignedIn("@anna:example.org")
+    assert matrix.finish(LoginSession(at, at.roots), BACK) == SignedIn("@anna:example.org")
 
 
 @pytest.mark.parametrize(
     ("status", "document", "why"),
     [
-        (403, {"errcode": "M_FORBIDDEN", "error": "Invalid login token"}, CODE),
+        (403, {"errcode": "M_FORBIDDEN", "error": "Invalid login token"}, REASON_CODE),
         (429, {"errcode": "M_LIMIT_EXCEEDED", "error": "Too Many Requests"}, ""),
         (502, {}, ""),
     ],
@@ -228,7 +228,7 @@ def test_only_an_invalid_login_token_is_rejected_as_such(
     app: Callable[[Answer], Sites], status: int, document: dict[str, str], why: str
 ) -> None:
     at = app(paths(login=Said(json.dumps(document), status)))
-    answer = matrix.exchange(Walker(at, at.roots), HOST, "t")
+    answer = matrix.exchange_login_token(LoginSession(at, at.roots), HOST, "t")
     assert isinstance(answer, Refusal)
     assert answer.why == why
 
@@ -239,10 +239,10 @@ def test_matrix_says_why_it_refuses(app: Callable[[Answer], Sites]) -> None:
         '<div id="error_code"><p>Error code</p><p>invalid_grant</p></div>'
     )
     at = app(paths(callback=Said(said, 400)))
-    came = matrix.finish(Walker(at, at.roots), BACK)
+    came = matrix.finish(LoginSession(at, at.roots), BACK)
     assert isinstance(came, Refusal)
     assert came.message.endswith("invalid_grant: Code not valid")
-    assert came.why == CODE
+    assert came.why == REASON_CODE
 
 
 def test_matrix_knows_somebody_by_his_profile(app: Callable[[Answer], Sites]) -> None:
@@ -273,7 +273,9 @@ def test_harbor_says_why_it_refuses_and_knows_accounts(app: Callable[[Answer], S
             users=Said(recorded["administrator: /api/v2.0/users"].text),
         )
     )
-    assert harbor.finish(Walker(at, at.roots), BACK) == Refusal(400, "BAD_REQUEST State mismatch", why=STATE)
+    assert harbor.finish(LoginSession(at, at.roots), BACK) == Refusal(
+        400, "BAD_REQUEST State mismatch", why=REASON_STATE
+    )
     assert harbor.account(at, HOST, "anna", ADMIN, at.roots) == Account(
         "anna", "a@example.org", administrator=True, source="by OIDC"
     )
@@ -297,7 +299,7 @@ def test_grafana_says_why_it_refuses_and_knows_accounts(app: Callable[[Answer], 
 
     at = app(answer)
     expected = Account("anna", "a@example.org", administrator=True, source="Generic OAuth")
-    assert grafana.finish(Walker(at, at.roots), BACK) == Refusal(200, why, why=STATE)
+    assert grafana.finish(LoginSession(at, at.roots), BACK) == Refusal(200, why, why=REASON_STATE)
     assert grafana.account(at, HOST, "anna", ADMIN, at.roots) == expected
     assert grafana.account(at, HOST, "unknown", ADMIN, at.roots) is None
 

@@ -14,8 +14,14 @@ from urllib.parse import urlsplit
 import pytest
 
 from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.probes.oidc.relying_party import AUDIENCE, CODE, STATE, Refusal, SignedIn
-from clusterspec.probes.oidc.walk import Walker
+from clusterspec.probes.oidc.relying_party import (
+    REASON_AUDIENCE,
+    REASON_CODE,
+    REASON_STATE,
+    Refusal,
+    SignedIn,
+)
+from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.probes.outcomes import CannotObserve
 from tests.unit.probes.sites import Answer, Asked, Said, Sites, openings
 
@@ -44,7 +50,7 @@ def refused(app: Callable[[Answer], Sites], party: str, message: str) -> Refusal
         return no_session
 
     at = app(answer)
-    came = APPLICATIONS[party].api.finish(Walker(at, at.roots), BACK)
+    came = APPLICATIONS[party].api.finish(LoginSession(at, at.roots), BACK)
     assert isinstance(came, Refusal)
     assert came.session == ""
     return came
@@ -52,9 +58,13 @@ def refused(app: Callable[[Answer], Sites], party: str, message: str) -> Refusal
 
 VAULT_EXCHANGE = "Vault login failed. Error exchanging oidc code: Provider.Exchange: "
 REFUSED: list[tuple[str, str, str]] = [
-    ("gitea", STATE, "state token mismatch"),
-    ("gitea", CODE, "oauth2: 'invalid_grant' 'Code not valid'"),
-    ("gitea", AUDIENCE, "oauth2: error validating JWT token: audience in token does not match client key"),
+    ("gitea", REASON_STATE, "state token mismatch"),
+    ("gitea", REASON_CODE, "oauth2: 'invalid_grant' 'Code not valid'"),
+    (
+        "gitea",
+        REASON_AUDIENCE,
+        "oauth2: error validating JWT token: audience in token does not match client key",
+    ),
     ("gitea", "", "could not find a matching session for this request"),
     ("gitea", "", "oauth2: 'unauthorized_client' 'Invalid client or Invalid client credentials'"),
     ("gitea", "", "oauth2: cannot fetch token: 503 Service Unavailable"),
@@ -64,28 +74,32 @@ REFUSED: list[tuple[str, str, str]] = [
         "oauth2: error validating JWT token: issuer in token does not match issuer in OpenIDConfig",
     ),
     ("gitea", "", "oauth2: error validating JWT token: user info JWT token is expired"),
-    ("vault", STATE, "Vault login failed. Expired or missing OAuth state."),
-    ("vault", CODE, f"{VAULT_EXCHANGE}unable to exchange auth code with provider: oauth2: 'invalid_grant'"),
-    ("vault", AUDIENCE, f"{VAULT_EXCHANGE}id_token failed verification: invalid id_token audiences"),
+    ("vault", REASON_STATE, "Vault login failed. Expired or missing OAuth state."),
+    (
+        "vault",
+        REASON_CODE,
+        f"{VAULT_EXCHANGE}unable to exchange auth code with provider: oauth2: 'invalid_grant'",
+    ),
+    ("vault", REASON_AUDIENCE, f"{VAULT_EXCHANGE}id_token failed verification: invalid id_token audiences"),
     ("vault", "", f"{VAULT_EXCHANGE}unable to exchange auth code with provider: oauth2: 'invalid_client'"),
     ("vault", "", f"{VAULT_EXCHANGE}unable to exchange auth code with provider: dial tcp: no route to host"),
     ("vault", "", f"{VAULT_EXCHANGE}id_token failed verification: failed to verify signature"),
-    ("matrix", STATE, "mismatching_session: Signatures do not match"),
-    ("matrix", CODE, "invalid_grant: Code not valid"),
-    ("matrix", AUDIENCE, "invalid_token: invalid_claim: Invalid claim: 'azp'"),
-    ("matrix", AUDIENCE, "invalid_token: missing_claim: Missing claim: 'azp'"),
+    ("matrix", REASON_STATE, "mismatching_session: Signatures do not match"),
+    ("matrix", REASON_CODE, "invalid_grant: Code not valid"),
+    ("matrix", REASON_AUDIENCE, "invalid_token: invalid_claim: Invalid claim: 'azp'"),
+    ("matrix", REASON_AUDIENCE, "invalid_token: missing_claim: Missing claim: 'azp'"),
     ("matrix", "", "missing_session: No session cookie found"),
     ("matrix", "", "invalid_session: Invalid macaroon"),
     ("matrix", "", "invalid_client: Invalid client or Invalid client credentials"),
     ("matrix", "", "invalid_token: invalid_claim: Invalid claim: 'nonce'"),
     ("matrix", "", "invalid_token: expired_token: The token is expired"),
     ("matrix", "", "invalid_token: bad_signature: "),
-    ("harbor", STATE, "State mismatch"),
-    ("harbor", CODE, "oauth2: 'invalid_grant' 'Code not valid'"),
+    ("harbor", REASON_STATE, "State mismatch"),
+    ("harbor", REASON_CODE, "oauth2: 'invalid_grant' 'Code not valid'"),
     ("harbor", "", "oauth2: cannot fetch token: 401 Unauthorized invalid_client"),
     ("harbor", "", "internal server error"),
-    ("grafana", STATE, "Provided state does not match stored state"),
-    ("grafana", CODE, "Failed to get token from provider"),
+    ("grafana", REASON_STATE, "Provided state does not match stored state"),
+    ("grafana", REASON_CODE, "Failed to get token from provider"),
     ("grafana", "", "Missing saved oauth state"),
     ("grafana", "", "An internal error occurred in the OAuth client"),
 ]
@@ -101,7 +115,7 @@ def test_a_refusal_is_for_what_the_party_says_then_only(
 def test_harbor_without_automatic_onboarding_names_the_setting(app: Callable[[Answer], Sites]) -> None:
     onboarding = Said("", 302, "/oidc-onboard?username=anna&redirect_url=")
     sites = app(lambda request: onboarding if "callback" in request.url else Said('{"errors": []}', 401))
-    outcome = APPLICATIONS["harbor"].api.finish(Walker(sites, sites.roots), BACK)
+    outcome = APPLICATIONS["harbor"].api.finish(LoginSession(sites, sites.roots), BACK)
     assert isinstance(outcome, Refusal)
     assert "`oidc_auto_onboard`" in outcome.message
     # Harbor accepted the code, so this must not count as the rejection of a forged login.
@@ -110,7 +124,7 @@ def test_harbor_without_automatic_onboarding_names_the_setting(app: Callable[[An
 
 def test_every_reason_that_a_feature_names_is_recognised() -> None:
     for party, application in APPLICATIONS.items():
-        expected = {STATE, CODE, *([AUDIENCE] if application.checks_audience else [])}
+        expected = {REASON_STATE, REASON_CODE, *([REASON_AUDIENCE] if application.checks_audience else [])}
         assert set(application.api.ERRORS.values()) == expected, party
     examples = {(party, why) for party, why, _ in REFUSED if why}
     parties = {party for party, _ in examples}
@@ -123,7 +137,7 @@ def test_nobody_is_who_the_application_itself_does_not_know(
 ) -> None:
     no_session = Said('{"errors": ["permission denied"]}', 403)
     at = app(lambda asked: Said("", 303, "/user/login") if "settings" in asked.url else no_session)
-    assert APPLICATIONS[name].api.session(Walker(at, at.roots), HOST) == ""
+    assert APPLICATIONS[name].api.session(LoginSession(at, at.roots), HOST) == ""
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
@@ -135,7 +149,7 @@ def test_who_is_signed_in_is_unknown_where_something_else_answers(
 ) -> None:
     at = app(lambda _asked: instead)
     with pytest.raises(CannotObserve, match="the signed-in user"):
-        APPLICATIONS[name].api.session(Walker(at, at.roots), HOST)
+        APPLICATIONS[name].api.session(LoginSession(at, at.roots), HOST)
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
@@ -144,7 +158,7 @@ def test_somebody_is_who_the_application_says(app: Callable[[Answer], Sites], na
     known["data"] = {"display_name": "oidc-anna"}
     page = Said('<input id="username" name="name" value="anna">')
     at = app(lambda asked: page if "settings" in asked.url else Said(json.dumps(known)))
-    assert APPLICATIONS[name].api.session(Walker(at, at.roots), HOST) == "anna"
+    assert APPLICATIONS[name].api.session(LoginSession(at, at.roots), HOST) == "anna"
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
@@ -160,4 +174,4 @@ def test_a_forgery_that_is_taken_is_no_refusal(app: Callable[[Answer], Sites], n
         return page if "settings" in asked.url else document
 
     at = app(answer)
-    assert APPLICATIONS[name].api.finish(Walker(at, at.roots), BACK) == SignedIn("anna")
+    assert APPLICATIONS[name].api.finish(LoginSession(at, at.roots), BACK) == SignedIn("anna")

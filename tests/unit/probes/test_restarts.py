@@ -46,11 +46,11 @@ def test_containers_that_prepare_a_pod_are_counted_too() -> None:
         },
     }
     api: Any = Cluster(pods=[pod, {"metadata": {"namespace": "a", "name": "pending"}, "status": {}}])
-    assert restarts.containers(api) == (
+    assert restarts.list_containers(api) == (
         Container("gitea", "gitea-0", "configure", 7, "Error (1)"),
         Container("gitea", "gitea-0", "gitea", 0),
     )
-    assert str(restarts.containers(api)[0]) == "gitea/gitea-0 configure: 7 restarts, last Error (1)"
+    assert str(restarts.list_containers(api)[0]) == "gitea/gitea-0 configure: 7 restarts, last Error (1)"
 
 
 def test_a_secret_that_was_missing_is_told_and_nothing_else() -> None:
@@ -90,11 +90,11 @@ def test_a_waiting_container_has_what_it_lacks() -> None:
     nowhere = {"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "no node"}
     pending = {"metadata": {"namespace": "a", "name": "b"}, "status": {"conditions": [nowhere]}}
     api: Any = Cluster(pods=[pod, pending])
-    assert restarts.waiting(api) == (
+    assert restarts.list_waiting(api) == (
         Waiting("a", "b", "", "Unschedulable"),
         Waiting("gitea", "gitea-0", "configure", "CreateContainerConfigError", Missing("ConfigMap", "roots")),
     )
-    assert str(restarts.waiting(api)[0]) == "a/b: Unschedulable: no node"
+    assert str(restarts.list_waiting(api)[0]) == "a/b: Unschedulable: no node"
 
 
 def test_who_was_let_wait_is_told_also_when_it_is_gone() -> None:

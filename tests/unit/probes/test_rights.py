@@ -9,7 +9,7 @@ import pytest
 
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.cluster.rights import APPLY, Right
+from clusterspec.probes.cluster.rights import APPLY_CONTENT_TYPE, Right
 from clusterspec.probes.nodes.node import pod_host
 from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import WebServer
@@ -45,7 +45,7 @@ ACCOUNT = {"Impersonate-User": "system:serviceaccount:default:default"}
         (
             "PATCH",
             f"{LEASES}/run?fieldManager=clusterspec",
-            {"Content-Type": APPLY},
+            {"Content-Type": APPLY_CONTENT_TYPE},
             ["create leases.coordination.k8s.io in *", "patch leases.coordination.k8s.io in *"],
         ),
         ("GET", "/readyz", {}, ["get /readyz"]),

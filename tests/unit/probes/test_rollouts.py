@@ -45,15 +45,15 @@ def test_counts_the_pods_of_earlier_versions(
     api: Api, web: WebServer, spec: dict[str, Any], status: dict[str, Any], expected: tuple[int, int, bool]
 ) -> None:
     has(web, f"{APPS}/deployments", named("web", spec=spec, status=status))
-    (found,) = rollouts.rollouts(api)
+    (found,) = rollouts.list_rollouts(api)
     assert (found.desired, found.old, found.paused) == expected
     assert found.idle is (expected[0] == 0)
 
 
 def test_a_daemon_set_without_a_node_is_not_idle(api: Api, web: WebServer) -> None:
     has(web, f"{APPS}/daemonsets", named("of-no-node", spec={}, status={}))
-    assert rollouts.rollouts(api) == (Rollout("DaemonSet", "gitea", "of-no-node", 0),)
-    assert not rollouts.rollouts(api)[0].idle
+    assert rollouts.list_rollouts(api) == (Rollout("DaemonSet", "gitea", "of-no-node", 0),)
+    assert not rollouts.list_rollouts(api)[0].idle
 
 
 @pytest.mark.parametrize(
@@ -79,7 +79,7 @@ def test_the_next_pod_is_a_dry_run(
     has(web, f"{APPS}/statefulsets", named("db", spec=spec))
     has(web, "/apis/batch/v1/cronjobs", named("idle", spec={"suspend": True}))
     web.replies[NEXT] = status, {"kind": "Status", "message": message}
-    (found,) = rollouts.next_pods(api)
+    (found,) = rollouts.dry_run_pods(api)
     assert found == expected if isinstance(expected, NextPod) else found.refused == message
     assert expected in {found, found.quota, found.webhook}
     sent = json.loads(web.asked[-1][3])
@@ -100,7 +100,7 @@ def test_an_operator_who_may_not_create_pods_observes_nothing(
     )
     web.replies[NEXT] = reply[0], {"kind": "Status", "message": reply[1]}
     with pytest.raises(CannotObserve):
-        rollouts.next_pods(api)
+        rollouts.dry_run_pods(api)
 
 
 @pytest.mark.parametrize(
@@ -111,8 +111,8 @@ def test_a_budget_blocks_where_it_needs_all_pods(
 ) -> None:
     status = {"expectedPods": pods, "desiredHealthy": needed}
     has(web, "/apis/policy/v1/poddisruptionbudgets", named("web", status=status))
-    assert rollouts.budgets(api) == (Budget("gitea", "web", pods, needed),)
-    assert rollouts.budgets(api)[0].blocks is blocks
+    assert rollouts.list_pdbs(api) == (Budget("gitea", "web", pods, needed),)
+    assert rollouts.list_pdbs(api)[0].blocks is blocks
 
 
 def test_lists_the_aggregated_apis_only(api: Api, web: WebServer) -> None:
@@ -124,6 +124,6 @@ def test_lists_the_aggregated_apis_only(api: Api, web: WebServer) -> None:
         {"metadata": {"name": "v1.apps"}, "spec": {}},
         {"metadata": {"name": "v1.absent.org"}, "spec": service, "status": {"conditions": [condition]}},
     )
-    (found,) = rollouts.api_services(api)
+    (found,) = rollouts.list_api_services(api)
     assert found == ApiService("v1.absent.org", "gitea/absent", available=False, reason="ServiceNotFound")
     assert found.group == "absent.org"

@@ -1,6 +1,6 @@
 """Options are read from scripts as a shell reads them."""
 
-from clusterspec.probes.scripts import options
+from clusterspec.probes.scripts import parse_script_options
 
 SCRIPT = """\
 # --name comment
@@ -11,4 +11,8 @@ it's a line of a heredoc --name lost
 
 
 def test_options_have_their_values_and_flags_have_none() -> None:
-    assert list(options(SCRIPT)) == [("--name", "identity"), ("--scopes", "email"), ("--scopes", "profile")]
+    assert list(parse_script_options(SCRIPT)) == [
+        ("--name", "identity"),
+        ("--scopes", "email"),
+        ("--scopes", "profile"),
+    ]

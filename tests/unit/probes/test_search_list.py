@@ -19,7 +19,7 @@ from clusterspec.probes.nameservers.search_list import Lookup, ResolvConf
 from clusterspec.probes.network import traffic
 from clusterspec.probes.outcomes import Refused
 from clusterspec.probes.vantage import Completed, LocalVantage
-from clusterspec.steps.vocabulary.egress_clients import Clients
+from clusterspec.steps.vocabulary.egress_clients import EgressClients
 
 HOST, RIGHT, WRONG = "acme.example.net", "198.51.100.7", "203.0.113.10"
 CLUSTER = "ns.svc.cluster.local svc.cluster.local cluster.local"
@@ -85,7 +85,7 @@ def clients(resolver):
         pods = {
             node: Place(port, settings + (search if node in on else ""), node not in shut) for node in NODES
         }
-        return Clients(pods, lambda _node: Place(outer, f"nameserver {SERVER}"))
+        return EgressClients(pods, lambda _node: Place(outer, f"nameserver {SERVER}"))
 
     return made
 

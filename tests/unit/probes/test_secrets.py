@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import certificates, internal_ca
 from clusterspec.probes.secret_stores import external_secrets, seal, sealed_secrets, secrets
@@ -49,7 +49,7 @@ def test_the_keys_of_secrets_are_read_without_their_values(api: Api, web: WebSer
         "managedFields": [*writers, {"fieldsV1": {"f:type": {}}}],
     }
     web.replies["/api/v1/secrets?limit=500"] = listed({"metadata": metadata})
-    assert secrets.keys(api) == {("vault", "tls"): {"tls.crt", "tls.key"}}
+    assert secrets.list_keys(api) == {("vault", "tls"): {"tls.crt", "tls.key"}}
     assert "as=PartialObjectMetadataList" in web.asked[0][2]["Accept"]
 
 
@@ -66,7 +66,7 @@ def test_reads_a_secret_as_digests(api: Api, web: WebServer) -> None:
     found = secrets.read(api, "gitea", "admin")
     assert found is not None
     assert (found.digests, found.owner) == (
-        {"password": digest("s3cr3t"), "empty": ""},
+        {"password": short_sha256("s3cr3t"), "empty": ""},
         "ExternalSecret/admin",
     )
     assert str(found) == "Secret gitea/admin with empty, password, of which empty: empty"
@@ -93,7 +93,7 @@ def test_lists_the_pods_that_use_a_secret(api: Api, web: WebServer) -> None:
     }
     waiting = {**pod, "metadata": {"namespace": "n", "name": "q"}, "status": {"phase": "Pending"}}
     web.replies["/api/v1/pods?limit=500"] = listed(pod, waiting)
-    found = secrets.uses(api)
+    found = secrets.list_pod_uses(api)
     assert found == tuple(SecretUse("n", "p", name, NOW) for name in ("five", "four", "one", "three", "two"))
     assert str(found[2]) == "n/p, started 2026-11-24 21:00:00, with one"
 
@@ -131,7 +131,7 @@ def test_reads_the_annotations_for_reloader(
     web.replies["/apis/apps/v1/deployments?limit=500"] = listed(given, without, away)
     for plural in ("statefulsets", "daemonsets"):
         web.replies[f"/apis/apps/v1/{plural}?limit=500"] = listed()
-    (found,) = secrets.consumers(api)
+    (found,) = secrets.list_consumers(api)
     assert found == secrets.Consumer("Deployment", "n", "w", frozenset("ab"), frozenset(not_reloaded))
     assert found.only({("n", "a"), ("other", "b")}).secrets == {"a"}
     assert found.only({("n", "b")}).not_reloaded == not_reloaded & {"b"}
@@ -168,7 +168,7 @@ def test_lists_the_stores(api: Api, operator: WebServer) -> None:
     own = {"metadata": {"namespace": "n", "name": "k"}, "spec": {"provider": {"kubernetes": {}}}}
     operator.replies[f"/apis/{V1BETA1}/clustersecretstores?limit=500"] = listed(vault_store)
     operator.replies[f"/apis/{V1BETA1}/secretstores?limit=500"] = listed(own)
-    found = external_secrets.stores(api)
+    found = external_secrets.list_stores(api)
     assert found == (
         Store(
             "ClusterSecretStore",
@@ -209,7 +209,7 @@ def test_lists_external_secrets(api: Api, operator: WebServer) -> None:
         external("password", made, {}),
         external("values", templated, {}),
     )
-    client, password, values = external_secrets.external_secrets(api)
+    client, password, values = external_secrets.list_external_secrets(api)
     assert client == ExternalSecret(
         "n",
         "client",
@@ -245,7 +245,7 @@ def test_reads_the_refresh_interval(
     operator.replies[f"/apis/{V1BETA1}/namespaces/n/externalsecrets?limit=500"] = listed(
         external("e", spec, {})
     )
-    assert external_secrets.external_secrets(api, "n")[0].refresh == refresh
+    assert external_secrets.list_external_secrets(api, "n")[0].refresh == refresh
 
 
 def test_a_late_refresh_is_overdue() -> None:
@@ -262,7 +262,7 @@ def test_a_late_refresh_is_overdue() -> None:
 
 def test_a_cluster_without_the_operator_is_unknown(api: Api) -> None:
     with pytest.raises(CannotObserve, match=r"does not serve the group external-secrets\.io"):
-        external_secrets.stores(api)
+        external_secrets.list_stores(api)
 
 
 # --- what is sealed
@@ -316,7 +316,7 @@ def test_a_sealed_value_is_decrypted_in_its_scope(
     }
     web.replies["/apis/bitnami.com/v1alpha1/sealedsecrets?limit=500"] = 200, {"metadata": {}, "items": [item]}
     found = sealed_secrets.decrypt_to_digests(api, private(key))
-    assert found == {"n/s": {"right": digest(b"s3cr3t"), "of another name": "", "no base64": ""}}
+    assert found == {"n/s": {"right": short_sha256(b"s3cr3t"), "of another name": "", "no base64": ""}}
 
 
 def sealed(key: rsa.RSAPrivateKey, label: str) -> str:
@@ -338,8 +338,8 @@ def test_reads_whether_a_private_key_matches_a_certificate(key: rsa.RSAPrivateKe
     files = {"crt": certified(key), "key": private(key), "other": private(other)}
     for name, content in files.items():
         (tmp_path / name).write_bytes(content)
-    assert certificates.pair(tmp_path / "crt", tmp_path / "key").whole
-    assert not certificates.pair(tmp_path / "crt", tmp_path / "other").whole
+    assert certificates.read_key_pair(tmp_path / "crt", tmp_path / "key").whole
+    assert not certificates.read_key_pair(tmp_path / "crt", tmp_path / "other").whole
 
 
 def test_sealing_needs_an_rsa_key() -> None:
@@ -380,7 +380,7 @@ def test_reads_whether_a_sealed_secret_is_decrypted(
         "status": status,
     }
     web.replies["/apis/bitnami.com/v1alpha1/sealedsecrets?limit=500"] = listed(item)
-    (found,) = sealed_secrets.sealed_secrets(api)
+    (found,) = sealed_secrets.list_sealed_secrets(api)
     assert (found.decrypted, found.reason, found.keys) == (is_open, reason, {"jwt-token"})
     assert str(found) == "nix-cache/token: " + ("Synced" if is_open else f"not Synced ({reason})")
     assert found.undecryptable is (reason == "no key could decrypt secret")
@@ -401,7 +401,7 @@ def test_reads_the_seal_status_of_a_server(
     api: Api, web: WebServer, answer: tuple[int, dict[str, Any]], expected: object
 ) -> None:
     web.replies["/api/v1/namespaces/vault/pods/https:instance-0:8200/proxy/v1/sys/seal-status"] = answer
-    assert seal.status(api, "vault", "instance-0") == expected
+    assert seal.read_status(api, "vault", "instance-0") == expected
 
 
 def test_lists_the_keys_and_the_served_certificate(api: Api, web: WebServer, key: rsa.RSAPrivateKey) -> None:
@@ -415,7 +415,7 @@ def test_lists_the_keys_and_the_served_certificate(api: Api, web: WebServer, key
     web.replies[f"{services}/sealed-secrets-controller"] = (200, service)
     offer = f"{services}/http:sealed-secrets-controller:8080/proxy/v1/cert.pem"
     web.replies[offer] = (200, certified(key))
-    (found,) = sealed_secrets.keys(api, "kube-system")
+    (found,) = sealed_secrets.list_key_pairs(api, "kube-system")
     assert found.certificate.serial == f"{4711:x}"
     assert found.private == found.certificate.public_key
     assert sealed_secrets.fetch_certificate(api, "kube-system").serial == found.certificate.serial
@@ -431,7 +431,7 @@ def test_the_clusters_own_authority_is_read_from_its_issuer(api: Api, web: WebSe
         200,
         {"data": encoded(**{"tls.crt": b"PEM"})},
     )
-    assert internal_ca.roots(api, "cert-manager", "cluster-internal-ca") == b"PEM"
+    assert internal_ca.read_ca_pem(api, "cert-manager", "cluster-internal-ca") == b"PEM"
     web.replies[issuer] = (200, {"spec": {"acme": {}}})
     with pytest.raises(CannotObserve, match="not of kind CA"):
-        internal_ca.roots(api, "cert-manager", "cluster-internal-ca")
+        internal_ca.read_ca_pem(api, "cert-manager", "cluster-internal-ca")

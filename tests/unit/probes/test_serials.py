@@ -4,7 +4,7 @@ import pytest
 
 from clusterspec.probes.nameservers import serials
 from clusterspec.probes.nameservers.dns import Answer
-from clusterspec.probes.nameservers.serials import Ahead, Broken, InStep, Lag, Late, Soa, Standing
+from clusterspec.probes.nameservers.serials import Ahead, Broken, InStep, Lag, Late, ReplicationState, Soa
 from clusterspec.probes.outcomes import Refused
 
 TOP = 2**32 - 1
@@ -18,8 +18,8 @@ def test_serials_wrap_around(one: int, other: int, newer: bool) -> None:  # noqa
     assert serials.is_newer(one, other) is newer
 
 
-def standing(primary: int, secondary: int, age: float, latest: int | None = None) -> Standing:
-    return serials.lag(
+def standing(primary: int, secondary: int, age: float, latest: int | None = None) -> ReplicationState:
+    return serials.compare_serials(
         primary, secondary, refresh=10.0, retry=5.0, first_seen=100.0, now=100.0 + age, latest=latest
     )
 
@@ -55,9 +55,11 @@ def test_texts() -> None:
 
 def test_the_soa_of_an_answer() -> None:
     answer = Answer("NOERROR", ("example. SOA ns1.example. hostmaster.example. 41 10800 3600 604800 60",))
-    assert serials.soa(answer) == Soa("ns1.example.", "hostmaster.example.", 41, 10800, 3600, 604800, 60)
-    assert str(serials.soa(answer)) == (
+    assert serials.extract_soa(answer) == Soa(
+        "ns1.example.", "hostmaster.example.", 41, 10800, 3600, 604800, 60
+    )
+    assert str(serials.extract_soa(answer)) == (
         "serial 41, refresh 10800 s, retry 3600 s, expire 604800 s, minimum 60 s, from ns1.example."
     )
-    assert serials.soa(Answer("NXDOMAIN")) is None
-    assert serials.soa(Refused()) is None
+    assert serials.extract_soa(Answer("NXDOMAIN")) is None
+    assert serials.extract_soa(Refused()) is None

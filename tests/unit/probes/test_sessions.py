@@ -53,14 +53,16 @@ def answering(authority: Authority, talking: Callable[[Talk], int]) -> Callable[
 def test_a_size_is_announced_without_a_body(
     answering: Callable[..., Sites], authority: Authority, answer: bytes, expected: object
 ) -> None:
-    assert sessions.announce(answering(answer), HOST, 50_000_000, authority.file) == expected
+    assert sessions.probe_body_size(answering(answer), HOST, 50_000_000, authority.file) == expected
 
 
 def test_a_silent_server_has_not_accepted_the_size(
     answering: Callable[..., Sites], authority: Authority, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sessions, "_RESPONSE_SECONDS", 0.1)
-    assert isinstance(sessions.announce(answering(b"", closes=False), HOST, 1, authority.file), TimedOut)
+    assert isinstance(
+        sessions.probe_body_size(answering(b"", closes=False), HOST, 1, authority.file), TimedOut
+    )
 
 
 def test_an_accepted_size_is_no_refusal_and_no_fault() -> None:
@@ -70,19 +72,19 @@ def test_an_accepted_size_is_no_refusal_and_no_fault() -> None:
 def test_an_untrusted_website_is_a_failure(answering: Callable[..., Sites], tmp_path: Path) -> None:
     (tmp_path / "other").mkdir()
     other = Authority.made(tmp_path / "other", "other")
-    assert isinstance(sessions.announce(answering(b""), HOST, 1, other.file), Untrusted)
+    assert isinstance(sessions.probe_body_size(answering(b""), HOST, 1, other.file), Untrusted)
 
 
 def test_a_session_is_idle_until_its_peer_closes_it(
     answering: Callable[..., Sites], authority: Authority
 ) -> None:
-    with sessions.session(
+    with sessions.open_session(
         answering(b"HTTP/1.1 200 OK\r\n\r\n", closes=False), HOST, authority.file
     ) as opened:
         assert isinstance(opened, Session)
         assert opened.idle() == Idle()
         assert opened.status() == 200
-    with sessions.session(answering(b"HTTP/1.1 200 OK\r\n\r\n"), HOST, authority.file) as opened:
+    with sessions.open_session(answering(b"HTTP/1.1 200 OK\r\n\r\n"), HOST, authority.file) as opened:
         assert isinstance(opened, Session)
         opened.secure.sendall(b"\r\n\r\n")
         opened.secure.settimeout(5)

@@ -13,19 +13,19 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import require_shape
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.settings import holdings, platform, providers
-from clusterspec.probes.settings.recorded import differences, exclude_scenario_objects, flat
+from clusterspec.probes.settings.recorded import exclude_scenario_objects, find_drift, flatten_json
 from clusterspec.probes.vantage import Completed
 from clusterspec.provisioning.secret import Secret
 from clusterspec.reports import store
 from clusterspec.resources import baseline
-from clusterspec.resources.run import Run, host_label
+from clusterspec.resources.run import RunIdentity, host_label
 from tests.described.readers import description
 from tests.recorded import answers
 from tests.unit.probes.listings import api_of, item, named
 
 
 def test_secrets_and_ids_are_not_kept():
-    found = flat(
+    found = flatten_json(
         {
             "client_secret": "canary",
             "a": {"bindCredential": ["canary"]},
@@ -42,7 +42,7 @@ def test_secrets_and_ids_are_not_kept():
     assert "canary" not in str(found)
     assert (found["of"], found["allow_password"], found["token_ttl"]) == ("(an id)", "true", "60")
     assert {"none", "id"}.isdisjoint(found)
-    assert flat({"a": ["y", "x"]}) == flat({"a": ["x", "y"]})
+    assert flatten_json({"a": ["y", "x"]}) == flatten_json({"a": ["x", "y"]})
 
 
 @pytest.mark.parametrize(
@@ -55,19 +55,19 @@ def test_secrets_and_ids_are_not_kept():
 def test_the_signature_of_an_uploaded_icon_is_neither_kept_nor_a_difference(url):
     def reading(signature, name="wiki"):
         icon = url.format(signature).replace("wiki", name)
-        return {"authentik application wiki": flat({"meta_icon_url": icon, "themed": {"dark": icon}})}
+        return {"authentik application wiki": flatten_json({"meta_icon_url": icon, "themed": {"dark": icon}})}
 
     assert "canary" not in str(reading("canary"))
-    assert differences(reading("first"), reading("second")) == []
-    assert [finding.reason for finding in differences(reading("a"), reading("a", "blog"))] == [
+    assert find_drift(reading("first"), reading("second")) == []
+    assert [finding.reason for finding in find_drift(reading("a"), reading("a", "blog"))] == [
         "SettingChanged"
     ]
     accepted_with_it = {"a": {"meta_icon_url": url.format("first")}}
-    assert differences(accepted_with_it, {"a": flat({"meta_icon_url": url.format("second")})}) == []
+    assert find_drift(accepted_with_it, {"a": flatten_json({"meta_icon_url": url.format("second")})}) == []
 
 
 def test_what_scenarios_create_is_left_out():
-    name = Run(store.new_run_id(), "gw1").new_name()
+    name = RunIdentity(store.new_run_id(), "gw1").new_name()
     found = exclude_scenario_objects(
         {f"User {name}": {}, f"DNS record a-{host_label(name)}.example A": {}, "Role clusterspec-read": {}}
     )
@@ -81,25 +81,25 @@ def test_a_difference_has_both_values():
         "Policy p": {"text": "one\nthree"},
         "Role new": {"x": "1"},
     }
-    assert list(map(str, differences(old, new))) == [
+    assert list(map(str, find_drift(old, new))) == [
         "Policy p: SettingChanged: text: two → three",
         "Realm a: SettingChanged: open: false → true",
         "Role gone: SettingRemoved: it was removed",
         "Role new: SettingAdded: it was added (x: (none) → 1)",
     ]
-    assert differences(old, old) == []
+    assert find_drift(old, old) == []
 
 
 def test_a_role_that_only_git_has_written_is_no_difference():
     def role(verb, *managers):
         writers = {"managedFields": [{"manager": each} for each in managers]}
-        return platform.of_rbac(
+        return platform.read_rbac(
             api_of(item("Role", "r", "shop", writers, rules=[{"verbs": [verb], "resources": ["pods"]}]))
         )
 
     accepted = role("get", "kustomize-controller")
-    assert differences(accepted, role("list", "kustomize-controller")) == differences(accepted, {}) == []
-    (found,) = differences(accepted, role("delete", "kustomize-controller", "kubectl-edit"))
+    assert find_drift(accepted, role("list", "kustomize-controller")) == find_drift(accepted, {}) == []
+    (found,) = find_drift(accepted, role("delete", "kustomize-controller", "kubectl-edit"))
     assert found.message == "rules: get pods; → delete pods;"
 
 
@@ -120,7 +120,7 @@ def test_the_zone_is_kept_without_what_changes_by_itself():
         'a-w.z.example\t60\tIN\tTXT\t"heritage=external-dns"',
     )
     assert zone(1) == zone(2, address, owner, '_acme-challenge.z.example\t60\tIN\tTXT\t"x"')
-    assert named(differences(zone(1), zone(2, address))) == ["DNS record w.z.example A: SettingAdded"]
+    assert named(find_drift(zone(1), zone(2, address))) == ["DNS record w.z.example A: SettingAdded"]
     assert zone(1)["DNS zone z.example"] == {"ALLOW-AXFR-FROM": "192.0.2.0/24", "kind": "Native"}
 
 
@@ -136,9 +136,9 @@ def test_only_what_keycloak_adds_to_a_mapper_at_the_first_login_is_no_difference
     def realm(**more):
         mapper = {"name": "groups", "protocolMapper": kind, "config": {"claim.name": "groups", **more}}
         export = {"clients": [{"clientId": "gitea", "protocolMappers": [mapper]}]}
-        return providers.of_keycloak(lambda method, _path: export if method == "POST" else [], "home")
+        return providers.read_keycloak(lambda method, _path: export if method == "POST" else [], "home")
 
-    assert [(each.object, each.message) for each in differences(realm(), realm(**added))] == [
+    assert [(each.object, each.message) for each in find_drift(realm(), realm(**added))] == [
         ("Keycloak client gitea", f"protocolMappers.groups.{each}") for each in changes
     ]
 
@@ -178,7 +178,7 @@ def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
     assert "canary" not in str(built())
     assert built()["authentik user ann"]["groups"] == "group admins"
     assert "authentik binding application gitea: group admins" in built()
-    assert [each.message for each in differences(built(), built("explicit"))] == [
+    assert [each.message for each in find_drift(built(), built("explicit"))] == [
         "authorization_flow: flow implicit → flow explicit"
     ]
 
@@ -236,13 +236,13 @@ def test_an_answer_of_another_shape_is_named_by_its_place_and_not_quoted(answer,
 
 @pytest.mark.parametrize("answer", [None, [], [None], {}], ids=json.dumps)
 def test_an_answer_of_another_shape_is_no_realm_of_keycloak(answer):
-    for read in (providers.of_keycloak, providers.ends_in_keycloak):
+    for read in (providers.read_keycloak, providers.list_keycloak_expiries):
         with pytest.raises(ValueError, match="is expected"):
             list(read(lambda _method, _path: answer, "home"))
 
 
 def test_the_file_of_accepted_settings(tmp_path):
-    file = baseline.file_of(tmp_path / "home.toml")
+    file = baseline.locate_baseline(tmp_path / "home.toml")
     assert baseline.read(file) == {}
     baseline.write(file, {"Vault": {"Vault policy ä": {"a": "1"}}})
     file.write_bytes(b"\xef\xbb\xbf" + file.read_bytes().replace(b"\n", b"\r\n"))
@@ -262,7 +262,9 @@ def test_the_file_of_accepted_settings(tmp_path):
 
 def holding(*objects, volume="one", cluster="first"):
     claim = item("PersistentVolumeClaim", "data", spec={"volumeName": volume})
-    return holdings.held(api_of(item("Namespace", "kube-system", "", {"uid": cluster}), claim, *objects))
+    return holdings.read_tracked_objects(
+        api_of(item("Namespace", "kube-system", "", {"uid": cluster}), claim, *objects)
+    )
 
 
 @pytest.mark.parametrize(

@@ -92,7 +92,7 @@ def test_reads_the_requested_addresses_of_services(api: Api, web: WebServer) -> 
         service("d", {}, loadBalancerIP="10.0.3.2"),
         {"metadata": {"name": "e", "namespace": "ns"}, "spec": {"type": "ClusterIP"}},
     )
-    found = {one.name: one.requested for one in address_requests.holders(api)}
+    found = {one.name: one.requested for one in address_requests.list_load_balancers(api)}
     assert found == {"a": (), "b": ("ingress-pool",), "c": ("10.0.3.2",), "d": ("10.0.3.2",)}
 
 
@@ -132,12 +132,12 @@ def pair() -> tuple[bytes, bytes]:
 def test_a_certificate_and_its_key_belong_together(pair: tuple[bytes, bytes]) -> None:
     certificate = certificates.read(pair[0], "here")
     assert (certificate.subject, certificate.key) == ("CN=sealed-secrets", "EC 256")
-    assert certificates.public_key_of(pair[1], "here") == certificate.public_key
+    assert certificates.public_key_digest(pair[1], "here") == certificate.public_key
 
 
 def test_the_words_about_a_bad_key_do_not_quote_it() -> None:
     with pytest.raises(CannotObserve) as caught:
-        certificates.public_key_of(
+        certificates.public_key_digest(
             b"-----BEGIN PRIVATE KEY-----\ns3cr3t\n-----END PRIVATE KEY-----", "a file"
         )
     assert "s3cr3t" not in str(caught.value)
@@ -212,7 +212,7 @@ def test_a_kind_that_the_preferred_version_lacks_is_found(api: Api, web: WebServ
     for version, names in served.items():
         kinds = [{"name": name, "verbs": ["list"]} for name in names]
         web.replies[f"/apis/metallb.io/{version}"] = (200, {"resources": kinds})
-    assert [(one.group, one.plural) for one in objects.kinds(api)][1:] == [
+    assert [(one.group, one.plural) for one in objects.list_stored_kinds(api)][1:] == [
         ("/apis/metallb.io/v1beta2", "bgppeers"),
         ("/apis/metallb.io/v1beta1", "ipaddresspools"),
     ]
@@ -226,7 +226,7 @@ def test_tells_what_became_of_the_objects(api: Api, web: WebServer) -> None:
     same = thing("same", status={"seen": "now"})
     same["metadata"] |= {"resourceVersion": "9", "managedFields": [{"time": "now"}]}
     serve(web, same, thing("changed", data={"key": "other"}), replaced, thing("new"))
-    assert objects.changes(before, objects.snapshot_objects(api)) == Changes(
+    assert objects.diff_objects(before, objects.snapshot_objects(api)) == Changes(
         created=("configmaps ns/new",),
         deleted=("configmaps ns/gone",),
         replaced=("configmaps ns/replaced",),
@@ -287,18 +287,18 @@ TAILNET = '[{"dst":"10.0.3.1","gateway":"100.64.0.1","dev":"tailscale0","prefsrc
 
 def test_reads_the_way_and_its_mtu() -> None:
     vps = Kernel({"10.0.3.1": (0, TAILNET, ""), "tailscale0": (0, '[{"mtu":1280}]', "")})
-    assert routes.path_to(vps, "10.0.3.1") == NetworkPath("tailscale0", "100.64.0.3", "100.64.0.1", 1280)
+    assert routes.get_route(vps, "10.0.3.1") == NetworkPath("tailscale0", "100.64.0.3", "100.64.0.1", 1280)
     own = TAILNET.replace('"flags"', '"metrics":[{"mtu":1200}],"flags"')
-    assert routes.path_to(Kernel({"10.0.3.1": (0, own, "")}), "10.0.3.1") == NetworkPath(
+    assert routes.get_route(Kernel({"10.0.3.1": (0, own, "")}), "10.0.3.1") == NetworkPath(
         "tailscale0", "100.64.0.3", "100.64.0.1", 1200
     )
 
 
 def test_no_way_is_an_answer_and_silence_is_none() -> None:
     refused = Kernel({"10.0.3.1": (2, "", "RTNETLINK answers: Network is unreachable\n")})
-    assert routes.path_to(refused, "10.0.3.1") == NoRoute("Network is unreachable")
+    assert routes.get_route(refused, "10.0.3.1") == NoRoute("Network is unreachable")
     with pytest.raises(CannotObserve, match="ip: not found"):
-        routes.path_to(Kernel({"10.0.3.1": (127, "", "ip: not found")}), "10.0.3.1")
+        routes.get_route(Kernel({"10.0.3.1": (127, "", "ip: not found")}), "10.0.3.1")
 
 
 @pytest.mark.parametrize(
@@ -315,12 +315,12 @@ def test_no_way_is_an_answer_and_silence_is_none() -> None:
 def test_reads_the_first_hops(output: str, hop: Hop | NoRoute) -> None:
     folded = " ".join(output.split())
     kernel = Kernel({"10.244.4.1": (0, f"10.244.4.1 {folded}\n", "")})
-    assert routes.hops(kernel, ["10.244.4.1"]) == {"10.244.4.1": hop}
+    assert routes.get_first_hops(kernel, ["10.244.4.1"]) == {"10.244.4.1": hop}
 
 
 def test_what_is_not_asked_to_its_end_is_no_first_hop() -> None:
     with pytest.raises(CannotObserve):
-        routes.hops(Kernel({"10.244.4.1": (137, "", "")}), ["10.244.4.1"])
+        routes.get_first_hops(Kernel({"10.244.4.1": (137, "", "")}), ["10.244.4.1"])
 
 
 # --- usage and images
@@ -403,21 +403,21 @@ def test_the_last_change_of_an_object_is_that_of_its_content(api: Api, web: WebS
     )
     web.replies["/api/v1/configmaps?limit=500"] = listed(settings, owned, untouched)
     web.replies["/api/v1/secrets?limit=500"] = listed(owned)
-    assert edits.edits(api) == {
+    assert edits.read_last_edits(api) == {
         "ConfigMap ns/settings": "kubectl-edit, 2026-01-03",
         "ConfigMap ns/untouched": "2026-01-01",
         "Secret ns/owned": "2026-01-01",
     }
     assert "as=PartialObjectMetadataList" in web.asked[-1][2]["Accept"]
     web.asked.clear()
-    assert "Secret ns/owned" not in edits.edits(api, secrets=False)
+    assert "Secret ns/owned" not in edits.read_last_edits(api, secrets=False)
     assert not [path for _, path, *_ in web.asked if "secrets" in path]
     web.replies["/api/v1/secrets?limit=500"] = forbidden("secrets is forbidden")
     web.replies["/api/v1/configmaps?limit=500"] = (
         200,
         {"metadata": {"continue": "more"}, "items": [settings]},
     )
-    assert edits.edits(api) == {}
+    assert edits.read_last_edits(api) == {}
 
 
 def test_images_are_known_by_tag_and_digest(api: Api, web: WebServer) -> None:

@@ -31,7 +31,7 @@ def reasons(*tables, ready=600, **more):
     ]
     done = SimpleNamespace(returncode=0, stdout="".join(f"{at} {one}\n" for at, one in enumerate(tables)))
     found = sockets.read_listening_sockets(
-        sockets.backends(api_of(service, *pods)), lambda _: SimpleNamespace(run=lambda _: done)
+        sockets.list_service_backends(api_of(service, *pods)), lambda _: SimpleNamespace(run=lambda _: done)
     )
     return [one.reason for one in sockets.find_unreachable_services(found)]
 

@@ -141,7 +141,7 @@ def test_registration_at_matrix(site, stage, count):
 
 
 def test_flows_of_authentik(site):
-    found = list(providers.authentik(site(recorded("authentik")), ["default-source-enrollment"]))
+    found = list(providers.check_authentik(site(recorded("authentik")), ["default-source-enrollment"]))
     assert [each.reason for each in found] == ["SignUpOpen", "SetupOpen"]
     assert "default-enrollment-flow" in found[0].message
 
@@ -157,7 +157,7 @@ def test_flows_of_authentik(site):
 )
 def test_the_setup_of_an_authentik_whose_flow_denies_a_direct_call(site, pages, reasons):
     denied = {"/api/v3/flows/executor/initial-setup/?query=": (200, {"component": "ak-stage-access-denied"})}
-    assert [finding.reason for finding in providers.authentik(site(denied | pages), [])] == reasons
+    assert [finding.reason for finding in providers.check_authentik(site(denied | pages), [])] == reasons
 
 
 def test_an_access_token_of_gitea_says_nothing_about_its_password(site):

@@ -169,7 +169,10 @@ def test_a_router_that_answers_pings_is_told_from_a_silent_one():
         rules.check_forwarding("a", pong, failed) for pong in (Pong("DERP(lab)"), None)
     )
     assert named([filtering, silent]) == ["a: RouterNotForwarding", "a: RouterSilent"]
-    assert named(map(rules.needs_control, (filtering, silent))) == ["a: RouterNotForwarding", "vps: Relayed"]
+    assert named(map(rules.attribute_to_control_outage, (filtering, silent))) == [
+        "a: RouterNotForwarding",
+        "vps: Relayed",
+    ]
     assert list(rules.check_forwarding("a", None, {})) == []
 
 

@@ -25,7 +25,7 @@ QUIET = 0.5
 WWW = dns.rrset.from_text(f"www.{ZONE}.", 300, "IN", "A", "192.0.2.1", "192.0.2.2")
 
 
-def fetched(here: LocalVantage, port: int, quiet: float = 10.0) -> transfer.Transfer:
+def fetched(here: LocalVantage, port: int, quiet: float = 10.0) -> transfer.TransferOutcome:
     return transfer.fetch(here, "127.0.0.1", ZONE, timeout=quiet, idle=quiet, within=30.0, port=port)
 
 

@@ -17,7 +17,7 @@ def sealed(encrypted):
 
 
 def reasons(sample, key):
-    return [each.reason for each in unseal.wrong_keys(sample, "Secret s", {"unseal-0": key.hex().encode()})]
+    return [each.reason for each in unseal.check_keys(sample, "Secret s", {"unseal-0": key.hex().encode()})]
 
 
 @pytest.mark.parametrize("encrypted", [META + STATE, STATE + META], ids=["same order", "other order"])

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.digests import digest
+from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, Refused, TimedOut, Truncated, Untrusted
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, Peer, State, VaultClient, VaultRefused
@@ -72,7 +72,7 @@ def test_reads_the_state_of_a_server(
     client: VaultClient, web: WebServer, status: int, health: dict[str, object], state: State
 ) -> None:
     web.replies["/v1/sys/health"] = (status, health)
-    found = vault.member(client, "instance-0")
+    found = vault.read_server_state(client, "instance-0")
     assert found == Member("instance-0", state)
     assert isinstance(found, Member)
     assert found.unsealed is (state is State.STANDBY)
@@ -82,25 +82,25 @@ def test_reads_the_state_of_a_server(
 def test_reads_since_when_a_server_is_active(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/sys/health"] = (200, HEALTH)
     web.replies["/v1/sys/leader"] = (200, LEADER)
-    found = vault.member(client, "instance-0")
+    found = vault.read_server_state(client, "instance-0")
     since = datetime(2026, 11, 24, 20, 52, 42, 593178, tzinfo=UTC)
     assert found == Member("instance-0", State.ACTIVE, "2.7.2", since)
     assert found != Member("instance-0", State.ACTIVE, "2.7.2", datetime.now(UTC)), "it was elected anew"
     assert str(found) == "instance-0 is active since 20:52:42 (2.7.2)"
     web.replies["/v1/sys/leader"] = (200, {**LEADER, "active_time": "0001-01-01T00:00:00Z"})
-    assert vault.member(client, "instance-0") == Member("instance-0", State.ACTIVE)
+    assert vault.read_server_state(client, "instance-0") == Member("instance-0", State.ACTIVE)
 
 
 def test_another_server_is_malformed(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/sys/health"] = (200, b"<html>")
-    assert isinstance(vault.member(client, "x"), Malformed)
+    assert isinstance(vault.read_server_state(client, "x"), Malformed)
     web.replies["/v1/sys/health"] = (404, {"errors": []})
-    assert isinstance(vault.member(client, "x"), Malformed)
+    assert isinstance(vault.read_server_state(client, "x"), Malformed)
 
 
 def test_lists_the_voters_with_a_token(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/sys/storage/raft/configuration"] = (200, RAFT)
-    found = vault.peers(client)
+    found = vault.list_peers(client)
     assert isinstance(found, tuple)
     assert found == (
         Peer("instance-0", "a:8201", voter=True, leader=True),
@@ -113,8 +113,8 @@ def test_lists_the_voters_with_a_token(client: VaultClient, web: WebServer) -> N
 def test_lists_engines_and_auth_methods(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/sys/mounts"] = (200, {**MOUNTS, "data": MOUNTS})
     web.replies["/v1/sys/auth"] = (200, {"data": {"oidc/": {"type": "oidc", "options": None}}})
-    assert vault.engines(client) == {"kv/": "kv version 2", "sys/": "system"}
-    found = vault.logins(client)
+    assert vault.list_engines(client) == {"kv/": "kv version 2", "sys/": "system"}
+    found = vault.list_auth_methods(client)
     assert found == vault.Logins({"oidc/": "oidc"})
     assert str(found) == "oidc at oidc/"
 
@@ -151,7 +151,7 @@ def test_reads_a_secret_as_digests(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/kv/data/sso/gitea"] = (200, SECRET)
     web.replies["/v1/kv/data/sso/gitea?version=3"] = (200, SECRET)
     found = vault.read_secret(client, "kv/", "sso/gitea")
-    assert found == KvSecret(3, {"client_id": digest("gitea"), "port": digest("8443")})
+    assert found == KvSecret(3, {"client_id": short_sha256("gitea"), "port": short_sha256("8443")})
     assert found == vault.read_secret(client, "kv", "sso/gitea", 3)
     assert str(found) == "version 3 with client_id, port"
     assert "8443" not in repr(found)
@@ -180,9 +180,11 @@ def test_an_anonymous_client_ignores_the_token_of_the_environment(
 
 def test_network_failures_are_values(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
     def said(talk: Talk) -> Member | NetworkFailure:
-        return vault.member(VaultClient(here, f"http://127.0.0.1:{talking(talk)}", timeout=0.2), "x")
+        return vault.read_server_state(
+            VaultClient(here, f"http://127.0.0.1:{talking(talk)}", timeout=0.2), "x"
+        )
 
-    assert vault.member(VaultClient(here, "http://127.0.0.1:1"), "x") == Refused()
+    assert vault.read_server_state(VaultClient(here, "http://127.0.0.1:1"), "x") == Refused()
     assert said(lambda connection: connection.recv(1000)) == Truncated("closed without an answer")
     assert said(lambda connection: [connection.recv(1) for _ in range(10_000)]) == TimedOut()
 
@@ -197,7 +199,9 @@ def test_only_the_clusters_own_authority_is_trusted(
             context.wrap_socket(connection, server_side=True)
 
     other = Authority.made(tmp_path, "other").file
-    found = vault.member(VaultClient(here, f"https://127.0.0.1:{talking(refused)}", other, timeout=1.0), "x")
+    found = vault.read_server_state(
+        VaultClient(here, f"https://127.0.0.1:{talking(refused)}", other, timeout=1.0), "x"
+    )
     assert isinstance(found, Untrusted)
 
 

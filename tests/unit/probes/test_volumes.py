@@ -12,7 +12,7 @@ BARE = "/lib/kubelet/pods/1a2b/volumes/kubernetes.io~csi/pvc-1/mount"
 def reasons(line, statfs="ok", *, path="/data", writable=True):
     mount = mounts.Mount("PersistentVolumeClaim shop/data", "Pod shop/web", "app", "abc", path, writable)
     found = mounts.parse_mountinfo(mount, f"{ROOT}\n{line}\nstatfs {statfs}\n")
-    return found and [finding.reason for finding in mounts.findings([found])]
+    return found and [finding.reason for finding in mounts.check_mounts([found])]
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import (
-    SYSTEM,
+    SYSTEM_CLOCK,
     NeverHappened,
     NeverObserved,
     Progress,
@@ -345,9 +345,9 @@ def test_failures_survive_pickling(kind: type[Exception], clock: FakeClock) -> N
 
 
 def test_the_system_clock_goes() -> None:
-    before = SYSTEM.now()
-    SYSTEM.sleep(0.01)
-    assert SYSTEM.now() - before >= 0.01
+    before = SYSTEM_CLOCK.now()
+    SYSTEM_CLOCK.sleep(0.01)
+    assert SYSTEM_CLOCK.now() - before >= 0.01
 
 
 def test_a_wait_of_hours_slows_down_and_ends_on_time(clock: FakeClock) -> None:

@@ -16,7 +16,7 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 
 from clusterspec.probes.cluster import storage
-from clusterspec.probes.cluster.kubeapi import NOT_OURS, Api
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, Volume
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import CannotObserve
@@ -184,7 +184,7 @@ def test_reads_ingresses_and_their_classes(api: Api, web: WebServer) -> None:
     }
     group = "/apis/networking.k8s.io/v1"
     web.replies[f"{group}/ingresses?limit=500"] = listed(site)
-    assert ingresses.ingresses(api) == (
+    assert ingresses.list_ingresses(api) == (
         Ingress(
             "shop",
             "site",
@@ -199,7 +199,7 @@ def test_reads_ingresses_and_their_classes(api: Api, web: WebServer) -> None:
     web.replies[f"{group}/ingressclasses?limit=500"] = listed(
         named("nginx", annotations=default) | {"spec": {"controller": "k8s.io/ingress-nginx"}}, named("other")
     )
-    assert ingresses.classes(api) == (
+    assert ingresses.list_classes(api) == (
         IngressClass("nginx", "k8s.io/ingress-nginx", default=True),
         IngressClass("other", "", default=False),
     )
@@ -224,7 +224,7 @@ def test_knows_an_ingress_that_requires_a_login(
 ) -> None:
     site = named("site", annotations={key: value}) | {"spec": {}}
     web.replies["/apis/networking.k8s.io/v1/ingresses?limit=500"] = listed(site)
-    assert [one.authenticated for one in ingresses.ingresses(api)] == [login]
+    assert [one.authenticated for one in ingresses.list_ingresses(api)] == [login]
 
 
 # --- cert-manager
@@ -240,12 +240,12 @@ def test_reads_issuers(api: Api, web: WebServer) -> None:
         {"http01": {"ingress": {}}},
     ]
     acme = {"spec": {"acme": {"server": "https://acme.example/dir", "solvers": solvers}}}
-    owners = f"?limit=500&{urlencode({'labelSelector': NOT_OURS})}"
+    owners = f"?limit=500&{urlencode({'labelSelector': NON_TEST_SELECTOR})}"
     web.replies[f"{MANAGER}/clusterissuers{owners}"] = listed(
         {**acme, "metadata": {"name": "prod"}, "status": ready("True")}
     )
     web.replies[f"{MANAGER}/issuers{owners}"] = listed(named("own") | {"status": ready("False", "ErrInit")})
-    prod, own = cert_manager.issuers(api)
+    prod, own = cert_manager.list_issuers(api)
     assert (own, str(own)) == (Issuer("own", ready=False, namespace="shop"), "shop/own: not Ready (ErrInit)")
     assert prod.solvers == (Solver("DNS-01 by rfc2136", ("example",)), Solver("HTTP-01 by ingress"))
     assert (prod.ready, prod.directory) == (True, "https://acme.example/dir")
@@ -294,7 +294,7 @@ def test_reads_certificates(api: Api, web: WebServer) -> None:
     web.replies[f"{MANAGER}/namespaces/shop/certificates?limit=500"] = listed(
         named("a") | {"spec": spec, "status": {**ready("True"), **status}}, named("b") | {"spec": {}}
     )
-    first, second = cert_manager.certificate_resources(api, "shop")
+    first, second = cert_manager.list_certificates(api, "shop")
     assert first == CertificateResource(
         namespace="shop",
         name="a",
@@ -320,7 +320,7 @@ def test_reads_requests_orders_and_challenges(api: Api, web: WebServer) -> None:
     web.replies[f"{ACME}/challenges?limit=500"] = listed(
         named("a-1-2-3") | {"spec": {"type": "DNS-01", "dnsName": "a.example", "wildcard": True}}
     )
-    assert cert_manager.issuance_steps(api) == (
+    assert cert_manager.list_issuance_steps(api) == (
         IssuanceStep("CertificateRequest", "shop", "a-1", "a", "not Ready"),
         IssuanceStep("Order", "shop", "a-1-2", "a", "errored"),
         IssuanceStep("DNS-01", "shop", "a-1-2-3", "*.a.example", ""),
@@ -349,7 +349,7 @@ def test_reads_stored_certificates_and_the_trust_bundle(api: Api, web: WebServer
     stored = cert_manager.read_stored_certificate(api, "shop", "a-tls")
     assert stored is not None
     assert stored.serial == f"{authority.certificate.serial_number:x}"
-    assert cert_manager.bundles(api, "trust", "ca.crt") == {"shop": (stored, stored), "other": ()}
+    assert cert_manager.read_ca_bundles(api, "trust", "ca.crt") == {"shop": (stored, stored), "other": ()}
 
 
 # --- storage
@@ -361,7 +361,7 @@ def test_reads_storage(api: Api, web: WebServer) -> None:
         named("kept", annotations=default) | {"provisioner": "p", "reclaimPolicy": "Retain"},
         named("other") | {"provisioner": "q"},
     )
-    assert storage.classes(api) == (
+    assert storage.list_storage_classes(api) == (
         StorageClass("kept", "p", default=True, reclaim_policy="Retain"),
         StorageClass("other", "q"),
     )
@@ -375,12 +375,12 @@ def test_reads_storage(api: Api, web: WebServer) -> None:
     web.replies["/api/v1/persistentvolumes?limit=500"] = listed(one)
     web.replies["/api/v1/persistentvolumes/pv-1"] = (200, one)
     volume = Volume("pv-1", "Bound", "Retain", ("ReadWriteOnce",), "kept", "shop/data")
-    assert storage.volumes(api) == (storage.volume(api, "pv-1"),) == (volume,)
-    assert storage.volume(api, "pv-2") is None
+    assert storage.list_pvs(api) == (storage.get_pv(api, "pv-1"),) == (volume,)
+    assert storage.get_pv(api, "pv-2") is None
     web.replies["/api/v1/persistentvolumeclaims?limit=500"] = listed(
         named("data") | {"spec": {"accessModes": ["ReadWriteMany"]}, "status": {"phase": "Pending"}}
     )
-    assert storage.claims(api) == (Claim("shop", "data", "Pending", ("ReadWriteMany",)),)
+    assert storage.list_pvcs(api) == (Claim("shop", "data", "Pending", ("ReadWriteMany",)),)
 
 
 def test_a_claim_may_wait_for_its_first_pod(api: Api, web: WebServer) -> None:
@@ -406,7 +406,7 @@ def test_reads_deployments_with_their_claims(api: Api, web: WebServer) -> None:
     mounted = [{"name": "d", "persistentVolumeClaim": {"claimName": "data"}}, {"name": "e", "emptyDir": {}}]
     spec = {"replicas": 1, "template": {"spec": {"volumes": mounted}}}
     web.replies["/apis/apps/v1/deployments?limit=500"] = listed(named("app") | {"spec": spec})
-    assert storage.deployments(api) == (Deployment("shop", "app", 1, "RollingUpdate", ("data",)),)
+    assert storage.list_deployments(api) == (Deployment("shop", "app", 1, "RollingUpdate", ("data",)),)
     web.replies["/api/v1/namespaces/shop/pods?limit=500"] = listed(
         named("app-0") | {"spec": {"volumes": mounted}}, named("other") | {"spec": {}}
     )

@@ -67,9 +67,9 @@ def test_a_long_difference_is_cut() -> None:
 
 def test_finds_values_by_name_and_type() -> None:
     records = zone.parse(ZONE)
-    assert zone.values(records, "www.home.example", "A") == ("192.0.2.1",)
-    assert zone.values(records, "WWW.home.example.", "A") == ("192.0.2.1",)
-    assert zone.values(records, "www.home.example", "TXT") == ()
+    assert zone.get_record_values(records, "www.home.example", "A") == ("192.0.2.1",)
+    assert zone.get_record_values(records, "WWW.home.example.", "A") == ("192.0.2.1",)
+    assert zone.get_record_values(records, "www.home.example", "TXT") == ()
 
 
 @pytest.mark.parametrize(

@@ -43,7 +43,7 @@ class Printing:
 
 @pytest.mark.parametrize("text", [json.dumps(ENTRIES), json.dumps({"results": ENTRIES})])
 def test_returns_serious_findings(text: str) -> None:
-    found = zonemaster.examine(Printing(text), "home.example")
+    found = zonemaster.check_delegation(Printing(text), "home.example")
     assert found == Report((Message("DEL_NS_SAME_IP", "ERROR"), Message("NO_RESPONSE_PTR_QUERY", "WARNING")))
     assert str(found).splitlines() == [
         "2 of 4 findings are serious",
@@ -54,8 +54,8 @@ def test_returns_serious_findings(text: str) -> None:
 
 def test_another_root_is_passed_as_hints() -> None:
     place = Printing(json.dumps(ENTRIES))
-    zonemaster.examine(place, "home.example", root="192.0.2.53")
-    zonemaster.examine(place, "home.example")
+    zonemaster.check_delegation(place, "home.example", root="192.0.2.53")
+    zonemaster.check_delegation(place, "home.example")
     assert "a.root. 3600 IN A 192.0.2.53" in place.ran[0][2]
     assert '--hints "$file" home.example' in place.ran[0][2]
     assert "--hints" not in place.ran[1][2]
@@ -64,4 +64,4 @@ def test_another_root_is_passed_as_hints() -> None:
 @pytest.mark.parametrize("text", ["", "sh: zonemaster-cli: not found", "[]"])
 def test_without_a_result_it_cannot_be_observed(text: str) -> None:
     with pytest.raises(CannotObserve, match="the delegation of home"):
-        zonemaster.examine(Printing(text), "home.example")
+        zonemaster.check_delegation(Printing(text), "home.example")

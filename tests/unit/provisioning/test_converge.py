@@ -26,7 +26,7 @@ from clusterspec.provisioning.events import (
     Outcome,
     PhaseEvent,
     PhaseLog,
-    Wait,
+    WaitEvent,
 )
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, PlanError, Unit
@@ -63,9 +63,9 @@ class World:
 class Heard(NullListener):
     def __init__(self) -> None:
         self.events: dict[str, PhaseEvent] = {}
-        self.waits: list[Wait] = []
+        self.waits: list[WaitEvent] = []
 
-    def waiting(self, wait: Wait) -> None:
+    def waiting(self, wait: WaitEvent) -> None:
         self.waits.append(wait)
 
     def finished(self, event: PhaseEvent) -> None:
@@ -454,7 +454,7 @@ def test_without_a_log_there_are_no_events(tmp_path: Path) -> None:
 def test_the_console_tells_waits_and_ends_on_one_line_each() -> None:
     stream = io.StringIO()
     console = ListenerGroup((NullListener(), Console(stream)))
-    console.waiting(Wait("01-infrastructure", "etcd", "3 members", ["a", "b\n"], 7.0, 60.0))
+    console.waiting(WaitEvent("01-infrastructure", "etcd", "3 members", ["a", "b\n"], 7.0, 60.0))
     console.finished(dataclasses.replace(EVENT, detail="first\nsecond"))
     assert stream.getvalue().splitlines() == [
         "01-infrastructure    etcd                      7.0 s  of 60 s for: 3 members; now: ['a', 'b\\n']",

@@ -10,7 +10,7 @@ import pytest
 from clusterspec.inventory import Credential, Inventory, SecretRef, load
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import credentials
-from clusterspec.provisioning.secret import Secret, redacted
+from clusterspec.provisioning.secret import Secret, redact_secrets
 
 MINIMAL = Path(__file__).parents[1] / "inventory" / "good" / "minimal.toml"
 VALUE = "canary-5f1d"
@@ -25,7 +25,7 @@ def nothing_in_cluster(namespace: str, name: str) -> dict[str, str]:
 
 
 def resolve(inventory: Inventory, name: str = "kubeconfig") -> Secret:
-    return credentials.secret(inventory, name, nothing_in_cluster)
+    return credentials.load_secret_value(inventory, name, nothing_in_cluster)
 
 
 @pytest.mark.parametrize(
@@ -58,7 +58,7 @@ def test_a_secret_is_not_serialized(serialize: object) -> None:
 
 def test_text_is_redacted_longest_first() -> None:
     short, long = Secret("short", "abc"), Secret("long", "abcdef")
-    assert redacted("x abcdef abc y", [short, long, Secret("empty", "")]) == f"x {long!r} {short!r} y"
+    assert redact_secrets("x abcdef abc y", [short, long, Secret("empty", "")]) == f"x {long!r} {short!r} y"
 
 
 def test_a_file_is_read_without_its_last_line_end(tmp_path: Path) -> None:
@@ -80,14 +80,14 @@ def test_a_secret_in_the_cluster_is_asked_for() -> None:
         asked.append((namespace, name))
         return {"password": VALUE}
 
-    assert credentials.secret(inventory, "kubeconfig", read).reveal() == VALUE
+    assert credentials.load_secret_value(inventory, "kubeconfig", read).reveal() == VALUE
     assert asked == [("harbor", "admin")]
 
 
 def test_a_key_that_the_cluster_s_secret_has_not() -> None:
     inventory = with_credential(kubernetes_secret=SecretRef("harbor", "admin", "password"))
     with pytest.raises(UserError, match="Secret harbor/admin has no key 'password'") as raised:
-        credentials.secret(inventory, "kubeconfig", lambda *_: {"other": VALUE})
+        credentials.load_secret_value(inventory, "kubeconfig", lambda *_: {"other": VALUE})
     assert VALUE not in str(raised.value)
 
 

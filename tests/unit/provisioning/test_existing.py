@@ -19,7 +19,7 @@ from clusterspec.probes.cluster import rights as needed
 from clusterspec.provisioning import consent
 from clusterspec.provisioning import kubeconfig as kubeconfigs
 from clusterspec.provisioning.existing import ExistingProvider
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 from clusterspec.provisioning.target import Target
 from clusterspec.reports.model import Run
 
@@ -100,7 +100,7 @@ def problem(cluster_inventory: Inventory) -> UserError:
 
 @pytest.mark.usefixtures("cluster")
 def test_the_inventory_chooses_the_provider() -> None:
-    provider = provider_for(inventory(), Options())
+    provider = provider_for(inventory(), ProviderOptions())
     assert isinstance(provider, ExistingProvider)
     provider.check()
 
@@ -123,8 +123,8 @@ def test_attaching_needs_the_rights_that_every_profile_has() -> None:
         "", "", "", "", rights=tuple(each.without_names({}) for each in needed.take_recorded_permissions())
     )
     assert (
-        rights.collect_run_permissions(run)[rights.ATTACHING]
-        == rights.load_recorded_permissions()[rights.ATTACHING]
+        rights.collect_run_permissions(run)[rights.STARTUP_SECTION]
+        == rights.load_recorded_permissions()[rights.STARTUP_SECTION]
     )
 
 
@@ -145,7 +145,10 @@ def test_without_a_pinned_identity_any_cluster_is_looked_at(cluster: Cluster) ->
 
 def test_an_identity_that_the_run_has_verified_needs_no_api(cluster: Cluster) -> None:
     cluster.forbids()
-    assert ExistingProvider(inventory(IDENTITY), Options(identity=IDENTITY)).attach().identity == IDENTITY
+    assert (
+        ExistingProvider(inventory(IDENTITY), ProviderOptions(identity=IDENTITY)).attach().identity
+        == IDENTITY
+    )
 
 
 def test_another_cluster_than_the_pinned_one_is_refused(cluster: Cluster) -> None:
@@ -265,6 +268,6 @@ def test_a_lab_is_chosen_by_the_same_key(monkeypatch: pytest.MonkeyPatch) -> Non
     module.LabProvider = Lab
     monkeypatch.setitem(sys.modules, "clusterspec.provisioning.lab.provider", module)
     lab = load(MINIMAL.parents[4] / "inventories" / "lab.toml")
-    options = Options(keep=True)
+    options = ProviderOptions(keep=True)
     chosen: Any = provider_for(lab, options)
     assert chosen.given == (lab, options)

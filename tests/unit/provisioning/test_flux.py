@@ -36,7 +36,7 @@ READY = {
 def lab(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> Lab:
     inventory = load(ROOT / "inventories" / "lab.toml")
     images = {image.name: f"clusterspec.lab/{image.name}:1" for image in definitions.load()}
-    monkeypatch.setattr("clusterspec.provisioning.lab.lab.HOME", tmp_path)
+    monkeypatch.setattr("clusterspec.provisioning.lab.lab.LABS_DIR", tmp_path)
     versions = {image.version_of: "1" for image in definitions.load()}
     artifacts = Artifacts(tmp_path, tmp_path, images, versions, tmp_path)
     made = Lab("paper", inventory, topology.from_inventory(inventory), artifacts)
@@ -50,7 +50,7 @@ def lab(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> Lab:
 def test_every_setting_is_used(lab: Lab, tmp_path: Path) -> None:
     files = (path for path in REPOSITORY.glob("k8s/*/*") if path.is_file() and path.suffix != ".py")
     used = {found[2] for file in files for found in VARIABLE.finditer(file.read_text())}
-    unused = settings.values(paper.empty(lab.inventory, tmp_path)).keys() - used
+    unused = settings.build_flux_variables(paper.empty(lab.inventory, tmp_path)).keys() - used
     # The inventory plans Harbor, and the lab has only a stand-in.
     assert {name for name in unused if not name.startswith("image_")} == {"harbor_host"}
 
@@ -90,14 +90,14 @@ def test_the_reason_of_a_failed_kustomization_is_named(lab: Lab, monkeypatch: py
     answering(lab, monkeypatch, conditions=[failed])
     lacks = kustomization.readiness_problems(lab, "storage")
     assert lacks == ("storage: BuildFailed: variable not set: domain",)
-    assert kustomization.abort_if(lacks) == lacks[0]
+    assert kustomization.find_fatal_problem(lacks) == lacks[0]
 
 
 def test_an_older_commit_does_not_count(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     answering(lab, monkeypatch, conditions=[READY], lastAppliedRevision="main@sha1:ffff")
     (lack,) = kustomization.readiness_problems(lab, "storage")
     assert re.fullmatch(f"storage: main@sha1:ffff is applied, but .* has {HEAD}", lack)
-    assert kustomization.abort_if((lack,)) is None
+    assert kustomization.find_fatal_problem((lack,)) is None
 
 
 def test_the_workloads_that_it_applied_must_be_complete_too(
@@ -122,5 +122,5 @@ def test_the_workloads_that_it_applied_must_be_complete_too(
 
 
 def test_flux_and_the_operator_know_the_same_address() -> None:
-    assert git_server.url() == f"ssh://git@{git_server.name()}/srv/git/platform.git"
-    assert cast("str", git_server.name()).endswith(".example")
+    assert git_server.url() == f"ssh://git@{git_server.get_hostname()}/srv/git/platform.git"
+    assert cast("str", git_server.get_hostname()).endswith(".example")

@@ -3,7 +3,7 @@
 import pytest
 
 from clusterspec.provisioning.gates import Gate
-from clusterspec.provisioning.graph import Layer, PlanError, Unit, format_plan, plan
+from clusterspec.provisioning.graph import Layer, PlanError, Unit, format_plan, plan_batches
 
 INFRA, SERVICES = Layer.INFRASTRUCTURE, Layer.SERVICES
 
@@ -13,7 +13,7 @@ def unit(name: str, *needs: str, layer: Layer = INFRA, on: str = "anywhere") -> 
 
 
 def batches(*units: Unit[object]) -> list[list[str]]:
-    return [[each.name for each in batch] for batch in plan(units)]
+    return [[each.name for each in batch] for batch in plan_batches(units)]
 
 
 def test_a_batch_needs_only_earlier_ones() -> None:
@@ -31,7 +31,7 @@ def test_the_same_units_give_the_same_batches_in_any_order() -> None:
 
 
 def test_nothing_is_a_plan() -> None:
-    assert plan([]) == ()
+    assert plan_batches([]) == ()
     assert format_plan([]) == "no units"
 
 
@@ -70,7 +70,7 @@ def test_nothing_is_a_plan() -> None:
 )
 def test_units_that_do_not_fit_are_refused(units: list[Unit[object]], problems: list[str]) -> None:
     with pytest.raises(PlanError) as refused:
-        plan(units)
+        plan_batches(units)
     assert _rotated(refused.value.problems) == _rotated(problems)
 
 

@@ -12,7 +12,7 @@ import pytest
 
 from clusterspec.provisioning.lab import host_check
 from clusterspec.provisioning.lab.artifacts import cache
-from clusterspec.provisioning.lab.host_check import GIB, System
+from clusterspec.provisioning.lab.host_check import GIB, HostSystem
 
 STATE, CACHE = Path("/made-up/lib/clusterspec/a"), Path("/made-up/my cache/clusterspec")
 MOUNTS = "1 0 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw\n"
@@ -48,14 +48,14 @@ def found(root: Path, files: Mapping[str, str | None], **facts: Any) -> list[hos
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(text)
     usual = {"kernel": "Linux", "architecture": "x86_64", "free": lambda _: 50 * GIB, "unshare": lambda: ""}
-    return host_check.obstacles(System(root, **{**usual, **facts}), STATE, CACHE)
+    return host_check.find_obstacles(HostSystem(root, **{**usual, **facts}), STATE, CACHE)
 
 
 FIT = {
     "stock": {},
     "cgroup v1": {
         "sys/fs/cgroup/cgroup.controllers": None,
-        **{f"sys/fs/cgroup/{name}/tasks": "" for name in host_check.CONTROLLERS},
+        **{f"sys/fs/cgroup/{name}/tasks": "" for name in host_check.CGROUP_CONTROLLERS},
         "sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712\n",
         "proc/self/mountinfo": f"{MOUNTS}2 1 0:1 / /sys/fs/cgroup ro - tmpfs a rw\n"
         "3 2 0:2 / /sys/fs/cgroup/memory rw - cgroup a rw",
@@ -132,7 +132,7 @@ def test_a_fit_machine_passes(tmp_path: Path, name: str) -> None:
             {},
             {"free": lambda _: 5 * GIB},
             "5120 MiB free",
-            f"{(host_check.ROOM + host_check.ROOM_TO_BUILD) >> 20} MiB",
+            f"{(host_check.DISK_TO_RUN + host_check.DISK_TO_BUILD) >> 20} MiB",
         ),
     ],
 )
@@ -164,8 +164,8 @@ def test_all_causes_are_told_at_once_and_each_cure_once(tmp_path: Path) -> None:
 
 def test_a_cache_that_the_system_would_cover_is_refused(tmp_path: Path) -> None:
     found(tmp_path, {})
-    system = System(tmp_path, "Linux", "x86_64", lambda _: 50 * GIB, lambda: "")
-    (obstacle,) = host_check.obstacles(system, STATE, Path("/usr/local/cache"))
+    system = HostSystem(tmp_path, "Linux", "x86_64", lambda _: 50 * GIB, lambda: "")
+    (obstacle,) = host_check.find_obstacles(system, STATE, Path("/usr/local/cache"))
     assert "below /usr" in obstacle.says
 
 

@@ -17,10 +17,15 @@ import yaml
 
 from clusterspec.inventory import Identity, load
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.provisioning.identity.administration import Person, administration, origin, realm_of
+from clusterspec.provisioning.identity.administration import (
+    Person,
+    get_public_origin,
+    make_admin_client,
+    realm_of,
+)
 from clusterspec.provisioning.identity.authentik import Authentik
 from clusterspec.provisioning.identity.keycloak import Keycloak
-from clusterspec.provisioning.identity.keycloak_flows import Step, allowed_only
+from clusterspec.provisioning.identity.keycloak_flows import Step, make_restricted_flow
 from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
 from clusterspec.provisioning.lab.units.layer_03_configuration import realm, relying_parties
 from clusterspec.provisioning.secret import Secret
@@ -156,7 +161,7 @@ def test_a_client_keeps_what_is_not_spoken_of_and_shows_its_secret_to_nobody() -
 
 
 def test_who_has_been_here_before_is_asked_for_the_role_too() -> None:
-    known, outsiders = allowed_only("people")
+    known, outsiders = make_restricted_flow("people")
     assert [step.requirement for step in (known, outsiders)] == ["REQUIRED", "CONDITIONAL"]
     assert [step.name for step in known.steps] == ["auth-cookie", "by a password"]
     condition = Step(
@@ -168,16 +173,16 @@ def test_who_has_been_here_before_is_asked_for_the_role_too() -> None:
 
 def test_the_inventory_says_whose_administration_it_is() -> None:
     token = Secret("identity-admin", "t")
-    assert isinstance(administration(LAB, HERE, token, None), Keycloak)
-    assert isinstance(administration(LIVE, HERE, token, None), Authentik)
+    assert isinstance(make_admin_client(LAB, HERE, token, None), Keycloak)
+    assert isinstance(make_admin_client(LIVE, HERE, token, None), Authentik)
     there = Identity("keycloak", "https://auth.example.org:8443/realms/people", "people")
-    assert (origin(there), realm_of(there)) == ("https://auth.example.org:8443", "people")
+    assert (get_public_origin(there), realm_of(there)) == ("https://auth.example.org:8443", "people")
 
 
 @pytest.mark.parametrize("name", sorted(LAB.relying_parties))
 def test_a_client_gets_codes_only_and_at_one_place_only(name: str) -> None:
     party = LAB.relying_parties[name]
-    made = relying_parties.client(party, Secret("s", "hidden"))
+    made = relying_parties.build_oidc_client(party, Secret("s", "hidden"))
     assert made["redirectUris"] == [party.redirect_uri]
     allowed = {key for key, value in made.items() if key.endswith(("Enabled", "Required")) and value is True}
     assert allowed == {"standardFlowEnabled"}
@@ -187,7 +192,7 @@ def test_a_client_gets_codes_only_and_at_one_place_only(name: str) -> None:
 
 def configured(party: str, key: str) -> str:
     """A file in a ConfigMap of an application, with the outputs of its client."""
-    values = Variables(relying_parties.values(cast("Lab", SimpleNamespace(inventory=LAB))))
+    values = Variables(relying_parties.build_flux_variables(cast("Lab", SimpleNamespace(inventory=LAB))))
     objects = yaml.safe_load_all(values.substitute((REPOSITORY / f"k8s/{party}/{party}.yaml").read_text()))
     return next(one["data"][key] for one in objects if key in one.get("data", ()))
 

@@ -30,7 +30,7 @@ def test_the_full_lab_reuses_all_its_debian_packages_except_lego():
 
 
 def test_it_has_one_node_and_no_flux():
-    inventory = load(composition.inventory(MINIMAL))
+    inventory = load(composition.compose_inventory(MINIMAL))
     assert ([node.name for node in inventory.nodes], inventory.gitops) == (["controlplane0"], None)
 
 

@@ -22,8 +22,8 @@ def _empty_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CLUSTERSPEC_LAB_NAME", "never-built")
     monkeypatch.setenv("PATH", os.environ["PATH"])
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(provider, "HOME", tmp_path / "labs")
-    monkeypatch.setattr(sweep, "HOME", tmp_path / "labs")
+    monkeypatch.setattr(provider, "LABS_DIR", tmp_path / "labs")
+    monkeypatch.setattr(sweep, "LABS_DIR", tmp_path / "labs")
     monkeypatch.setattr(signal, "signal", lambda *_: None)
     monkeypatch.setattr(build, "ensure", lambda *_, **__: pytest.fail("the artifacts are built"))
 

@@ -38,7 +38,7 @@ def test_only_the_vps_has_a_way_to_the_advertised_route(lab: Lab) -> None:
     ways = {
         host.name: route for host in lab.topology.hosts for route in host.routes if route.to == advertised
     }
-    assert ways == {"vps": Route(advertised, topology.GATEWAY_TAILNET, advmss=1460)}
+    assert ways == {"vps": Route(advertised, topology.GATEWAY_TAILNET_IP, advmss=1460)}
 
 
 def test_with_cilium_the_vps_announces_segments_that_fit() -> None:
@@ -56,13 +56,16 @@ def test_a_route_is_written_as_ip_reads_it() -> None:
 
 
 def test_the_root_and_the_registry_lead_to_the_parent(lab: Lab) -> None:
-    assert parent_zone.zone(lab, "") == ["com. IN NS ns.parent.example.", "example. IN NS ns.parent.example."]
-    assert parent_zone.zone(lab, "com") == ["agentydragon.com. IN NS ns.parent.example."]
+    assert parent_zone.build_zone_records(lab, "") == [
+        "com. IN NS ns.parent.example.",
+        "example. IN NS ns.parent.example.",
+    ]
+    assert parent_zone.build_zone_records(lab, "com") == ["agentydragon.com. IN NS ns.parent.example."]
 
 
 def test_the_parent_delegates_with_glue_and_names_the_vps_own_sites(lab: Lab) -> None:
     vps = lab.inventory.lab.vps_public
-    assert parent_zone.zone(lab, "agentydragon.com") == [
+    assert parent_zone.build_zone_records(lab, "agentydragon.com") == [
         "test-cluster.agentydragon.com. IN NS ns1.test-cluster.agentydragon.com.",
         "test-cluster.agentydragon.com. IN NS ns2.test-cluster.agentydragon.com.",
         f"ns1.test-cluster.agentydragon.com. IN A {vps}",
@@ -73,18 +76,20 @@ def test_the_parent_delegates_with_glue_and_names_the_vps_own_sites(lab: Lab) ->
 
 def test_both_acme_servers_have_a_public_name(lab: Lab) -> None:
     internet = lab.inventory.lab.internet
-    records = parent_zone.zone(lab, "example")
+    records = parent_zone.build_zone_records(lab, "example")
     assert {f"acme.example. IN A {internet}", f"acme-staging.example. IN A {internet}"} <= set(records)
 
 
 def test_the_registry_that_nodes_have_a_mirror_for_has_a_public_name(lab: Lab) -> None:
     (name,) = lab.inventory.registry.mirrored if lab.inventory.registry else ("none",)
-    assert f"{name}. IN A {lab.inventory.lab.internet}" in parent_zone.zone(lab, "example")
-    assert registry_mirrors.mirror(lab) == "https://registry.test-cluster.agentydragon.com/docker-hub-proxy"
+    assert f"{name}. IN A {lab.inventory.lab.internet}" in parent_zone.build_zone_records(lab, "example")
+    assert (
+        registry_mirrors.mirror_url(lab) == "https://registry.test-cluster.agentydragon.com/docker-hub-proxy"
+    )
 
 
 def test_the_roots_are_where_the_provider_says_that_they_are(lab: Lab) -> None:
-    assert acme.roots(lab, "staging") == lab.state / "acme" / "staging-roots.pem"
+    assert acme.root_ca_file(lab, "staging") == lab.state / "acme" / "staging-roots.pem"
 
 
 def test_an_authority_is_made_once_and_signs_what_serves(tmp_path: Path) -> None:
@@ -92,7 +97,9 @@ def test_an_authority_is_made_once_and_signs_what_serves(tmp_path: Path) -> None
     made = (tmp_path / "ca.crt").read_bytes()
     certificates.create_ca(tmp_path / "ca", "an authority")
     assert (tmp_path / "ca.crt").read_bytes() == made
-    certificates.sign(tmp_path / "ca", tmp_path / "web", "www", serves=("www.example.org", "192.0.2.1"))
+    certificates.issue_certificate(
+        tmp_path / "ca", tmp_path / "web", "www", serves=("www.example.org", "192.0.2.1")
+    )
     signed = x509.load_pem_x509_certificate((tmp_path / "web.crt").read_bytes())
     signed.verify_directly_issued_by(x509.load_pem_x509_certificate(made))
     names = signed.extensions.get_extension_for_class(x509.SubjectAlternativeName).value

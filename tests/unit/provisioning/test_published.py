@@ -18,7 +18,7 @@ def linked(folder: Path, place: str) -> str:
 
 
 def test_an_image_is_found_by_its_tag_and_whole(tmp_path: Path) -> None:
-    assert published.publish(tmp_path, "some/image", "1", b"busybox")
+    assert published.publish_image(tmp_path, "some/image", "1", b"busybox")
     digest = linked(tmp_path, "some/image/_manifests/tags/1/current")
     manifest = json.loads(data(tmp_path, digest))
     for each in (manifest["config"], *manifest["layers"]):
@@ -34,8 +34,8 @@ def test_an_image_is_found_by_its_tag_and_whole(tmp_path: Path) -> None:
 
 def test_images_differ_and_share_the_layer_of_busybox(tmp_path: Path) -> None:
     for name in ("one", "two"):
-        published.publish(tmp_path, name, "1", b"busybox")
-    assert not published.publish(tmp_path, "one", "1", b"busybox")
+        published.publish_image(tmp_path, name, "1", b"busybox")
+    assert not published.publish_image(tmp_path, "one", "1", b"busybox")
     first, second = (
         json.loads(data(tmp_path, linked(tmp_path, f"{name}/_manifests/tags/1/current")))
         for name in ("one", "two")

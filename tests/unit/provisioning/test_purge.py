@@ -18,8 +18,8 @@ A_HOME = (".profile", "go/bin/tool", "source/thesis.tex", "tools/hammer")
 @pytest.fixture(autouse=True)
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path))
-    monkeypatch.setattr(purge, "HOME", tmp_path / "labs")
-    monkeypatch.setattr(sweep, "labs", tuple)
+    monkeypatch.setattr(purge, "LABS_DIR", tmp_path / "labs")
+    monkeypatch.setattr(sweep, "list_labs", tuple)
     return tmp_path / "clusterspec"
 
 

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.health.backups import plans, stores
-from clusterspec.health.snapshots.files import of_objects
+from clusterspec.health.snapshots.files import snapshot_from_objects
 from clusterspec.inventory.commands import redact_command
 from clusterspec.inventory.errors import InventoryErrors
 from clusterspec.inventory.load import validate_document
@@ -65,13 +65,13 @@ def refusals(tmp_path, monkeypatch):
     """Return why a cluster with these further objects is not destroyed. No name is really resolved."""
     monkeypatch.setattr(host_locations, "_resolve_host", lambda host: NAMES.get(host, []))
     monkeypatch.setattr(host_locations, "_is_local", lambda _: False)
-    monkeypatch.setattr(live, "api", lambda _: SimpleNamespace(server="https://api.example.org:6443"))
+    monkeypatch.setattr(live, "connect_api", lambda _: SimpleNamespace(server="https://api.example.org:6443"))
 
     def ask(*items, remote="../origin.git", variables=None, unread=None, **rebuild):
         described = inventory(tmp_path, **rebuild)
         checkout = SimpleNamespace(remote=lambda: remote)
         site = SimpleNamespace(inventory=described, rebuild=described.rebuild, checkout=checkout)
-        snapshot = of_objects(json.loads(json.dumps([*CLUSTER, *items])))
+        snapshot = snapshot_from_objects(json.loads(json.dumps([*CLUSTER, *items])))
         snapshot.unread = unread or {}
         found = dependencies.find_dependencies(
             site, snapshot, backends.find_backends(described.rebuild, variables or {})
@@ -224,7 +224,7 @@ ENTRANCES = (
 )
 def test_the_table_of_backups_and_a_rebuild_know_the_same_addresses(refusals, host, owner):
     items = (*ENTRANCES, *store(f"https://{host}:9000"))
-    snapshot = of_objects(json.loads(json.dumps([*CLUSTER, *items])))
+    snapshot = snapshot_from_objects(json.loads(json.dumps([*CLUSTER, *items])))
     (found,) = {stores.locate_store(snapshot, backup) for backup in plans.backups(snapshot)}
     assert (", ".join(map(str, (*found.nodes, *found.services))), found.is_elsewhere) == (owner, not owner)
     said = refusals(*items)
@@ -235,9 +235,9 @@ def test_the_table_of_backups_and_a_rebuild_know_the_same_addresses(refusals, ho
 def assess(tmp_path, monkeypatch, refusals):  # noqa: ARG001 - it replaces the resolver and the API
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(restore_needs, "_RESOLVER_FILES", [tmp_path / "resolv.conf"])
-    monkeypatch.setattr(live, "losses", lambda _: {})
+    monkeypatch.setattr(live, "list_data_at_risk", lambda _: {})
     return lambda *items: recoverability.assess(
-        inventory(tmp_path), of_objects(json.loads(json.dumps([*CLUSTER, *items])))
+        inventory(tmp_path), snapshot_from_objects(json.loads(json.dumps([*CLUSTER, *items])))
     )
 
 

@@ -16,21 +16,21 @@ from hypothesis import strategies as st
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Machines, RebuildLayer
 from clusterspec.provisioning.rebuild.gate import (
+    DeletionRules,
     Refused,
-    Rules,
     list_unchecked_commands,
-    matches,
+    matches_any_glob,
     missing_machines,
     validate_destroy_plan,
 )
 from clusterspec.provisioning.rebuild.states import Layer, ManagedObject
-from clusterspec.provisioning.rebuild.tool import Tool
+from clusterspec.provisioning.rebuild.tool import TerraformCli
 
 RECORDED = json.loads((Path(__file__).parent / "destroy_plan.json").read_text())
 CHANGES = RECORDED["resource_changes"]
 KEPT = "an-object-of-the-persistent-layer"
 MOST = 5
-RULES = Rules(
+RULES = DeletionRules(
     RebuildLayer(
         "01", "01", "ephemeral", ("terraform_data.machine[*]", "terraform_data.cluster", "*.volumes"), MOST
     ),
@@ -139,8 +139,8 @@ def test_what_is_no_plan_is_refused(plan: object) -> None:
 
 
 def test_only_the_star_of_a_glob_is_special() -> None:
-    assert matches('a.b["x.y"]', ['a.b["*"]'])
-    assert not matches("a.bx", ["a.b?", "a.b[x]", "a.b."])
+    assert matches_any_glob('a.b["x.y"]', ['a.b["*"]'])
+    assert not matches_any_glob("a.bx", ["a.b?", "a.b[x]", "a.b."])
 
 
 def test_a_machine_that_no_plan_deletes_is_named() -> None:
@@ -159,7 +159,7 @@ def test_what_the_gate_cannot_see_is_listed() -> None:
 
 
 def test_no_command_ever_runs_in_a_persistent_layer(tmp_path: Path) -> None:
-    tool = Tool(Path("/bin/false"), {}, streams=False)
+    tool = TerraformCli(Path("/bin/false"), {}, streams=False)
     layer = Layer(RebuildLayer("00", "00", "persistent"), tmp_path, tmp_path / "terraform.tfstate")
     for command in (tool.plan_destroy, tool.changes, tool.forget):
         with pytest.raises(UserError, match="00 is persistent"):

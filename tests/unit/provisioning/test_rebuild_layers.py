@@ -4,7 +4,7 @@ import re
 import tomllib
 
 from clusterspec.provisioning.rebuild import draft
-from clusterspec.provisioning.rebuild.gate import matches
+from clusterspec.provisioning.rebuild.gate import matches_any_glob
 from tests.architecture.code import ROOT
 
 NODES = {"controlplane0": 1500, "controlplane1": 1501, "controlplane2": 1502}
@@ -52,20 +52,27 @@ def example():
 def test_the_example_fits():
     rebuild = example()
     layer, machines = rebuild["layers"][1], rebuild["machines"]
-    assert [each for each in ADDRESSES if not matches(each, layer["deletes"])] == []
-    assert [each for each in ADDRESSES if matches(each, rebuild["protected"])] == []
+    assert [each for each in ADDRESSES if not matches_any_glob(each, layer["deletes"])] == []
+    assert [each for each in ADDRESSES if matches_any_glob(each, rebuild["protected"])] == []
     assert layer["most"] == len(ADDRESSES)
-    assert {each for each in ADDRESSES if matches(each, layer["volatile"])} == {*of_nodes(*CHANGING), COMMIT}
-    assert not matches(CLEAN_UP, layer.get("forgets", []))
-    assert [each for each in ADDRESSES if matches(each, [machines["resources"]])] == of_nodes(f"{VM}.vm")
+    assert {each for each in ADDRESSES if matches_any_glob(each, layer["volatile"])} == {
+        *of_nodes(*CHANGING),
+        COMMIT,
+    }
+    assert not matches_any_glob(CLEAN_UP, layer.get("forgets", []))
+    assert [each for each in ADDRESSES if matches_any_glob(each, [machines["resources"]])] == of_nodes(
+        f"{VM}.vm"
+    )
     assert machines["ids"] == [str(each) for each in NODES.values()]
 
 
 def test_a_draft_has_one_pattern_for_all_nodes_and_finds_the_machines():
-    globs = draft.globs(ADDRESSES)
+    globs = draft.addresses_to_globs(ADDRESSES)
     assert len(globs) == len(ADDRESSES) - (len(NODES) - 1) * len(OF_A_NODE)
-    assert all(matches(each, globs) for each in ADDRESSES)
+    assert all(matches_any_glob(each, globs) for each in ADDRESSES)
     deleted = [{"type": VM, "change": {"before": {"vm_id": number}}} for number in NODES.values()]
-    found = tomllib.loads("\n".join(draft.machines(deleted)))["rebuild"]["machines"]
+    found = tomllib.loads("\n".join(draft.draft_machines_section(deleted)))["rebuild"]["machines"]
     assert (found["attribute"], found["ids"]) == ("vm_id", example()["machines"]["ids"])
-    assert [each for each in ADDRESSES if matches(each, [found["resources"]])] == of_nodes(f"{VM}.vm")
+    assert [each for each in ADDRESSES if matches_any_glob(each, [found["resources"]])] == of_nodes(
+        f"{VM}.vm"
+    )

@@ -33,10 +33,10 @@ TWO = [message("version"), ended("apply_errored", "c.d", "delete"), '{"type": "c
 def test_only_addresses_times_and_summaries_leave_a_stream(tmp_path: Path) -> None:
     (tmp_path / "log").write_text("\n".join(["a script's own line", *ONE, *TWO]))
     first, second = streams.split_applies(tmp_path / "log")
-    (phase,) = streams.phases(first, "build", "01")
+    (phase,) = streams.parse_phase_events(first, "build", "01")
     assert (phase.unit, phase.seconds, phase.outcome, phase.detail) == ("a.b", 2, "ready", "create")
-    assert [phase.outcome for phase in streams.phases(second, "build", "02")] == ["failed"]
-    assert streams.errors(first) == ["a.b: Bad"]
+    assert [phase.outcome for phase in streams.parse_phase_events(second, "build", "02")] == ["failed"]
+    assert streams.list_errors(first) == ["a.b: Bad"]
 
 
 def test_only_a_resource_without_an_object_of_its_own_can_be_forgotten(tmp_path: Path) -> None:
@@ -46,4 +46,4 @@ def test_only_a_resource_without_an_object_of_its_own_can_be_forgotten(tmp_path:
         for address, kind in kinds.items()
     ]
     (tmp_path / "log").write_text("\n".join(lines))
-    assert streams.failed_commands(streams.messages(tmp_path / "log")) == {"module.a.null_resource.b"}
+    assert streams.failed_commands(streams.read_messages(tmp_path / "log")) == {"module.a.null_resource.b"}

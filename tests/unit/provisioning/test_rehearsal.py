@@ -13,7 +13,7 @@ from clusterspec.cli import lab
 from clusterspec.provisioning.events import NullListener
 from clusterspec.provisioning.lab.layers import rehearsal
 from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
-from clusterspec.provisioning.rebuild.agreement import Agreement
+from clusterspec.provisioning.rebuild.agreement import RebuildPlan
 from clusterspec.resources import baseline
 from clusterspec.runner import options
 
@@ -44,7 +44,7 @@ def test_the_dry_run_is_shown_before_the_consent_and_the_kill_is_announced(
 @pytest.mark.parametrize(("count", "said"), [(1, "1 resource is deleted"), (2, "2 resources are deleted")])
 def test_the_dry_run_counts_the_resources(count: int, said: str) -> None:
     layer = {"deletes": [["a.b", "1"]] * count, "uncovered": []}
-    assert str(Agreement("", {"layers": {"02": layer}, "untested": []})).startswith(f"02: {said}\n")
+    assert str(RebuildPlan("", {"layers": {"02": layer}, "untested": []})).startswith(f"02: {said}\n")
 
 
 def test_the_rebuilt_lab_has_accepted_settings_as_a_built_one(monkeypatch: pytest.MonkeyPatch) -> None:

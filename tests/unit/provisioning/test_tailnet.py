@@ -13,13 +13,15 @@ from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.artifacts.build import Artifacts
 from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.variants import composition
-from clusterspec.provisioning.provider import Options
+from clusterspec.provisioning.provider import ProviderOptions
 
 
 @pytest.fixture
 def lab(tmp_path, monkeypatch):
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path))
-    inventory = provider.LabProvider(load(composition.inventory(["tailnet"])), Options()).inventory
+    inventory = provider.LabProvider(
+        load(composition.compose_inventory(["tailnet"])), ProviderOptions()
+    ).inventory
     nowhere = Path("/nowhere")
     return Lab(
         "made", inventory, topology.from_inventory(inventory), Artifacts(nowhere, nowhere, {}, {}, nowhere)

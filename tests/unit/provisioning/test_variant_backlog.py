@@ -1,12 +1,12 @@
 """The variant `backlog`: what its items promise is proven by faults, and counted with their stand-ins."""
 
 from clusterspec.inventory import load
-from clusterspec.provisioning.graph import plan
+from clusterspec.provisioning.graph import plan_batches
 from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.images import definitions
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.variants import composition
-from clusterspec.suites import selects
+from clusterspec.suites import matches_selector
 from tests.unit.faults.test_catalogue import FAULTS, SCENARIOS
 from tests.unit.provisioning.test_variants import _cache
 
@@ -15,8 +15,8 @@ __all__ = ["_cache"]
 
 def test_each_built_scenario_exists_and_has_a_fault():
     faults = [fault for fault in FAULTS.values() if fault.variant == "backlog"]
-    for word in load(composition.inventory(["backlog"])).cluster.built:
-        named = [name for name in SCENARIOS if selects(word, name)]
+    for word in load(composition.compose_inventory(["backlog"])).cluster.built:
+        named = [name for name in SCENARIOS if matches_selector(word, name)]
         assert named, word
         assert [
             str(name) for name in named if not any(fault.is_expected_to_fail(name) for fault in faults)
@@ -25,9 +25,9 @@ def test_each_built_scenario_exists_and_has_a_fault():
 
 def test_it_can_be_combined():
     chosen = ["tailnet", "monitoring", "backlog"]
-    found = load(composition.inventory(chosen))
+    found = load(composition.compose_inventory(chosen))
     assert found.tailnet.control.removeprefix("https://") in found.vps.own_sites
-    assert plan(discovery.discover(chosen))
+    assert plan_batches(discovery.discover(chosen))
     programs = [one.name for one in pins.load(variants=chosen).modules]
     assert len(programs) == len({*programs})
     assert definitions.load(variants=chosen)

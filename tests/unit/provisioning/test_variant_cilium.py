@@ -55,7 +55,7 @@ def test_a_machine_has_a_group_in_the_second_hierarchy_wherever_that_is(tmp_path
 
 def test_the_agent_gets_neither_the_kernel_s_settings_nor_its_modules():
     paths = [line.split()[1] for line in release.isolate_host_mounts(VOLUMES).splitlines() if "path:" in line]
-    assert paths == [f"{release.OWN}/modules", f"{release.OWN}/kernel"]
+    assert paths == [f"{release.PRIVATE_MOUNTS_DIR}/modules", f"{release.PRIVATE_MOUNTS_DIR}/kernel"]
 
 
 def test_a_chart_that_mounts_them_otherwise_is_refused():

@@ -4,15 +4,15 @@ import pytest
 import yaml
 
 from clusterspec import paths
-from clusterspec.inventory import InventoryErrors, as_existing, load, write
+from clusterspec.inventory import InventoryErrors, as_existing_cluster, load, write
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.graph import plan
+from clusterspec.provisioning.graph import plan_batches
 from clusterspec.provisioning.lab import fixed_settings, provider, variants
 from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.lab.images import definitions
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.variants import composition
-from clusterspec.provisioning.provider import Options, provider_for
+from clusterspec.provisioning.provider import ProviderOptions, provider_for
 
 MADE = """
 description = "made"
@@ -40,19 +40,19 @@ def made(tmp_path, monkeypatch):
     probe = (paths.PLATFORM / "k8s/probe/flux-kustomization.yaml").read_text()
     (folder / "platform/k8s/wiki/flux-kustomization.yaml").write_text(probe.replace("probe", "wiki"))
     (folder / "variant.toml").write_text(MADE)
-    monkeypatch.setattr(variants, "HERE", folder.parent)
+    monkeypatch.setattr(variants, "VARIANTS_DIR", folder.parent)
     monkeypatch.setattr(variants, "__path__", [str(folder.parent)])
     return folder
 
 
 def provider_of(*chosen):
-    return provider.LabProvider(load(composition.inventory(chosen)), Options())
+    return provider.LabProvider(load(composition.compose_inventory(chosen)), ProviderOptions())
 
 
-@pytest.mark.parametrize("name", variants.names())
+@pytest.mark.parametrize("name", variants.list_names())
 def test_a_variant_fits_the_lab(name):
-    fixed_settings.check(load(composition.inventory([name])))
-    assert plan(discovery.discover([name]))
+    fixed_settings.check(load(composition.compose_inventory([name])))
+    assert plan_batches(discovery.discover([name]))
     pinned = pins.load(variants=[name])
     versions = {one.name for one in (*pinned.condas, *pinned.modules, *pinned.wheels, *pinned.pythons)}
     versions |= {one.name for one in (*pinned.mavens, *pinned.unpacked)}
@@ -62,8 +62,8 @@ def test_a_variant_fits_the_lab(name):
 
 @pytest.mark.usefixtures("made")
 def test_a_variant_changes_the_inventory_once():
-    file = composition.inventory(["made"])
-    found = load(composition.inventory(["made", "made"], file))
+    file = composition.compose_inventory(["made"])
+    found = load(composition.compose_inventory(["made", "made"], file))
     assert [node.name for node in found.workers] == ["worker0", "worker1", "worker9"]
     assert (found.ingress.replicas, found.ingress.class_name) == (3, "nginx")
     assert (found.identity.foreign_audience, found.cluster.variants) == (None, ("made",))
@@ -71,7 +71,7 @@ def test_a_variant_changes_the_inventory_once():
 
 @pytest.mark.usefixtures("made")
 def test_a_variant_changes_the_repository_and_its_units():
-    folder = composition.repository(["made"])
+    folder = composition.compose_repository(["made"])
     listed = yaml.safe_load((folder / "k8s/kustomization.yaml").read_text())["resources"]
     before = yaml.safe_load((paths.PLATFORM / "k8s/kustomization.yaml").read_text())["resources"]
     assert {*listed} ^ {*before} == {"wiki/flux-kustomization.yaml", "nix-cache/flux-kustomization.yaml"}
@@ -99,16 +99,16 @@ def test_reports_name_the_stand_ins_of_a_variant():
 def test_a_variant_that_does_not_fit_is_refused(made, old, new, says):
     (made / "variant.toml").write_text(MADE.replace(old, new))
     with pytest.raises(UserError, match=says):
-        composition.repository(["made"])
+        composition.compose_repository(["made"])
 
 
 def test_an_unknown_variant_is_refused():
     with pytest.raises(UserError, match="no variant 'onwer'"):  # codespell:ignore onwer
-        composition.inventory(["onwer"])  # codespell:ignore onwer
+        composition.compose_inventory(["onwer"])  # codespell:ignore onwer
 
 
 def test_a_running_lab_keeps_its_variants(tmp_path, monkeypatch):
-    monkeypatch.setattr(provider, "HOME", tmp_path)
+    monkeypatch.setattr(provider, "LABS_DIR", tmp_path)
     lab = provider_of()
     lab.state.mkdir()
     (lab.state / "generation").write_text("1")
@@ -118,11 +118,11 @@ def test_a_running_lab_keeps_its_variants(tmp_path, monkeypatch):
 
 
 def test_only_the_lab_has_variants(tmp_path):
-    lab, file = load(composition.inventory(["owner"])), tmp_path / "attached.toml"
+    lab, file = load(composition.compose_inventory(["owner"])), tmp_path / "attached.toml"
     (tmp_path / "kubeconfig").touch()
     identity, namespaces = "8c1f1f0e-0000-4000-8000-000000000000", dict.fromkeys(lab.vantages, "made")
     text = write(
-        as_existing(lab, kubeconfig=tmp_path / "kubeconfig", identity=identity, namespaces=namespaces)
+        as_existing_cluster(lab, kubeconfig=tmp_path / "kubeconfig", identity=identity, namespaces=namespaces)
     )
     file.write_text(text.replace("variants = []", 'variants = ["owner"]'))
     with pytest.raises(InventoryErrors, match="only the lab has variants"):
@@ -134,18 +134,18 @@ def test_another_platform_takes_only_what_it_names():
     units = {unit.name for unit in other.units()}
     assert {"etcd", "flux", "gateways", "hosted_zone"} <= units
     assert units.isdisjoint({"vps_proxy", "vault", "sealing_key_pair", "metallb", "ingress_nginx"})
-    assert not (composition.repository(["gateway"]) / "bootstrap.sh").exists()
+    assert not (composition.compose_repository(["gateway"]) / "bootstrap.sh").exists()
     images = {image.name for image in definitions.load(variants=["gateway"])}
     assert images & {"oauth2-proxy", "traefik", "openbao"} == {"oauth2-proxy", "traefik"}
     assert "OpenBao" in provider_of().stand_ins.keys() - other.stand_ins.keys()
 
 
 def test_another_platform_refuses_variants_a_run_and_the_layers():
-    file = composition.inventory(["gateway"])
+    file = composition.compose_inventory(["gateway"])
     for chosen, base in ((["owner", "gateway"], paths.LAB_INVENTORY), (["owner"], file)):
         with pytest.raises(UserError, match="cannot be combined"):
-            composition.inventory(chosen, base)
+            composition.compose_inventory(chosen, base)
     with pytest.raises(UserError, match="`clusterspec init` drafts one"):
-        provider_for(load(file), Options())
+        provider_for(load(file), ProviderOptions())
     with pytest.raises(UserError, match="not built by OpenTofu"), provider_of("gateway").rehearsed():
         pass

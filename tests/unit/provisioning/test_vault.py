@@ -38,7 +38,7 @@ class Server:
         self.members: list[str] = []
         self.kept: dict[str, Secret] = {}
         monkeypatch.setattr(vault_api, "connect", self.connect)
-        monkeypatch.setattr(vault_api, "as_root", self.connect)
+        monkeypatch.setattr(vault_api, "connect_as_root", self.connect)
         monkeypatch.setattr(credentials, "add", lambda _lab, _name, _within, values: self.kept.update(values))
 
     def connect(self, _lab: Lab, name: str = "instance", **_more: object) -> object:

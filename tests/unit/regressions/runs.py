@@ -6,11 +6,11 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 from clusterspec import changes, text
-from clusterspec.changes.key import Key
+from clusterspec.changes.key import HmacKey
 from clusterspec.regressions.checking import compare_source
-from clusterspec.regressions.context import Context
+from clusterspec.regressions.context import SignalContext
 from clusterspec.regressions.scope import ChangeScope
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.survey import WebsiteSurvey
 from tests.unit.websites.routes import snapshot
 from tests.unit.websites.world import backend
 
@@ -31,10 +31,13 @@ class Runs:
     def __call__(self, *objects, api=None, logs=None, at=None):
         current = snapshot(*copy.deepcopy(objects))
         current.taken = at or current.taken
-        fingerprint = changes.of_objects(copy.deepcopy(objects), Key(b"of the test"))
-        fingerprint = replace(fingerprint, taken=text.timestamp(current.taken))
-        context = Context(
-            Survey(current, self._world.visitor()), api, logs, ChangeScope(self._fingerprint, fingerprint)
+        fingerprint = changes.build_from_objects(copy.deepcopy(objects), HmacKey(b"of the test"))
+        fingerprint = replace(fingerprint, taken=text.format_timestamp(current.taken))
+        context = SignalContext(
+            WebsiteSurvey(current, self._world.visitor()),
+            api,
+            logs,
+            ChangeScope(self._fingerprint, fingerprint),
         )
         self.result = compare_source(context, "signal", self._source, self._record)
         stored = [

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.attachments import AttachmentWriter
 from clusterspec.reports.model import Incident, Observation, Run, Scenario, StandIn, Verdict
 from tests.unit.reports.made import VPS, WORKSTATION, at, phases, picture, pins, run, scenario, step
 
@@ -53,7 +53,7 @@ FILES = {
 
 def demonstration(folder: Path, redactor: Redactor) -> Run:
     """The run of the screenshots: everything that the page can show. Evidence is written into ``folder``."""
-    evidence = Evidence(folder, redactor)
+    evidence = AttachmentWriter(folder, redactor)
     login = "A member of gitea-admins becomes an administrator of Gitea"
     axfr = "A large zone crosses the tailnet whole"
     vip = "The API answers within 15 seconds when the holder of its address dies"

@@ -18,14 +18,14 @@ from clusterspec.reports.model import (
     Step,
     Verdict,
 )
-from clusterspec.reports.run_evaluation import evaluate_run, profiles
+from clusterspec.reports.run_evaluation import evaluate_run, profiles_for_tags
 
 BEGAN = datetime(2025, 12, 10, 21, 4, 11, tzinfo=UTC)
 WORKSTATION, VPS, INTERNET, POD = "the operator's workstation", "the VPS", "the public internet", "a pod"
 
 
 def at(seconds: float) -> str:
-    return text.timestamp(BEGAN + timedelta(seconds=seconds))
+    return text.format_timestamp(BEGAN + timedelta(seconds=seconds))
 
 
 def step(said: str, verdict: Verdict = Verdict.PASS, **more: object) -> Step:
@@ -57,7 +57,9 @@ def pins(*scenarios: Scenario) -> dict[str, Pin]:
     """These are pinned as they are recorded."""
     expected = {Verdict.PLANNED: "planned", Verdict.UNSUPPORTED: "unsupported"}
     return {
-        each.id: Pin(next(iter(profiles(each.tags)), ""), expected.get(each.verdict, "run"), each.reason)
+        each.id: Pin(
+            next(iter(profiles_for_tags(each.tags)), ""), expected.get(each.verdict, "run"), each.reason
+        )
         for each in scenarios
     }
 
@@ -79,7 +81,7 @@ def run(*scenarios: Scenario, **more: object) -> Run:
 
 def earlier(made: Run) -> past.PastRun:
     """The run as history for a later one."""
-    return past.parse_summary(results.results(made, evaluate_run(made)))
+    return past.parse_summary(results.build_document(made, evaluate_run(made)))
 
 
 def every_verdict() -> tuple[Scenario, ...]:

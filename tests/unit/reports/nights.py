@@ -49,7 +49,7 @@ def nights(count: int = NIGHTS) -> Iterator[Run]:
         yield run(
             *scenarios,
             id=f"{began:%Y%m%dT%H%M%SZ}-0000",
-            started=text.timestamp(began),
+            started=text.format_timestamp(began),
             seconds=1250 + chance.uniform(-40, 60),
             incidents=CAUSES,
             pins=expected,
@@ -71,7 +71,12 @@ def _phases(began: datetime, back: int, chance: random.Random) -> Iterator[Phase
         slower = 2.4 if unit == "images" and back < 4 else 1.0
         took = seconds * slower * chance.uniform(0.9, 1.2)
         yield Phase(
-            layer, unit, text.timestamp(began + timedelta(seconds=start)), took, "ready", build="first build"
+            layer,
+            unit,
+            text.format_timestamp(began + timedelta(seconds=start)),
+            took,
+            "ready",
+            build="first build",
         )
 
 
@@ -123,7 +128,7 @@ def main(out: Path, *, red: bool) -> None:
             replace(
                 faults,
                 id=last.id,
-                started=text.timestamp(began),
+                started=text.format_timestamp(began),
                 versions=last.versions,
                 settings=last.settings,
             ),

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.diagnosis import facts, snapshot
-from clusterspec.diagnosis.causes import FACTS
+from clusterspec.diagnosis.causes import FACTS_ATTACHMENT_SUFFIX
 from clusterspec.diagnosis.chapters import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import Record
@@ -136,9 +136,12 @@ def _evidence(folder: Path) -> Iterator[Attachment]:
     )
     found = {"events": log}
     for name, each in _looks().items():
-        found |= {name: snapshot.format_snapshot(each), f"{name}{FACTS}": json.dumps(facts.encode(each))}
+        found |= {
+            name: snapshot.format_snapshot(each),
+            f"{name}{FACTS_ATTACHMENT_SUFFIX}": json.dumps(facts.encode(each)),
+        }
     for name, content in found.items():
-        kind = "application/json" if name.endswith(FACTS) else "text/plain"
+        kind = "application/json" if name.endswith(FACTS_ATTACHMENT_SUFFIX) else "text/plain"
         path = Path("evidence") / f"{name.replace(': ', '-')}.{'json' if 'json' in kind else 'txt'}"
         (folder / path).parent.mkdir(parents=True, exist_ok=True)
         (folder / path).write_text(content)

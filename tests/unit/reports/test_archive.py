@@ -39,12 +39,12 @@ def runs(*verdicts: Verdict, **more: object) -> list[Run]:
 def test_where_a_scenario_turned_red_and_was_last_green(
     verdicts: tuple[Verdict, ...], kept: tuple[int, ...]
 ) -> None:
-    assert archive.turning_points(map(earlier, runs(*verdicts))) == set(map(named, kept))
+    assert archive.find_regression_boundaries(map(earlier, runs(*verdicts))) == set(map(named, kept))
 
 
 def test_a_run_with_a_fault_or_an_interrupted_one_is_no_turning_point() -> None:
-    assert archive.turning_points(map(earlier, runs(PASS, FAIL, faults=("api_down",)))) == set()
-    assert archive.turning_points(map(earlier, runs(PASS, FAIL, interrupted="Ctrl-C"))) == set()
+    assert archive.find_regression_boundaries(map(earlier, runs(PASS, FAIL, faults=("api_down",)))) == set()
+    assert archive.find_regression_boundaries(map(earlier, runs(PASS, FAIL, interrupted="Ctrl-C"))) == set()
 
 
 def test_older_runs_keep_their_verdicts_and_then_go(tmp_path: Path) -> None:
@@ -52,7 +52,7 @@ def test_older_runs_keep_their_verdicts_and_then_go(tmp_path: Path) -> None:
         (save(tmp_path, each) / "evidence").mkdir()
     archive.prune_runs(tmp_path, verdicts=4, evidence=2)
     assert [each.name for each in store.list_saved_runs(tmp_path)] == list(map(named, (5, 4, 3, 2)))
-    assert [each.name for each in store.folders(tmp_path)] == list(map(named, (5, 4)))
+    assert [each.name for each in store.list_run_folders(tmp_path)] == list(map(named, (5, 4)))
     assert [each.name for each in (tmp_path / "runs" / named(2)).iterdir()] == [store.RESULTS_FILE]
     assert [each.green for each in indexed(tmp_path)] == [True] * 4
 
@@ -75,7 +75,7 @@ def test_each_target_keeps_its_own_runs(tmp_path: Path) -> None:
     for each in runs(PASS, PASS, PASS)[1:]:
         save(tmp_path, each)
     archive.prune_runs(tmp_path, evidence=1)
-    assert [each.name for each in store.folders(tmp_path)] == [named(2), named(0)]
+    assert [each.name for each in store.list_run_folders(tmp_path)] == [named(2), named(0)]
 
 
 def test_a_run_of_which_only_the_verdicts_are_left_is_one_clear_error(
@@ -95,7 +95,7 @@ def test_runs_from_elsewhere_are_imported_once(tmp_path: Path, capsys: pytest.Ca
     command = ["import", "--out", str(here), str(elsewhere)]
     assert main(command) == 0
     assert f"2 runs imported into {here}." in capsys.readouterr().out
-    assert [each.name for each in store.folders(here)] == [named(1), named(0)]
+    assert [each.name for each in store.list_run_folders(here)] == [named(1), named(0)]
     assert (here / "runs" / named(1) / "evidence").is_dir()
     # A CI server may keep only the results.
     alone.mkdir()

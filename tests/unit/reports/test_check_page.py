@@ -22,9 +22,11 @@ def record():
     photos.log(f"FATAL: {MARKUP} {'x' * 90}")
     wiki.web(READY)
     wiki.workload("parked", replicas=0)
-    snapshot = health.of_objects([*photos.items, *wiki.items], photos.logs, taken=datetime.now(UTC))
-    run = Run(store.new_run_id(), "home", "", text.timestamp(snapshot.taken))
-    return check_result.with_applications(check_result.evaluate_snapshot(snapshot, (), run), snapshot)
+    snapshot = health.snapshot_from_objects(
+        [*photos.items, *wiki.items], photos.logs, taken=datetime.now(UTC)
+    )
+    run = Run(store.new_run_id(), "home", "", text.format_timestamp(snapshot.taken))
+    return check_result.add_application_overview(check_result.evaluate_snapshot(snapshot, (), run), snapshot)
 
 
 @pytest.fixture(scope="module")

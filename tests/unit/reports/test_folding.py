@@ -5,12 +5,12 @@ import json
 import jsonschema
 
 from clusterspec.reports import brief, console, folding
-from clusterspec.reports.digest import Digest, Entry
+from clusterspec.reports.digest import Digest, DigestEntry
 from clusterspec.reports.model import Cause
 
 
 def entry(number, reason, message, **more):
-    return Entry(Cause(f"Deployment team{number}/web", reason, message, "", **more), ("workloads",))
+    return DigestEntry(Cause(f"Deployment team{number}/web", reason, message, "", **more), ("workloads",))
 
 
 def digest(*problems):
@@ -18,7 +18,7 @@ def digest(*problems):
 
 
 def printed(found, **style):
-    return console.lines(found, console.Style(**style))
+    return console.format_digest(found, console.Style(**style))
 
 
 CROWD = digest(
@@ -51,6 +51,6 @@ def test_a_rare_reason_is_not_cut_off_by_a_frequent_one():
 
 
 def test_the_short_form_has_the_counts_and_every_problem():
-    document = brief.document(CROWD)
+    document = brief.build_document(CROWD)
     jsonschema.validate(document, json.loads(brief.SCHEMA_FILE.read_text()))
     assert (document["reasons"], len(document["problems"])) == ({"Unschedulable": 76, "NotFound": 3}, 79)

@@ -15,7 +15,7 @@ from clusterspec.reports import history, store
 from clusterspec.reports.history import History, query_index
 from clusterspec.reports.model import Observation, Phase, Run, Verdict
 from clusterspec.reports.past import PastRun
-from clusterspec.reports.publish import publish
+from clusterspec.reports.publish import write_reports
 from tests.unit.reports.made import at, earlier, phases, run, save, scenario, step
 
 
@@ -25,7 +25,7 @@ def a_run(day: int, verdict: Verdict = Verdict.PASS, **more: object) -> Run:
 
 def published(out: Path, made: Run) -> Path:
     folder = save(out, made)
-    publish(out, folder, made, Redactor())
+    write_reports(out, folder, made, Redactor())
     return folder
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from clusterspec.reports.model import Cause, Incident, Phase, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.pins import count_pinned
-from clusterspec.reports.run_evaluation import evaluate_run, evaluate_scenario, profiles
+from clusterspec.reports.run_evaluation import evaluate_run, evaluate_scenario, profiles_for_tags
 from tests.unit.reports.made import POD, at, earlier, every_verdict, run, scenario, step
 
 PASS, FAIL, UNKNOWN = Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN
@@ -317,10 +317,10 @@ def test_unsupported_is_listed_by_capability() -> None:
 
 
 def test_profiles() -> None:
-    assert profiles(("@conformance", "dns")) == ("conformance",)
-    assert profiles(("conformance", "planned")) == ("planned",)
-    assert profiles(("disruptive", "bootstrap")) == ("bootstrap", "disruptive")
-    assert profiles(("dns",)) == ()
+    assert profiles_for_tags(("@conformance", "dns")) == ("conformance",)
+    assert profiles_for_tags(("conformance", "planned")) == ("planned",)
+    assert profiles_for_tags(("disruptive", "bootstrap")) == ("bootstrap", "disruptive")
+    assert profiles_for_tags(("dns",)) == ()
 
 
 def test_without_pins_it_is_said_once_how_to_make_them() -> None:

@@ -176,7 +176,7 @@ def test_nothing_is_written_after_the_end(page: LivePage, recorder: Recorder, tm
 def test_it_is_written_again_without_an_event_and_the_others_after_one(
     page: LivePage, recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(unfinished, "EVERY", 0.01)
+    monkeypatch.setattr(unfinished, "REFRESH_SECONDS", 0.01)
     for name, value in {
         "_MAX_INTERVAL_SECONDS": 0.01,
         "_OTHER_FILES_INTERVAL_SECONDS": 0.0,
@@ -208,7 +208,7 @@ def test_results_that_an_event_has_overtaken_do_not_stand_for_the_record(
 
     monkeypatch.setitem(publish.DOCUMENTS, store.RESULTS_FILE, overtaken)
     recorder.refresh_all_but_the_page()
-    assert history.document(recorder.folder)["counts"]["pass"] == 1
+    assert history.load_results(recorder.folder)["counts"]["pass"] == 1
 
 
 @pytest.mark.parametrize("secret", ["abcdefgh12345678", "s3cr3t"], ids=["long", "too short for the scan"])

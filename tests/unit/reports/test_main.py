@@ -88,14 +88,14 @@ def test_a_broken_record_of_an_earlier_run_does_not_hinder_a_later_one(out: Path
 
 def test_only_runs_of_the_same_target_are_history(out: Path) -> None:
     save(out, replace(OLDER, id="20251208T210411Z-0003", target="live"))
-    assert [each.id for each in publish.history(out, NEWER)] == [OLDER.id]
+    assert [each.id for each in publish.load_past_runs(out, NEWER)] == [OLDER.id]
 
 
 def test_partial_runs_and_other_files_are_ignored(out: Path) -> None:
     (out / "runs" / "20251211T210411Z-0009").mkdir()
     (out / "runs" / "notes").mkdir()
     (out / "runs" / ".hidden").write_text("")
-    assert [each.name for each in store.folders(out)] == [NEWER.id, OLDER.id]
+    assert [each.name for each in store.list_run_folders(out)] == [NEWER.id, OLDER.id]
     archive.prune_runs(out, evidence=0)
     assert (out / "runs" / "notes").exists()
 

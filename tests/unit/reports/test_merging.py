@@ -34,7 +34,7 @@ def test_parts_are_one_run(tmp_path: Path) -> None:
     (past,) = history.query_index(tmp_path, lambda index: index.runs(found.cluster, found.target))
     assert len(past.verdicts) == 2
     assert merging.merge(tmp_path, parts, "") == found, "a second merge replaces the first"
-    assert [each.name for each in store.folders(tmp_path)] == [FIRST]
+    assert [each.name for each in store.list_run_folders(tmp_path)] == [FIRST]
 
 
 def test_a_scenario_that_is_in_no_part_is_missing(tmp_path: Path) -> None:
@@ -57,7 +57,7 @@ def test_a_part_that_was_narrowed_by_more_is_named(tmp_path: Path) -> None:
 def test_a_failure_stays_although_the_part_was_run_again(
     tmp_path: Path, seen: Verdict, counts: Verdict
 ) -> None:
-    evidence = attachments.Evidence(store.run_folder(tmp_path / "1", FIRST), Redactor())
+    evidence = attachments.AttachmentWriter(store.run_folder(tmp_path / "1", FIRST), Redactor())
     proof = evidence.attach(HOLDS.id, "proof", "x" * 99_999)
     assert proof.path
     evicted = part(

@@ -5,11 +5,11 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterspec.redaction.needles import Needles
+from clusterspec.redaction.needles import MultiStringMatcher
 
 
 def test_a_needle_of_any_length_is_found_at_any_offset() -> None:
-    needles, every = Needles(), [bytes(range(length, 2 * length)) for length in range(1, 40)]
+    needles, every = MultiStringMatcher(), [bytes(range(length, 2 * length)) for length in range(1, 40)]
     for needle in every:
         needles.add(needle, "a name")
     for needle in every:
@@ -19,7 +19,7 @@ def test_a_needle_of_any_length_is_found_at_any_offset() -> None:
 
 @given(st.lists(st.text("ab", min_size=12, max_size=30), min_size=12, unique=True), st.integers(0, 12))
 def test_needles_that_overlap_are_found_from_the_first_on(texts: list[str], first: int) -> None:
-    needles, content = Needles(), "".join(texts[::3])
+    needles, content = MultiStringMatcher(), "".join(texts[::3])
     for text in texts:
         needles.add(text.encode(), text)
     found = needles.within(content.encode(), first)

@@ -9,7 +9,7 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
-from clusterspec.reports.charts import chart, strip
+from clusterspec.reports.charts import draw_line_chart, strip
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.past import PastRun
 from clusterspec.reports.run_evaluation import evaluate_run
@@ -106,8 +106,8 @@ def test_a_strip_has_a_bar_for_each_run_and_ends_on_the_right(
 
 
 def test_a_chart_has_gaps_and_a_limit_that_is_near() -> None:
-    drawn = chart("a", [1.0, None, 2.0, 10.0], limit=20.0)
+    drawn = draw_line_chart("a", [1.0, None, 2.0, 10.0], limit=20.0)
     assert drawn.path.count("M") == 2
     assert (drawn.slower, drawn.usually, drawn.width) == (True, 2.0, 30)
     assert drawn.limit_at is not None
-    assert chart("a", [1.0], limit=20.0).limit_at is None
+    assert draw_line_chart("a", [1.0], limit=20.0).limit_at is None

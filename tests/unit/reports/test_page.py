@@ -14,7 +14,7 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, specification
-from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.attachments import AttachmentWriter
 from clusterspec.reports.chapters import TITLES as CHAPTERS
 from clusterspec.reports.model import Attachment, Run, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
@@ -207,7 +207,7 @@ def test_history_and_changes_are_shown() -> None:
 
 
 def test_the_page_shows_evidence(tmp_path: Path) -> None:
-    evidence = Evidence(tmp_path, Redactor())
+    evidence = AttachmentWriter(tmp_path, Redactor())
     kept = (
         evidence.attach("s", "screen.png", picture(4, 4), "image/png"),
         evidence.attach("s", "long.log", "<b>bold</b>\n" * 500),
@@ -234,7 +234,7 @@ def test_evidence_beyond_the_budget_of_the_page_stays_in_the_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("clusterspec.reports.view._PAGE_BUDGET", 6000)
-    evidence = Evidence(tmp_path, Redactor())
+    evidence = AttachmentWriter(tmp_path, Redactor())
     kept = tuple(evidence.attach("s", f"{i}.log", f"line {i}\n" * 1000) for i in range(2))
     said = Page(rendered(run(scenario("a", attachments=kept)), tmp_path)).text
     assert said.count("Too large for this page; see evidence/") == 1

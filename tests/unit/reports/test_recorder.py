@@ -18,7 +18,7 @@ from clusterspec.redaction import packed
 from clusterspec.redaction.redactor import WITHHELD, Redactor
 from clusterspec.reports import recorder as module
 from clusterspec.reports import store
-from clusterspec.reports.attachments import Evidence
+from clusterspec.reports.attachments import AttachmentWriter
 from clusterspec.reports.model import Attachment, Observation, Phase, Run, Scenario, Verdict
 from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
 from clusterspec.state import atomic
@@ -194,7 +194,7 @@ def test_when_redaction_breaks_the_text_is_gone(
 def test_a_document_with_a_secret_is_not_written_and_the_scenario_is_named(
     recorder: Recorder, tmp_path: Path
 ) -> None:
-    evidence = Evidence(recorder.folder, Redactor())  # a process that does not know the secret
+    evidence = AttachmentWriter(recorder.folder, Redactor())  # a process that does not know the secret
     attached = evidence.attach("leaky", "core", b"\x7f" + SECRET.encode(), "application/octet-stream")
     kept = recorder.folder / attached.path
     recorder.scenario_finished(scenario("leaky", attachments=(attached,)))
@@ -216,7 +216,7 @@ def test_evidence_with_the_secret_of_another_process_is_redacted_and_kept(
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as packing:
         packing.writestr("trace.json", log)
     content = archive.getvalue() if "zip" in media_type else log
-    attached = Evidence(recorder.folder, Redactor()).attach("a", "log", content, media_type)
+    attached = AttachmentWriter(recorder.folder, Redactor()).attach("a", "log", content, media_type)
     recorder.scenario_finished(scenario("a", attachments=(attached,)))
     assert not any("Evidence" in reason for reason in recorder.run_finished().why_red)
     kept = (recorder.folder / attached.path).read_bytes()
@@ -261,7 +261,7 @@ def test_the_last_twenty_runs_stay_and_where_it_turned_red(tmp_path: Path) -> No
     recorder.run_started(RUN)
     recorder.scenario_finished(scenario("a", Verdict.FAIL))
     recorder.run_finished()
-    kept = [folder.name for folder in store.folders(tmp_path)]
+    kept = [folder.name for folder in store.list_run_folders(tmp_path)]
     # The first one is red, the second green, the third red again.
     assert kept[20:] == [f"20251201T00000{second}Z-0000" for second in (2, 1, 0)]
     assert kept[0] == RUN.id

@@ -62,7 +62,7 @@ def test_a_known_secret_is_taken_out_and_would_be_found(encode: Callable[[str], 
 
 @given(st.text(min_size=8, max_size=60), st.sampled_from(sorted(ENCODINGS)))
 def test_no_secret_survives_any_encoding(secret: str, encoding: str) -> None:
-    if not secret.strip() or len(secret.strip()) < redaction.STRONG:
+    if not secret.strip() or len(secret.strip()) < redaction.MIN_DISTINCTIVE_LENGTH:
         return
     redactor = Redactor([("s", secret)])
     said = redactor.text(ENCODINGS[encoding](secret))

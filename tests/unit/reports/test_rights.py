@@ -53,9 +53,9 @@ def granted(document: dict[str, Any]) -> Iterator[str]:
 
 
 def roles(made: Run, profile: str) -> dict[str, set[str]]:
-    text = rights.manifest(
+    text = rights.render_manifest(
         rights.get_profile_permissions(rights.collect_run_permissions(made), profile),
-        rights.secrets(made.settings),
+        rights.locate_credential_secrets(made.settings),
     )
     return {
         "/".join(filter(None, (each["metadata"].get("namespace"), each["metadata"]["name"]))): {
@@ -89,9 +89,9 @@ def test_the_profiles_have_the_least_roles() -> None:
 
 def test_a_secret_is_granted_by_name_and_optional_roles_are_not_bound() -> None:
     found = documents(
-        rights.manifest(
+        rights.render_manifest(
             rights.get_profile_permissions(rights.collect_run_permissions(RUN), "conformance"),
-            rights.secrets(SETTINGS),
+            rights.locate_credential_secrets(SETTINGS),
         )
     )
     (role,) = (each for each in found if each["kind"] == "Role" and each["metadata"]["namespace"] == "vault")
@@ -125,8 +125,8 @@ def test_the_readonly_role_gets_no_credential_of_an_administrator() -> None:
 
 def test_only_a_scenario_of_health_does_without_the_kinds_that_it_may_not_list() -> None:
     needed = ("list *.*", "list pods", "create pods in *")
-    assert rights.beyond_reading(needed, {"readonly"}) == ["list *.*", "create pods in *"]
-    assert rights.beyond_reading(needed, {"readonly", "health"}) == ["create pods in *"]
+    assert rights.list_beyond_readonly(needed, {"readonly"}) == ["list *.*", "create pods in *"]
+    assert rights.list_beyond_readonly(needed, {"readonly", "health"}) == ["create pods in *"]
 
 
 def test_a_scenario_that_is_tagged_readonly_and_is_not_makes_the_run_red() -> None:

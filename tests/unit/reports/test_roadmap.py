@@ -64,7 +64,7 @@ def with_line(*names):
 )
 def test_the_state_of_a_line(names, state):
     made = with_line(*names)
-    assert results.results(made, evaluate_run(made))["roadmap"]["lines"][0]["state"] == state
+    assert results.build_document(made, evaluate_run(made))["roadmap"]["lines"][0]["state"] == state
 
 
 PASSES, FAILS, UNSEEN, PLANNED = "holds", "does not hold", "cannot be seen", "is planned"
@@ -77,7 +77,7 @@ def state_of(roles, *, conventions=False, pins=()):
     pinned = {name: Pin("conformance", "run") for name in pins}
     made = run(*named, roadmap=Roadmap("Plans", (line,), conventions), pins=pinned)
     made = codec.from_json(Run, codec.to_json(made))
-    return results.results(made, evaluate_run(made))["roadmap"]["lines"][0]["state"]
+    return results.build_document(made, evaluate_run(made))["roadmap"]["lines"][0]["state"]
 
 
 @pytest.mark.parametrize(
@@ -144,13 +144,13 @@ def test_a_run_saved_before_there_were_roles_needs_every_scenario():
         saved["roadmap"]["lines"][0]["parts"],
     )
     made = codec.from_json(Run, saved)
-    assert results.results(made, evaluate_run(made))["roadmap"]["counts"]["not covered"] == 1
+    assert results.build_document(made, evaluate_run(made))["roadmap"]["counts"]["not covered"] == 1
 
 
 def test_record_results_and_page_have_it(tmp_path):
     made = codec.from_json(Run, codec.to_json(with_line("does not hold", "was left out")))
     jsonschema.validate(
-        results.results(made, evaluate_run(made)), json.loads(results.SCHEMA_FILE.read_text())
+        results.build_document(made, evaluate_run(made)), json.loads(results.SCHEMA_FILE.read_text())
     )
     source = html.render(made, evaluate_run(made), tmp_path, Redactor())
     assert "roadmap" in Page(source).ids
@@ -177,7 +177,9 @@ def named():
 
 def holding(named, verdict_of, *, conventions):
     """The shipped lines that hold in a run whose scenarios have these verdicts, by name and tags."""
-    shipped = replace(resolve_selectors(roadmap.read(roadmap.SHIPPED), named), conventions=conventions)
+    shipped = replace(
+        resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named), conventions=conventions
+    )
     recorded = (
         scenario(str(name), verdict_of(name, tags), id=str(name), tags=("planned",) * is_planned(tags))
         for name, tags in named.items()
@@ -229,9 +231,9 @@ def test_a_login_without_its_application_makes_no_line_hold(named):
 def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
     """A line that forgot one would not show its substitute."""
     # A smaller lab records no roadmap.
-    labs = [[], *([name] for name in variants.names() if not variants.find_subset([name]))]
+    labs = [[], *([name] for name in variants.list_names() if not variants.find_subset([name]))]
     replaced = {part for chosen in labs for part, _ in stand_ins.for_variants(chosen).values()}
-    lines = roadmap.read(roadmap.SHIPPED).lines
+    lines = roadmap.read(roadmap.BUILTIN_ROADMAP).lines
     parts = {part for line in lines for part in line.parts or ()}
     products = {product.name for line in lines for product in line.products}
     assert [line.text for line in lines if line.scenarios and not line.products] == []
@@ -240,7 +242,7 @@ def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
 
 
 def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
-    lines = resolve_selectors(roadmap.read(roadmap.SHIPPED), named).lines
+    lines = resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named).lines
     used = {each for line in lines for each in line.scenarios}
     assert [line.text for line in lines if not line.scenarios and not line.note] == []
     assert used - set(map(str, named)) == set()
@@ -248,7 +250,7 @@ def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
 
 
 def test_every_scenario_belongs_to_a_line_or_goes_beyond_the_roadmap(named):
-    shipped = resolve_selectors(roadmap.read(roadmap.SHIPPED), named)
+    shipped = resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named)
     assigned = {*shipped.beyond, *(name for line in shipped.lines for name in line.scenarios)}
     assert assigned == set(map(str, named)), "add it to a line or to `beyond` in features/roadmap.toml"
 
@@ -271,7 +273,7 @@ def test_every_scenario_belongs_to_a_line_or_goes_beyond_the_roadmap(named):
 def test_a_line_fails_with_a_scenario_that_proves_it(named, failing, line):
     made = run(
         scenario(failing, Verdict.FAIL, id=failing),
-        roadmap=resolve_selectors(roadmap.read(roadmap.SHIPPED), named),
+        roadmap=resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named),
     )
     assert line in {
         item.written.text for item in lines_of(made, evaluate_run(made)) if item.state is State.FAILS
@@ -281,7 +283,7 @@ def test_a_line_fails_with_a_scenario_that_proves_it(named, failing, line):
 def test_items_that_the_lab_cannot_build_keep_their_lines():
     subjects = "\n".join(
         subject
-        for line in roadmap.read(roadmap.SHIPPED).lines
+        for line in roadmap.read(roadmap.BUILTIN_ROADMAP).lines
         for subject in (line.text, *(product.name for product in line.products))
     )
     items = (
@@ -307,7 +309,7 @@ def test_items_that_the_lab_cannot_build_keep_their_lines():
 
 @pytest.mark.parametrize("daily", ["git-push-and-clone", "image-pushed-and-pulled", "firecrawl-scrapes"])
 def test_the_shipped_one_judges_a_service_by_its_use(daily):
-    assert [line for line in roadmap.read(roadmap.SHIPPED).lines if daily in line.scenarios]
+    assert [line for line in roadmap.read(roadmap.BUILTIN_ROADMAP).lines if daily in line.scenarios]
 
 
 def inventory(folder, text, encoding="utf-8"):

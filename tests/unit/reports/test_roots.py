@@ -8,22 +8,22 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
-from clusterspec.reports.__main__ import with_causes
+from clusterspec.reports.__main__ import reanalyze_causes
 from clusterspec.reports.model import Incident, Observation, Run, Verdict
-from clusterspec.reports.roots import Root, list_run_reasons, roots
+from clusterspec.reports.roots import RootCause, group_by_root_cause, list_run_reasons
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from tests.unit.reports import seven_faults
 from tests.unit.reports.made import run, scenario, step
 
-Found = tuple[Run, RunEvaluation, tuple[Root, ...], Path]
+Found = tuple[Run, RunEvaluation, tuple[RootCause, ...], Path]
 
 
 @pytest.fixture(scope="module")
 def seven(tmp_path_factory: pytest.TempPathFactory) -> Found:
     folder = tmp_path_factory.mktemp("run")
-    made = with_causes(seven_faults.made(folder), folder)
+    made = reanalyze_causes(seven_faults.made(folder), folder)
     judged = evaluate_run(made)
-    return made, judged, roots(made, judged), folder
+    return made, judged, group_by_root_cause(made, judged), folder
 
 
 def test_seven_faults_are_seven_causes_and_the_widest_is_first(seven: Found) -> None:
@@ -52,7 +52,7 @@ def test_the_page_of_three_hundred_red_scenarios_is_small(tmp_path: Path) -> Non
 def test_a_failure_without_a_known_cause_stands_alone_with_its_command() -> None:
     one, other = (scenario(name, Verdict.FAIL, node=f"steps/a.py::test_{name}") for name in "ab")
     made = run(one, other)
-    assert [(each.incident, each.command) for each in roots(made, evaluate_run(made))] == [
+    assert [(each.incident, each.command) for each in group_by_root_cause(made, evaluate_run(made))] == [
         (None, "clusterspec lab run steps/made.py::a"),
         (None, "clusterspec lab run steps/made.py::b"),
     ]
@@ -70,7 +70,7 @@ def test_what_one_vantage_point_could_not_observe_is_one_root() -> None:
         for name in "ab"
     ]
     made = run(*hidden)
-    (found,) = roots(made, evaluate_run(made))
+    (found,) = group_by_root_cause(made, evaluate_run(made))
     assert found.title == "No observation was possible from the VPS: no answer."
     assert len(found.results) == 2
 
@@ -82,7 +82,7 @@ def test_a_consequence_is_under_its_cause() -> None:
         scenario("b", Verdict.UNKNOWN, root="broken"),
     )
     made = run(shows, follows, incidents=(cause,))
-    (found,) = roots(made, evaluate_run(made))
+    (found,) = group_by_root_cause(made, evaluate_run(made))
     assert (found.title, found.command) == ("It is broken", "pytest --fault broken")
     assert ([len(found.shown), len(found.consequences)]) == [1, 1]
 

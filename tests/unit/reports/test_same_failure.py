@@ -8,7 +8,7 @@ from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.causes import RootCauseMatcher
 from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.outcomes import Refused, Untrusted
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.findings import compare_findings
 from clusterspec.reports.model import Cause, Observation, Run, Scenario, Step, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
@@ -33,7 +33,7 @@ def red(name, *causes, seen=None, what=f"the login at {CHAT}", blamed=None):
 
 def problems(*scenarios, **more):
     run = Run("1", "c", "t", "", scenarios=scenarios, **more)
-    return digest(run, evaluate_run(run)).problems
+    return build_digest(run, evaluate_run(run)).problems
 
 
 def test_a_missing_intermediate_certificate_is_one_problem():

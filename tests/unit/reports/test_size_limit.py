@@ -12,7 +12,7 @@ from tests.unit.reports.test_folding import digest, entry
 
 
 def print_short(*entries):
-    output = format_json(CommandResult(data=brief.document(digest(*entries)), compact=True))
+    output = format_json(CommandResult(data=brief.build_document(digest(*entries)), compact=True))
     assert len(output.encode()) <= MAX_BYTES
     document = json.loads(output)
     jsonschema.validate(document, json.loads(brief.SCHEMA_FILE.read_text()))

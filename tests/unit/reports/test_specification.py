@@ -58,7 +58,7 @@ def waited(*limits: float) -> tuple[Observation, ...]:
 def said(feature: str, written: str | Step, settings: dict[str, str] = LAB, **more: object) -> str:
     one = step(f"Then {written}") if isinstance(written, str) else written
     holder = scenario("a", feature_file=f"features/{feature}.feature", **more)
-    return "".join(words.text for words in phrases.Values(settings).step(holder, one))
+    return "".join(words.text for words in phrases.PhraseFiller(settings).step(holder, one))
 
 
 def written_in(feature: str, keywords: str = "Given|When|Then|And|But") -> list[str]:
@@ -73,7 +73,7 @@ def page(made: Run) -> str:
 def test_every_phrase_that_stands_for_a_value_is_filled() -> None:
     # Else: add it to reports/phrases.toml, with the key that its step reads.
     names = [file.relative_to(FEATURES).with_suffix("").as_posix() for file in FEATURES.rglob("*.feature")]
-    values, left = phrases.Values(EVERYTHING), set()
+    values, left = phrases.PhraseFiller(EVERYTHING), set()
     for name in names:
         holder = scenario("a", id="a[Gitea]", feature_file=f"features/{name}.feature")
         for written in () if name.startswith("planned/") else written_in(name):
@@ -85,7 +85,7 @@ def test_every_phrase_that_stands_for_a_value_is_filled() -> None:
 
 def test_every_phrase_is_in_its_feature_and_names_a_key_that_its_steps_read() -> None:
     wrong = []
-    for feature, entries in phrases.table().items():
+    for feature, entries in phrases.load_phrases().items():
         if feature == phrases.EVERY_FEATURE:
             continue
         lines = written_in(feature, "Feature|Scenario|Given|When|Then|And|But")
@@ -143,7 +143,7 @@ def test_a_value_is_not_read_as_a_phrase() -> None:
 
 def test_a_node_that_was_away_is_not_named() -> None:
     settings, written = {**LAB, "cluster.optional_nodes": '["worker0"]'}, "a pod on the first worker"
-    away = (NotJudged(1, "1 node", phrases.AWAY, ("worker0",)),)
+    away = (NotJudged(1, "1 node", phrases.SKIPPED_NODE_REASON, ("worker0",)),)
     assert said("dns/powerdns", written) == "a pod on worker0"
     assert said("dns/powerdns", written, settings, tags=("needs:workers=2",)) == "a pod on worker0"
     assert (
@@ -203,8 +203,8 @@ def test_an_unfinished_run_replaces_the_page_of_the_run_before_and_is_not_green(
     made = run(scenario("a"))
     folder = tmp_path / "runs" / made.id
     folder.mkdir(parents=True)
-    assert publish.publish(tmp_path, folder, made, Redactor())[0] == ()
+    assert publish.write_reports(tmp_path, folder, made, Redactor())[0] == ()
     assert f'href="{specification.PAGE}"' in (tmp_path / publish.PAGE).read_text("utf-8")
     assert "Green" in (tmp_path / specification.PAGE).read_text("utf-8")
-    publish.publish(tmp_path, folder, replace(made, finished=""), Redactor(), with_page=False)
+    publish.write_reports(tmp_path, folder, replace(made, finished=""), Redactor(), with_page=False)
     assert "Green" not in (tmp_path / specification.PAGE).read_text("utf-8")

@@ -30,7 +30,7 @@ def words(made: Run, *history: Run) -> str:
 
 def badge(made: Run, *history: Run) -> str:
     judged = evaluate_run(made, [earlier(each) for each in history])
-    (title,) = ET.fromstring(status.badge(made, judged, Path("nowhere"), Redactor())).iter(
+    (title,) = ET.fromstring(status.render_badge(made, judged, Path("nowhere"), Redactor())).iter(
         "{http://www.w3.org/2000/svg}title"
     )
     return title.text or ""
@@ -39,7 +39,7 @@ def badge(made: Run, *history: Run) -> str:
 def test_they_hold_no_evidence_no_scenario_and_no_address(tmp_path: Path) -> None:
     made = demonstration(tmp_path, Redactor())
     judged = evaluate_run(made, [earlier(run(*made.scenarios, id=BEFORE))])
-    for document in (status.render, status.badge):
+    for document in (status.render, status.render_badge):
         said = document(made, judged, tmp_path, Redactor())
         assert ADDRESS.findall(said.replace("www.w3.org", "")) == []
         assert [each.name for each in made.scenarios if each.name in said] == []

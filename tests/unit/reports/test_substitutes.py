@@ -29,7 +29,7 @@ def make_run(name="responds", verdict=Verdict.PASS, images=(), substitutes=(), *
 
 
 def evaluate_line(recorded):
-    (line,) = results.results(recorded, evaluate_run(recorded))["roadmap"]["lines"]
+    (line,) = results.build_document(recorded, evaluate_run(recorded))["roadmap"]["lines"]
     return line["state"], line["tested_against"]
 
 
@@ -97,13 +97,15 @@ def test_the_report_shows_the_substitute_beside_the_line(tmp_path):
     summary = page.partition(">A line<")[2].partition("</summary>")[0]
     assert "Tested against <b>the named product</b>. For authentik: &lt;i&gt;Keycloak." in summary
     jsonschema.validate(
-        results.results(recorded, evaluate_run(recorded)), json.loads(results.SCHEMA_FILE.read_text())
+        results.build_document(recorded, evaluate_run(recorded)), json.loads(results.SCHEMA_FILE.read_text())
     )
 
 
-@pytest.mark.parametrize("name", variants.names())
+@pytest.mark.parametrize("name", variants.list_names())
 def test_every_substitute_has_one_kind(name):
-    kinds = {stand_in.name: stand_in.kind for stand_in in stand_ins.complete_run(run(), [name]).stand_ins}
+    kinds = {
+        stand_in.name: stand_in.kind for stand_in in stand_ins.classify_substitutes(run(), [name]).stand_ins
+    }
     assert set(kinds.values()) <= set(KINDS)
     assert all(variant.stand_in_kinds.items() <= kinds.items() for variant in variants.load([name]))
 

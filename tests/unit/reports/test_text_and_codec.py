@@ -23,20 +23,21 @@ from tests.unit.reports.made import run, scenario, step
 
 @given(st.text(st.characters()))
 def test_clean_text_can_stand_anywhere(said: str) -> None:
-    cleaned = text.clean(said)
+    cleaned = text.sanitize_text(said)
     cleaned.encode()
     element = ET.Element("a")
     element.text = cleaned
     read = ET.fromstring(ET.tostring(element)).text or ""
     assert read == cleaned
-    assert text.clean(cleaned) == cleaned
+    assert text.sanitize_text(cleaned) == cleaned
 
 
 def test_clean_spells_what_it_takes_away() -> None:
     assert (
-        text.clean("a\x00b\x1b[1;31mred\x1b[0m\r\nc\u202ed\udc80\ttab") == "a\\x00bred\nc\\u202ed\\udc80\ttab"
+        text.sanitize_text("a\x00b\x1b[1;31mred\x1b[0m\r\nc\u202ed\udc80\ttab")
+        == "a\\x00bred\nc\\u202ed\\udc80\ttab"
     )
-    assert text.clean("link \x1b]8;;http://x\x07here\x1b]8;;\x07") == "link here"
+    assert text.sanitize_text("link \x1b]8;;http://x\x07here\x1b]8;;\x07") == "link here"
 
 
 @pytest.mark.parametrize(
@@ -52,11 +53,11 @@ def test_clean_spells_what_it_takes_away() -> None:
     ],
 )
 def test_durations(seconds: float, said: str) -> None:
-    assert text.duration(seconds) == said
+    assert text.format_duration(seconds) == said
 
 
 def test_sizes() -> None:
-    assert [text.size(each) for each in (12, 2048, 3.1 * 2**30, 5 * 2**40)] == [
+    assert [text.format_size(each) for each in (12, 2048, 3.1 * 2**30, 5 * 2**40)] == [
         "12 bytes",
         "2.0 KiB",
         "3.1 GiB",
@@ -66,10 +67,10 @@ def test_sizes() -> None:
 
 def test_times_are_utc() -> None:
     noon = datetime(2025, 12, 10, 12, 0, 0, 250_000, timezone(timedelta(hours=2)))
-    assert text.timestamp(noon) == "2025-12-10T10:00:00.250Z"
-    assert text.moment("2025-12-10T10:00:00.250Z") == noon
-    assert text.moment("2025-12-10T10:00:00") == datetime(2025, 12, 10, 10, tzinfo=UTC)
-    assert text.moment("soon") is None
+    assert text.format_timestamp(noon) == "2025-12-10T10:00:00.250Z"
+    assert text.parse_utc_time("2025-12-10T10:00:00.250Z") == noon
+    assert text.parse_utc_time("2025-12-10T10:00:00") == datetime(2025, 12, 10, 10, tzinfo=UTC)
+    assert text.parse_utc_time("soon") is None
     assert text.format_display_time("soon") == "soon"
 
 
@@ -78,8 +79,8 @@ def test_lists_and_sentences() -> None:
     assert text.join_with_and(["a"]) == "a"
     assert text.join_with_and(["a", "b", "c"]) == "a, b and c"
     assert text.join_with_and(list("abcdefgh")) == "a, b, c, d, e and 3 more"
-    assert text.sentence(" it broke ") == "it broke."
-    assert text.sentence("did it?") == "did it?"
+    assert text.ensure_full_stop(" it broke ") == "it broke."
+    assert text.ensure_full_stop("did it?") == "did it?"
     assert text.first_line("\n \n  x\ny") == "x"
     assert len(text.first_line("x" * 1000)) == 240
 

@@ -5,7 +5,13 @@ from __future__ import annotations
 import pytest
 
 from clusterspec.reports.model import Verdict
-from clusterspec.reports.trends import FLAPPING, REGRESSED, fisher, tendency, tendency_of
+from clusterspec.reports.trends import (
+    FLAPPING,
+    REGRESSED,
+    classify_scenario_trend,
+    classify_trend,
+    compute_fisher_p_value,
+)
 from tests.unit.reports.made import earlier, run, scenario
 
 R, G = True, False
@@ -23,7 +29,7 @@ R, G = True, False
     ],
 )
 def test_fishers_exact_test(table: tuple[int, int, int, int], expected: float) -> None:
-    assert fisher(*table) == pytest.approx(expected, rel=1e-3)
+    assert compute_fisher_p_value(*table) == pytest.approx(expected, rel=1e-3)
 
 
 @pytest.mark.parametrize(
@@ -44,22 +50,22 @@ def test_fishers_exact_test(table: tuple[int, int, int, int], expected: float) -
     ],
 )
 def test_regressed_or_flapping(reds: list[bool], kind: str) -> None:
-    assert tendency(reds).kind == kind
+    assert classify_trend(reds).kind == kind
 
 
 def test_a_tendency_is_a_sentence_with_its_figures() -> None:
-    assert str(tendency([G] * 40 + [R] * 4)) == (
+    assert str(classify_trend([G] * 40 + [R] * 4)) == (
         "Regressed: red in 4 of the last 14 runs and in 0 of the 30 before (p = 0.0074)."
     )
-    assert str(tendency([G] * 10 + [R, G, R, G])) == "Flapping: red in 2 of the last 14 runs."
-    assert str(tendency([])) == ""
+    assert str(classify_trend([G] * 10 + [R, G, R, G])) == "Flapping: red in 2 of the last 14 runs."
+    assert str(classify_trend([])) == ""
 
 
 def test_only_observations_count() -> None:
     name = scenario("a").id
     held = [earlier(run(scenario("a")))] * 13
-    assert tendency_of(name, held).runs == 0
-    assert tendency_of(name, held, Verdict.FAIL).runs == 14
-    assert tendency_of(name, held, Verdict.NOT_RUN).runs == 0
+    assert classify_scenario_trend(name, held).runs == 0
+    assert classify_scenario_trend(name, held, Verdict.FAIL).runs == 14
+    assert classify_scenario_trend(name, held, Verdict.NOT_RUN).runs == 0
     stopped = earlier(run(scenario("a", Verdict.UNKNOWN), interrupted="Ctrl-C"))
-    assert tendency_of(name, [*held, stopped]).runs == 0
+    assert classify_scenario_trend(name, [*held, stopped]).runs == 0

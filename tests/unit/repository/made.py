@@ -81,7 +81,9 @@ def with_flux(files, spec=""):
 
 def checked(root, files):
     """The audit of a repository by its own settings."""
-    terms = checking.load_audit_config(write(root, files), root / waivers.NAME, root / baseline.NAME)
+    terms = checking.load_audit_config(
+        write(root, files), root / waivers.WAIVERS_FILE_NAME, root / baseline.FILE_NAME
+    )
     return terms.run_audit(terms.read())
 
 

@@ -13,9 +13,9 @@ from clusterspec.compat.baseline_wording import SHARED, load_rewordings, restore
 from clusterspec.reports import sarif
 from clusterspec.reports.model import Violation
 from clusterspec.repository import baseline
-from clusterspec.repository.decision import Unsure
+from clusterspec.repository.decision import Undetermined
 from clusterspec.repository.rules.pools_are_exact import _describe_invalid_range
-from clusterspec.repository.values import Place
+from clusterspec.repository.values import FileLocation
 
 REWORDINGS = [
     (rule, entry["current"], entry["released"])
@@ -25,7 +25,9 @@ REWORDINGS = [
 
 
 def compute_digest(rule: str, message: str) -> str:
-    return baseline.build_entry(rule, Unsure(Place("app.yaml"), "Deployment web", message)).digest
+    return baseline.build_entry(
+        rule, Undetermined(FileLocation("app.yaml"), "Deployment web", message)
+    ).digest
 
 
 def fill_wildcards(pattern: str) -> str:

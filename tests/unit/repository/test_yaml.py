@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterspec.repository.reading import yamls
-from clusterspec.repository.values import get, line, walk
+from clusterspec.repository.values import find_line, get, walk_values
 
 TEXT = """\
 # a comment
@@ -25,7 +25,7 @@ on: yes
 
 
 def test_every_value_has_its_line() -> None:
-    (first, second), unread = yamls.documents("file.yaml", TEXT)
+    (first, second), unread = yamls.parse_documents("file.yaml", TEXT)
     assert not unread
     assert (first.line, second.line) == (2, 9)
     assert first.at("spec", "list", 1, "name").line == 6
@@ -35,24 +35,28 @@ def test_every_value_has_its_line() -> None:
     assert get(first.body, "spec", "list", -1, "name") == "two"
     assert get(first.body, "spec", "empty", default="none") == "none"
     assert second.body["over"] == {"a": 1, "b": 3}
-    assert line(second.body, "over", "a") == 10
+    assert find_line(second.body, "over", "a") == 10
     assert (second.body["when"], second.body["on"]) == ("2025-12-10", True)
-    assert [path for path, value in walk(first.body) if value == "one"] == [("spec", "list", 0, "name")]
+    assert [path for path, value in walk_values(first.body) if value == "one"] == [
+        ("spec", "list", 0, "name")
+    ]
 
 
 def test_documents_before_an_error_are_read() -> None:
-    (document,), (unread,) = yamls.documents("file.yaml", "kind: A\n---\nkind: [\n")
+    (document,), (unread,) = yamls.parse_documents("file.yaml", "kind: A\n---\nkind: [\n")
     assert document.body == {"kind": "A"}
     assert (unread.kind, unread.place.line) == ("yaml", 4)
     assert "it is not YAML" in unread.why
 
 
 def test_a_template_is_reported_as_such() -> None:
-    _, (unread,) = yamls.documents("file.yaml", "kind: A\nname: {{ .Values.name }}\n")
+    _, (unread,) = yamls.parse_documents("file.yaml", "kind: A\nname: {{ .Values.name }}\n")
     assert "a template rather than YAML" in unread.why
 
 
 def test_accepts_repeated_anchors() -> None:
-    documents, unread = yamls.documents("f.yaml", "first: 1\n---\na: &x 1\nb: &x 2\nc: *x\n---\nlast: 1\n")
+    documents, unread = yamls.parse_documents(
+        "f.yaml", "first: 1\n---\na: &x 1\nb: &x 2\nc: *x\n---\nlast: 1\n"
+    )
     assert not unread
     assert [each.body for each in documents] == [{"first": 1}, {"a": 1, "b": 2, "c": 2}, {"last": 1}]

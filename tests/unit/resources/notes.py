@@ -8,9 +8,9 @@ from types import SimpleNamespace
 from typing import Any
 
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
-RUN = Run("20251210T210411Z-abc123", "gw1", {"dead01": True, "alive1": False}.get)
+RUN = RunIdentity("20251210T210411Z-abc123", "gw1", {"dead01": True, "alive1": False}.get)
 NOW = int(time.time())
 DEAD, ALIVE = f"clusterspec-{NOW:08x}-dead01-gwx1", f"clusterspec-{NOW - 7200:08x}-alive1-gwx1"
 OLD, YOUNG = f"clusterspec-{NOW - 3660:08x}-elsewh-gwx1", f"clusterspec-{NOW - 300:08x}-elsewh-gwx2"

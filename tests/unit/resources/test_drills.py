@@ -14,7 +14,7 @@ from clusterspec.inventory.services import ASSUMED_BACKUPS
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.resources import base, drills
-from clusterspec.resources.drills import EtcdDrill
+from clusterspec.resources.drills import EtcdRestoreTest
 from tests.recorded import answers
 from tests.unit.resources.notes import ALIVE, DEAD, RUN, Notes
 
@@ -109,19 +109,19 @@ CRON_JOB = "/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot"
 JOBS = "/apis/batch/v1/namespaces/kube-system/jobs"
 
 
-def drilling(api: Any) -> EtcdDrill:
+def drilling(api: Any) -> EtcdRestoreTest:
     api.objects[CRON_JOB] = {
         "spec": {"jobTemplate": {"spec": {"template": {"spec": JOB}, "backoffLimit": 3}}}
     }
     target: Any = SimpleNamespace(inventory=SimpleNamespace(backups=Backups()))
-    return EtcdDrill(target, api, RUN)
+    return EtcdRestoreTest(target, api, RUN)
 
 
 def test_a_cluster_without_backups_has_no_drill() -> None:
     api: Any = Notes()
     target: Any = SimpleNamespace(inventory=SimpleNamespace(backups=ASSUMED_BACKUPS))
     with pytest.raises(LeftOut, match="backups"):
-        EtcdDrill(target, api, RUN).begin()
+        EtcdRestoreTest(target, api, RUN).begin()
 
 
 def test_a_drill_is_ours_ends_by_itself_and_is_not_tried_again() -> None:

@@ -10,7 +10,7 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web import http
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources.images import Images, digest
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 from tests.recorded import answers
 
 ORIGIN = "https://registry.example"
@@ -53,7 +53,7 @@ def harbor(monkeypatch):
 
 @pytest.fixture
 def images():
-    run = Run("1-ours", is_over=lambda nonce: nonce == "dead")
+    run = RunIdentity("1-ours", is_over=lambda nonce: nonce == "dead")
     return Images(
         run, LocalVantage("here"), ORIGIN, None, lambda: Access("admin", Secret("admin", "made up"))
     )

@@ -66,7 +66,7 @@ def engine(monkeypatch: pytest.MonkeyPatch) -> Engine:
     def ask(_door: Any, question: Any) -> Any:
         return VaultRefused(503, "it is sealed") if made.sealed else question(client)
 
-    monkeypatch.setattr(vault, "ask", ask)
+    monkeypatch.setattr(vault, "try_call", ask)
     return made
 
 

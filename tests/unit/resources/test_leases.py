@@ -19,7 +19,7 @@ OWN = f"{LEASES}/clusterspec-abc123-gw1"
 
 def lease(run: str, seconds: float) -> dict[str, Any]:
     renewed = datetime.now(UTC) - timedelta(seconds=seconds)
-    metadata = {"name": f"clusterspec-{run}", "labels": {objects.RUN: f"20251210T210411Z-{run}"}}
+    metadata = {"name": f"clusterspec-{run}", "labels": {objects.RUN_ID_LABEL: f"20251210T210411Z-{run}"}}
     return {"metadata": metadata, "spec": {"renewTime": renewed.strftime("%Y-%m-%dT%H:%M:%S.%fZ")}}
 
 

@@ -18,7 +18,7 @@ def _elsewhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_a_folder_is_nobody_else_s_and_goes_with_its_process() -> None:
-    with process_locks.folder("trial", "abc123") as mine:
+    with process_locks.create_locked_folder("trial", "abc123") as mine:
         assert mine == process_locks.get_parent_directory("trial") / f"abc123-{os.getpid()}"
         assert mine.stat().st_mode & 0o777 == 0o700
         assert process_locks.find_orphaned_folders("trial") == ()
@@ -35,8 +35,8 @@ def test_a_folder_is_seen_by_others_only_when_it_is_locked(monkeypatch: pytest.M
         lock(file, how)
 
     monkeypatch.setattr(process_locks.fcntl, "flock", look_first)
-    with process_locks.folder("trial", "abc123") as mine:
-        assert (mine / process_locks.ALIVE).exists()
+    with process_locks.create_locked_folder("trial", "abc123") as mine:
+        assert (mine / process_locks.LOCK_FILE_NAME).exists()
     assert seen == [()]
     assert list(process_locks.get_parent_directory("trial").iterdir()) == []
 

@@ -8,7 +8,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.resources.passwords import PasswordChange, PasswordLocation
-from clusterspec.resources.run import Run
+from clusterspec.resources.run import RunIdentity
 
 BEFORE = {"password": "the old one", "user": "ledger"}
 
@@ -31,14 +31,14 @@ class Engine:
 def engine(monkeypatch):
     made = Engine()
     client = SimpleNamespace(secrets=SimpleNamespace(kv=SimpleNamespace(v2=made)))
-    monkeypatch.setattr(vault, "ask", lambda _client, question: question(client))
+    monkeypatch.setattr(vault, "try_call", lambda _client, question: question(client))
     monkeypatch.setattr(PasswordChange, "_refresh", lambda _self, mark: made.refreshes.append(mark))
     return made
 
 
 def change(nonce, *, others_ended=True):
     servers = SimpleNamespace(client=lambda: None, place=SimpleNamespace(name="a node"))
-    run = Run(f"run-{nonce}", is_over=lambda _: others_ended)
+    run = RunIdentity(f"run-{nonce}", is_over=lambda _: others_ended)
     return PasswordChange(
         servers, PasswordLocation("kv", "ledger/database", "password", "ledger", "database"), run
     )

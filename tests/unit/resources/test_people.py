@@ -17,7 +17,7 @@ from clusterspec.provisioning import secret
 from clusterspec.provisioning.identity.administration import Person, build_connection_error
 from clusterspec.resources import accounts, people
 from clusterspec.resources.accounts import Accounts
-from clusterspec.resources.people import People
+from clusterspec.resources.people import TemporaryUsers
 from tests.unit.resources.notes import DEAD, EVERYBODY_S, OLD, RUN
 
 HERE = LocalVantage("the public internet")
@@ -97,11 +97,11 @@ def said() -> list[str]:
 
 
 @pytest.fixture
-def own(provider: Any, everywhere: Any, said: list[str]) -> People:
-    return People(provider, HERE, "allowed", everywhere, RUN, said.append)
+def own(provider: Any, everywhere: Any, said: list[str]) -> TemporaryUsers:
+    return TemporaryUsers(provider, HERE, "allowed", everywhere, RUN, said.append)
 
 
-def test_a_person_is_in_the_allowed_group_unless_outside(own: People, provider: Provider) -> None:
+def test_a_person_is_in_the_allowed_group_unless_outside(own: TemporaryUsers, provider: Provider) -> None:
     member, outside, locked = own.make("admins"), own.make(outside=True), own.make(enabled=False)
     assert provider.known == {
         member.username: {"allowed", "admins"},
@@ -117,11 +117,11 @@ def test_a_person_is_in_the_allowed_group_unless_outside(own: People, provider: 
 
 
 def test_without_an_allowed_group_a_person_is_in_none(provider: Any, everywhere: Any) -> None:
-    person = People(provider, HERE, None, everywhere, RUN, print).make()
+    person = TemporaryUsers(provider, HERE, None, everywhere, RUN, print).make()
     assert provider.known == {person.username: set()}
 
 
-def test_whoever_hears_of_secrets_hears_of_every_password(own: People) -> None:
+def test_whoever_hears_of_secrets_hears_of_every_password(own: TemporaryUsers) -> None:
     heard: dict[str, str] = {}
     with secret.notify_of_secrets(heard.__setitem__):
         person = own.make()
@@ -129,7 +129,7 @@ def test_whoever_hears_of_secrets_hears_of_every_password(own: People) -> None:
 
 
 def test_people_go_with_their_accounts_and_what_stays_there_is_said(
-    own: People, provider: Provider, everywhere: Everywhere, said: list[str]
+    own: TemporaryUsers, provider: Provider, everywhere: Everywhere, said: list[str]
 ) -> None:
     names = [own.make().username, own.make().username]
     provider.away = 1
@@ -140,7 +140,7 @@ def test_people_go_with_their_accounts_and_what_stays_there_is_said(
 
 
 def test_a_person_who_is_half_made_goes_too_and_a_provider_that_is_away_is_asked_once(
-    own: People, provider: Provider
+    own: TemporaryUsers, provider: Provider
 ) -> None:
     provider.away = 2
     with pytest.raises(CannotObserve, match="a new user"):
@@ -154,7 +154,7 @@ def test_a_person_who_is_half_made_goes_too_and_a_provider_that_is_away_is_asked
 
 @pytest.mark.parametrize("failure", [Truncated(), Reset()])
 def test_a_closed_connection_is_reported_and_the_work_is_repeated_twice(
-    own: People, provider: Provider, said: list[str], failure: NetworkFailure
+    own: TemporaryUsers, provider: Provider, said: list[str], failure: NetworkFailure
 ) -> None:
     provider.error, provider.away = build_connection_error("https://auth.example.org", HERE, failure), 2
     person = own.make()
@@ -169,7 +169,7 @@ def test_a_closed_connection_is_reported_and_the_work_is_repeated_twice(
 
 @pytest.mark.parametrize("failure", [Refused(), TimedOut(15)])
 def test_work_is_not_repeated_if_the_provider_does_not_answer(
-    own: People, provider: Provider, failure: NetworkFailure
+    own: TemporaryUsers, provider: Provider, failure: NetworkFailure
 ) -> None:
     provider.error, provider.away = build_connection_error("https://auth.example.org", HERE, failure), 1
     with pytest.raises(CannotObserve, match=str(failure)):
@@ -177,7 +177,7 @@ def test_work_is_not_repeated_if_the_provider_does_not_answer(
 
 
 def test_only_people_of_dead_runs_are_swept_with_their_accounts(
-    own: People, provider: Provider, everywhere: Everywhere
+    own: TemporaryUsers, provider: Provider, everywhere: Everywhere
 ) -> None:
     provider.known = {name: set() for name in EVERYBODY_S}
     assert set(own.sweep()) == {DEAD, OLD}
@@ -214,8 +214,8 @@ def test_accounts_are_removed_by_the_name_that_they_have_there(
     base = "https://grafana.example.org/api/users/lookup?loginOrEmail="
     assert asked == [
         ("DELETE", "https://gitea.example.org/api/v1/admin/users/ada?purge=true"),
-        ("GET", f"{base}ada%40{accounts.MAIL}"),
-        ("GET", f"{base}bob%40{accounts.MAIL}"),
+        ("GET", f"{base}ada%40{accounts.EMAIL_DOMAIN}"),
+        ("GET", f"{base}bob%40{accounts.EMAIL_DOMAIN}"),
     ]
 
 

@@ -24,7 +24,7 @@ from clusterspec.resources import base, browsers, certificates, pods, process_lo
 from clusterspec.resources.browsers import Browsers
 from clusterspec.resources.pods import IdlePods
 from clusterspec.resources.power import RestoringPower
-from clusterspec.resources.vault import Seals
+from clusterspec.resources.vault import VaultSealer
 from tests.unit.resources.notes import RUN, Notes
 
 
@@ -54,7 +54,7 @@ def test_a_pod_to_look_from_is_created_on_demand_and_waited_for(monkeypatch: pyt
     found = [SimpleNamespace(name=name, ready=well) for name, well in ready.items()]
     monkeypatch.setattr(pods.kubernetes, "pods", lambda *_: found)
     inventory = SimpleNamespace(
-        patience={pods.READY: Timeouts(within=0.0)},
+        patience={pods.READY_TIMEOUT_KEY: Timeouts(within=0.0)},
         vantages={"workstation": SimpleNamespace(kind="local")},
     )
     target: Any = SimpleNamespace(inventory=inventory, kubeconfig="kubeconfig")
@@ -84,15 +84,15 @@ def sealed(monkeypatch: pytest.MonkeyPatch) -> set[str]:
     def member(_door: Any, name: str) -> Any:
         return Member(name, State.SEALED if name in found else State.STANDBY)
 
-    monkeypatch.setattr(vault, "ask", ask)
-    monkeypatch.setattr(vault, "member", member)
+    monkeypatch.setattr(vault, "try_call", ask)
+    monkeypatch.setattr(vault, "read_server_state", member)
     return found
 
 
 def test_what_is_sealed_still_is_started_again_and_nothing_else(sealed: set[str]) -> None:
     killed: list[tuple[str, str]] = []
     servers: Any = SimpleNamespace(namespace="vault", place=Notes().vantage, client=lambda name: name)
-    seals = Seals(servers, lambda namespace, pod: killed.append((namespace, pod)), RUN)
+    seals = VaultSealer(servers, lambda namespace, pod: killed.append((namespace, pod)), RUN)
     seals.make("instance-0")
     seals.make("instance-1")
     with pytest.raises(CannotObserve, match="the sealing of instance-2"):
@@ -168,11 +168,11 @@ def test_a_credential_that_cannot_be_read_is_unknown(monkeypatch: pytest.MonkeyP
     def missing(*_: Any) -> Secret:
         raise UserError("the credential 'c' is empty", "add the value")
 
-    monkeypatch.setattr(provisioned, "secret", missing)
+    monkeypatch.setattr(provisioned, "load_secret_value", missing)
     inventory: Any = SimpleNamespace(credentials={"c": SimpleNamespace(file=None)})
     api: Any = Notes()
     with pytest.raises(CannotObserve, match="anything that needs the credential c"):
-        credential_files.file(inventory, api, "c", ExitStack())
+        credential_files.provide_file(inventory, api, "c", ExitStack())
 
 
 class Opened:

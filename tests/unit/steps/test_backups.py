@@ -30,8 +30,10 @@ def cause(monkeypatch):
     job = steps["Name"]("kube-system", "etcd-snapshot")
 
     def of(*snapshots: Snapshot) -> Finding | None:
-        monkeypatch.setattr(backups, "folder", lambda *_: Folder("controlplane0", "/var/lib/backups"))
-        monkeypatch.setattr(backups, "snapshots_on", lambda *_: snapshots)
+        monkeypatch.setattr(
+            backups, "find_snapshot_dir", lambda *_: Folder("controlplane0", "/var/lib/backups")
+        )
+        monkeypatch.setattr(backups, "list_snapshots_on_node", lambda *_: snapshots)
         cron_job = CronJob("17 3 * * *", suspended=False, last=datetime.now(UTC) - timedelta(minutes=12))
         try:
             steps["snapshot_is_there"](None, str, lambda _what, value: value, job, cron_job, 25)
@@ -69,7 +71,7 @@ def test_a_new_snapshot_passes_although_its_name_sorts_first(cause):
 
 def test_snapshots_on_network_storage_are_unsupported_and_never_pass(monkeypatch):
     monkeypatch.setattr(pytest_bdd, "scenarios", lambda *_: None)
-    monkeypatch.setattr(backups, "folder", lambda *_: None)
+    monkeypatch.setattr(backups, "find_snapshot_dir", lambda *_: None)
     steps = runpy.run_path(str(paths.STEPS / "platform/backups.py"))
     job = steps["Name"]("kube-system", "etcd-snapshot")
 

@@ -12,18 +12,18 @@ from clusterspec import paths
 from clusterspec.findings.finding import Finding
 from clusterspec.inventory import Planned, load
 from clusterspec.steps.bootstrap.turnkey import check_bootstrap_duration
-from clusterspec.steps.vocabulary.record import COUNTING
+from clusterspec.steps.vocabulary.record import FINDINGS_FILTER
 
 
 def run_step(file: Path, seconds: float) -> list[Finding]:
     inventory, findings = Planned.of(load(file)), list[Finding]()
     bootstrap: Any = SimpleNamespace(phases=[SimpleNamespace(started=0, seconds=seconds, layer="03")])
     record: Any = lambda _what, value: value  # noqa: E731
-    token = COUNTING.set(lambda found: findings.extend(found) or ())
+    token = FINDINGS_FILTER.set(lambda found: findings.extend(found) or ())
     try:
         check_bootstrap_duration(bootstrap, inventory, record, inventory.timeouts["bootstrap"].within / 60)
     finally:
-        COUNTING.reset(token)
+        FINDINGS_FILTER.reset(token)
     return findings
 
 

@@ -28,7 +28,7 @@ def test_no_feature_has_the_bound_of_a_wait():
 
 
 def test_a_new_name_may_wait_for_the_ingress_controller_and_then_for_external_dns():
-    assert timeouts.DEFAULTS["record_written"].within > 60 + 60
+    assert timeouts.DEFAULT_TIMEOUTS["record_written"].within > 60 + 60
 
 
 def test_a_rate_limit_is_waited_out_and_the_login_repeated():

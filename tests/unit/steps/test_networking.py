@@ -31,7 +31,7 @@ from clusterspec.steps.nodes.kernel import _find_stopped_services, is_inconclusi
 from clusterspec.steps.vocabulary.ingress_answers import is_https_redirect, list_covered_hosts
 from clusterspec.steps.vocabulary.load_balancers import Balanced, ServiceCalls, call_from_pod, parse_responses
 from clusterspec.steps.vocabulary.logins import find_unprotected, is_answer, select_paths
-from clusterspec.steps.vocabulary.websites import OwnAnswers, Websites
+from clusterspec.steps.vocabulary.websites import ResponseClassifier, Websites
 from tests.recorded import answers
 
 LAB = Planned.of(load(Path(__file__).parents[3] / "inventories/lab.toml"))
@@ -70,18 +70,18 @@ def test_a_website_without_its_ingress_or_tls_is_missed() -> None:
     ids=str,
 )
 def test_an_error_page_is_no_website(answer: Response | NetworkFailure, own: bool) -> None:  # noqa: FBT001
-    assert OwnAnswers({}, DEFAULT).is_own_response("shop.example", answer) is own
+    assert ResponseClassifier({}, DEFAULT).is_own_response("shop.example", answer) is own
 
 
 def test_a_friendly_default_page_is_no_website() -> None:
     page = Response(200, {}, b"nothing here")
-    assert not OwnAnswers({}, page).is_own_response(
+    assert not ResponseClassifier({}, page).is_own_response(
         "shop.example", Response(200, {}, b"nothing here", 1.0, "1.2.3.4:443")
     )
 
 
 def test_the_inventory_can_say_what_an_answer_contains() -> None:
-    answers = OwnAnswers({"loki.example": "loki"}, DEFAULT)
+    answers = ResponseClassifier({"loki.example": "loki"}, DEFAULT)
     assert answers.is_own_response("loki.example", Response(404, {}, b"loki: not found"))
     assert answers.is_own_response(
         "loki.example", Response(302, {"location": "https://sso.example/?to=loki"})
@@ -282,10 +282,13 @@ def test_a_host_without_root_is_requested_where_it_has_a_path() -> None:
     found = (at(MATRIX, "/_matrix", "/_synapse"), at("api.example", "/v1(/|$)(.*)"), at(GIT, "/api"))
     websites = Websites.of(found, LAB)
     assert [websites.path(host) for host in (MATRIX, "api.example", GIT)] == ["/_matrix", "/v1", "/"]
-    own, unrecognized = OwnAnswers.of(websites, DEFAULT).is_own_response, Response(404, {}, b"M_UNRECOGNIZED")
+    own, unrecognized = (
+        ResponseClassifier.of(websites, DEFAULT).is_own_response,
+        Response(404, {}, b"M_UNRECOGNIZED"),
+    )
     assert [own(MATRIX, one) for one in (unrecognized, DEFAULT, Response(503))] == [True, False, False]
     assert not own(GIT, unrecognized)
-    assert not OwnAnswers.of(websites, TimedOut()).is_own_response(MATRIX, DEFAULT)
+    assert not ResponseClassifier.of(websites, TimedOut()).is_own_response(MATRIX, DEFAULT)
     rooted = Ingress("n", "element", (MATRIX,), paths=(f"{MATRIX}/",))
     assert Websites.of((*found, rooted), LAB).path(MATRIX) == "/"
 
@@ -294,4 +297,6 @@ def test_the_inventory_s_path_must_have_a_page() -> None:
     services = {"matrix": Service("matrix", MATRIX, path="/_matrix/client/versions")}
     websites = Websites.of((at(MATRIX, "/_matrix"),), replace(LAB, services=services))
     assert websites.path(MATRIX) == "/_matrix/client/versions"
-    assert not OwnAnswers.of(websites, DEFAULT).is_own_response(MATRIX, Response(404, {}, b"M_UNRECOGNIZED"))
+    assert not ResponseClassifier.of(websites, DEFAULT).is_own_response(
+        MATRIX, Response(404, {}, b"M_UNRECOGNIZED")
+    )

@@ -7,7 +7,7 @@ import pytest
 
 from clusterspec.probes.kubernetes import Pod
 from clusterspec.probes.vantage import Completed
-from clusterspec.steps.networking.policies import ANSWERED, PolicyTestPods
+from clusterspec.steps.networking.policies import ALLOWED_CLIENTS, PolicyTestPods
 
 GREETED = Completed((), 0, json.dumps({"namespace": "own", "pod": "server", "node": "b"}), "")
 DROPPED = Completed((), 143, "", "")
@@ -31,6 +31,6 @@ def test_the_server_s_node_is_named(whom, client, stranger, reasons):
 
     server = Pod("server", "own", "b", "Running", ready=True, ip="192.0.2.9")
     guarded = PolicyTestPods(server, {"client": place(client), "stranger": place(stranger)})
-    assert [(one.object, one.reason) for one in guarded.find_violations(ANSWERED[whom])] == [
+    assert [(one.object, one.reason) for one in guarded.find_violations(ALLOWED_CLIENTS[whom])] == [
         ("Node b", one) for one in reasons
     ]

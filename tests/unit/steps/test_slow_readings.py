@@ -38,7 +38,7 @@ def kubelet(later: float) -> tuple[NodeService, ...]:
 @pytest.fixture
 def read_slowly(monkeypatch: pytest.MonkeyPatch) -> second_run.Platform:
     """The platform, of which the init has answered 9 seconds after the request."""
-    monkeypatch.setattr(second_run, "SYSTEM", SimpleNamespace(now=answering(100.0, 109.0)))
+    monkeypatch.setattr(second_run, "SYSTEM_CLOCK", SimpleNamespace(now=answering(100.0, 109.0)))
     monkeypatch.setattr(second_run.objects, "snapshot_objects", answering({}))
     given: Any = SimpleNamespace(nodes=[SimpleNamespace(name="worker0")], pair=None)
     return second_run.state_of_the_platform(
@@ -68,11 +68,11 @@ def test_only_one_late_answer_is_forgiven(monkeypatch: pytest.MonkeyPatch, first
 
 
 def test_late_auth_methods_are_asked_for_again(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(probe, "logins", answering(LATE, Logins({"oidc/": "oidc"})))
+    monkeypatch.setattr(probe, "list_auth_methods", answering(LATE, Logins({"oidc/": "oidc"})))
     vault.auth_method_is_enabled(SERVERS, SERVERS, pytest.fail, record, "oidc")
 
 
 def test_a_late_server_may_be_the_active_one(monkeypatch: pytest.MonkeyPatch) -> None:
     active = Member("vault-0", State.ACTIVE)
-    monkeypatch.setattr(probe, "member", answering(LATE, active))
+    monkeypatch.setattr(probe, "read_server_state", answering(LATE, active))
     assert active_servers(SERVERS) == (active,)

@@ -44,7 +44,7 @@ def test_an_assertion_blames_the_first_wrong_object():
 
 def test_a_wait_blames_the_object_of_its_last_observation(monkeypatch):
     claim = Claim("shop", "data", "Pending", ("ReadWriteOnce",), "local", "")
-    monkeypatch.setattr(storage, "claims", lambda *_, **__: (claim,))
+    monkeypatch.setattr(storage, "list_pvcs", lambda *_, **__: (claim,))
     monkeypatch.setattr(storage, "find_unbound_pvcs", lambda *_: (claim,))
 
     def eventually(observe, until, *, expected, **_):
@@ -68,7 +68,7 @@ def test_an_object_beside_git_is_named_without_its_api_group():
 
 def test_a_literal_blames_the_object_that_holds_it(monkeypatch):
     found = literals.Search(1, 1, (literals.Literal("ConfigMap shop/wiki: data.url", "password of shop/db"),))
-    monkeypatch.setattr(literals, "of_secrets", lambda _api: found)
+    monkeypatch.setattr(literals, "find_secret_values", lambda _api: found)
     assert blame(no_literals.no_secret_value_elsewhere, None, record) == (
         "ConfigMap",
         "shop",

@@ -7,12 +7,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from clusterspec.provisioning.events import Outcome, PhaseEvent, Wait
+from clusterspec.provisioning.events import Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.lab.artifacts import build_display, progress
 from clusterspec.provisioning.lab.artifacts.progress import Console, State, Tick
 from clusterspec.provisioning.terminal import units
-from clusterspec.provisioning.terminal.display import Display
-from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units
+from clusterspec.provisioning.terminal.display import ProgressDisplay
+from clusterspec.provisioning.terminal.forecast import TimedStage, TimeEstimator, UnitsStage
 from tests.unit.terminal.test_forecast import Clock
 
 HOSTILE = "[bold]x[/bold] :smile: \x1b[2J\x1b]0;title\x07\u202e"
@@ -35,8 +35,8 @@ def _terminal(monkeypatch):
 
 def started(stream, **more):
     clock = Clock()
-    display = Display(stream, Outlook(clock=clock), clock=clock, **more)
-    display.stage(Span("boiling", 600.0))
+    display = ProgressDisplay(stream, TimeEstimator(clock=clock), clock=clock, **more)
+    display.stage(TimedStage("boiling", 600.0))
     return display, clock
 
 
@@ -134,10 +134,10 @@ def test_a_reader_that_is_gone_stops_nothing(tmp_path):
 
 
 def test_a_unit_has_one_line_however_often_it_runs_and_waits():
-    stream, stage = io.StringIO(), Units("building", 0.0, {}, 2)
-    watch = units.Watch(started(stream)[0], stage)
+    stream, stage = io.StringIO(), UnitsStage("building", 0.0, {}, 2)
+    watch = units.BuildProgressListener(started(stream)[0], stage)
     for _ in range(3):
-        watch.waiting(Wait("01", "etcd", "3 members", 2, 7.0, 60.0))
+        watch.waiting(WaitEvent("01", "etcd", "3 members", 2, 7.0, 60.0))
         watch.finished(PhaseEvent("b", "01", "etcd", 0.0, 1.5, Outcome.READY))
     watch.finished(PhaseEvent("b", "01", "cni", 0.0, 2.0, Outcome.FAILED, "no route\nat all"))
     assert [" ".join(each.split()) for each in stream.getvalue().splitlines()[1:]] == [
@@ -148,12 +148,14 @@ def test_a_unit_has_one_line_however_often_it_runs_and_waits():
 
 
 def test_the_forecast_stays_with_the_artifacts_while_the_first_units_run(tmp_path):
-    display, building = started(io.StringIO())[0], Units("building", 100.0, {}, 2)
+    display, building = started(io.StringIO())[0], UnitsStage("building", 100.0, {}, 2)
     display.stage(building)
     artifacts = build_display.Watch(display, lambda: build_display.Artifacts({}), tmp_path)
     artifacts(Tick("gitea", 1, 2, State.CACHED, 0))
     artifacts(Tick("etcd", 2, 2, State.BUILDING, 1))
-    units.Watch(display, building).finished(PhaseEvent("b", "01", "pki", 0.0, 1.5, Outcome.READY))
+    units.BuildProgressListener(display, building).finished(
+        PhaseEvent("b", "01", "pki", 0.0, 1.5, Outcome.READY)
+    )
     assert (display.outlook.stage, display.outlook.ahead[:1]) == (artifacts.stage, [building])
     artifacts(Tick("etcd", 2, 2, State.BUILT, 9))
     assert (display.outlook.stage, building.count) == (building, "1 of 2 units ready")

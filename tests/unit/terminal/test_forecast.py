@@ -7,10 +7,10 @@ import pytest
 
 from clusterspec.provisioning.lab.artifacts.build_display import Artifacts
 from clusterspec.provisioning.lab.artifacts.progress import State, Tick
-from clusterspec.provisioning.terminal.forecast import Outlook, Span, Units, format_time_left
-from clusterspec.provisioning.terminal.reference import Artifact, Machine
+from clusterspec.provisioning.terminal.forecast import TimedStage, TimeEstimator, UnitsStage, format_time_left
+from clusterspec.provisioning.terminal.reference import Artifact, MachineSpeed
 from clusterspec.runner.durations import Task
-from clusterspec.runner.terminal import phases
+from clusterspec.runner.terminal import build_phase_stages
 
 
 @dataclass
@@ -58,10 +58,10 @@ def scenarios(outlook, phase, begin, factor, clock):
 @pytest.mark.parametrize("factor", [0.6, 1.0, 1.6])
 def test_a_run_is_foreseen_within_30_percent_from_the_first_minute_on(factor):
     clock = Clock()
-    units = Units("building", 200.0, {str(each): 200 * (each / 40) ** 1.5 for each in range(1, 41)}, 40)
+    units = UnitsStage("building", 200.0, {str(each): 200 * (each / 40) ** 1.5 for each in range(1, 41)}, 40)
     tasks = [Task(str(each), "conformance", frozenset(), 2.0 + 90 / each) for each in range(1, 61)]
-    phase = phases(tasks, 4)["conformance"]
-    outlook = Outlook([units, phase], clock=clock)
+    phase = build_phase_stages(tasks, 4)["conformance"]
+    outlook = TimeEstimator([units, phase], clock=clock)
     events = [*build(outlook, units, 0, factor), *scenarios(outlook, phase, 200 * factor, factor, clock)]
     assert max(errors(outlook, clock, events)) < 0.3
 
@@ -70,8 +70,8 @@ def test_a_run_is_foreseen_within_30_percent_from_the_first_minute_on(factor):
 def test_the_time_left_while_compiling_includes_the_run(factor):
     clock = Clock()
     known = Artifact(200.0, tuple(range(0, 1001, 50)))
-    stage, run = Artifacts(dict.fromkeys("abc", known), clock), Span("run", 500.0)
-    outlook = Outlook([run], clock=clock)
+    stage, run = Artifacts(dict.fromkeys("abc", known), clock), TimedStage("run", 500.0)
+    outlook = TimeEstimator([run], clock=clock)
 
     def tick(name, state, detail=""):
         return lambda: stage.record_tick(Tick(name, 1, 3, state, 0.0, detail))
@@ -99,16 +99,16 @@ def test_artifacts_side_by_side_share_the_time_and_cached_ones_take_none():
 
 
 def test_a_unit_that_hangs_makes_the_rest_longer_not_shorter():
-    clock, units = Clock(), Units("building", 100.0, {"a": 10.0, "b": 100.0}, 2)
-    outlook = Outlook(clock=clock)
+    clock, units = Clock(), UnitsStage("building", 100.0, {"a": 10.0, "b": 100.0}, 2)
+    outlook = TimeEstimator(clock=clock)
     outlook.begin(units)
     clock.now = 90.0
     assert outlook.left() > 100
 
 
 def test_a_machine_is_slower_by_its_probe_and_by_fewer_processors():
-    assert Machine(2, 0.02).slowness(Machine(2, 0.01)) == 2
-    assert Machine(8, 0.01).slowness(Machine(2, 0.01)) == 0.5
+    assert MachineSpeed(2, 0.02).slowness(MachineSpeed(2, 0.01)) == 2
+    assert MachineSpeed(8, 0.01).slowness(MachineSpeed(2, 0.01)) == 0.5
 
 
 @pytest.mark.parametrize(

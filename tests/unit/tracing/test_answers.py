@@ -72,8 +72,8 @@ def test_the_pod_s_own_answer_tells_who_fails(monkeypatch, serve, outer, inner, 
         lambda *_: Connected(),
         lambda _, *asked: hops.request_as_proxy(place, *asked),
     )
-    snapshot = health.of_objects(application("blog"), logs=logs, taken=SNAPSHOT.taken)
-    found = walk.trace(failure(f"{HOST}: HTTP {outer[-1]}"), snapshot, (), network)
+    snapshot = health.snapshot_from_objects(application("blog"), logs=logs, taken=SNAPSHOT.taken)
+    found = walk.find_root_causes(failure(f"{HOST}: HTTP {outer[-1]}"), snapshot, (), network)
     assert short(found) == [cause] * bool(cause)
     assert all(words in each.message and each.affects == (HOST,) for each in found)
 
@@ -85,5 +85,7 @@ def test_a_name_is_not_published_because_no_controller_serves_its_ingress():
     end = Finding.of(NAME_NOT_PUBLISHED, health.Ref("Name", "", HOST), "")
     trace = replace(hops.Trace((Link(end.object, "broken"),), end), symptom="dns")
     network = walk.Network(lambda _: trace, lambda *_: Connected())
-    found = walk.trace(failure(HOST), health.of_objects(items, taken=SNAPSHOT.taken), (), network)
+    found = walk.find_root_causes(
+        failure(HOST), health.snapshot_from_objects(items, taken=SNAPSHOT.taken), (), network
+    )
     assert short(found) == [(ROUTE, "ClassNotServed", False)]

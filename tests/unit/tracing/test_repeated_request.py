@@ -25,4 +25,6 @@ def test_tls_is_blamed_only_if_the_step_got_no_response(observed, has_cause):
     scenario = Scenario(id="photos", node="", feature="", name="", verdict=Verdict.FAIL, steps=(step,))
     untrusted = Trace((Link(Ref.read("Controller"), "affected", "certificate not trusted"),), symptom="tls")
     network = websites.Network(lambda _url: untrusted, None)
-    assert bool(websites.causes(URL, Failure(scenario, step, observed, {}), None, network)) is has_cause
+    assert (
+        bool(websites.find_url_causes(URL, Failure(scenario, step, observed, {}), None, network)) is has_cause
+    )

@@ -22,9 +22,9 @@ from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, summary
-from clusterspec.reports.causes import cause_of, finding_of
+from clusterspec.reports.causes import cause_to_finding, finding_to_cause
 from clusterspec.reports.model import Cause, Hop, Run, Scenario, Step, Verdict
-from clusterspec.reports.roots import find_unrelated_problems, roots
+from clusterspec.reports.roots import find_unrelated_problems, group_by_root_cause
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner import assertion_values
 from clusterspec.runner.causes import assign_causes
@@ -98,7 +98,7 @@ def application(name, *, replicas=1, secret="", target=80):
     ]
 
 
-SNAPSHOT = health.of_objects(
+SNAPSHOT = health.snapshot_from_objects(
     [
         *application("wiki", secret="url"),
         *application("shop", replicas=0),
@@ -132,11 +132,11 @@ def failure(observed="", text="each website answers", fact=None, chapter="mine",
 
 
 def causes(failed, trace=FAILS, at_pod: Connected | Refused = Connected(), needed=()):  # noqa: B008
-    return walk.trace(failed, SNAPSHOT, needed, walk.Network(lambda _: trace, lambda *_: at_pod))
+    return walk.find_root_causes(failed, SNAPSHOT, needed, walk.Network(lambda _: trace, lambda *_: at_pod))
 
 
 def stored(found):
-    return tuple(map(cause_of, found))
+    return tuple(map(finding_to_cause, found))
 
 
 def short(found):
@@ -153,13 +153,19 @@ def test_three_outages_are_three_causes_and_the_decoy_is_apart(tmp_path):
     ]
     assert [hop.state for hop in found[0].path][-1] == "broken"
     traced = replace(
-        failed.scenario, diagnosis=stored(found), also_broken=stored(walk.other_problems(SNAPSHOT, found))
+        failed.scenario,
+        diagnosis=stored(found),
+        also_broken=stored(walk.list_unrelated_problems(SNAPSHOT, found)),
     )
     run = Run(
         "1", "c", "t", "", scenarios=(assign_causes(traced, RootCauseMatcher(map_causes_to_scenarios())),)
     )
     judged = evaluate_run(run)
-    lines = list(summary.lines(every := roots(run, judged), find_unrelated_problems(judged, every)))
+    lines = list(
+        summary.format_root_causes(
+            every := group_by_root_cause(run, judged), find_unrelated_problems(judged, every)
+        )
+    )
     assert lines[0] == "Down for users: wiki.example.org, shop.example.org and blog.example.org."
     assert lines[1] == "Failed: mine: no."
     assert lines[2].startswith("cause: Secret wiki/wiki: KeyNotFound")
@@ -251,7 +257,7 @@ def beside_an_ingress_without_tls(name, *traced):
 
 
 def test_a_host_outside_the_zone_is_the_mistake_of_its_ingress_whatever_else_that_lacks():
-    end = finding_of(Cause("Name blog.example.org", "HostOutsideZone"))
+    end = cause_to_finding(Cause("Name blog.example.org", "HostOutsideZone"))
     trace = Trace((Link(end.object, "broken"),), end, "dns", inside=False)
     traced = causes(failure("blog.example.org: no address"), trace)
     assert beside_an_ingress_without_tls("blog", *stored(traced)) == [
@@ -276,10 +282,10 @@ def test_a_known_issue_of_one_ingress_explains_only_the_answer_of_its_host(name,
 def test_a_name_server_s_service_is_a_suspect_only_if_it_is_silent(reason, suspects):
     items = application("dns")
     items[1]["spec"] |= {"type": "LoadBalancer", "ports": [{"port": 53, "protocol": "UDP"}]}
-    end = finding_of(Cause("Name dns.example.org", reason))
+    end = cause_to_finding(Cause("Name dns.example.org", reason))
     network = walk.Network(lambda _: Trace((Link(end.object, "broken"),), end, "dns"), lambda *_: Connected())
-    found = walk.trace(
-        failure("dns.example.org"), health.of_objects(items, taken=SNAPSHOT.taken), (), network
+    found = walk.find_root_causes(
+        failure("dns.example.org"), health.snapshot_from_objects(items, taken=SNAPSHOT.taken), (), network
     )
     assert short(found) == [(end.object, reason, False), *[("Service dns/dns", "NoAddress", True)] * suspects]
 
@@ -296,7 +302,7 @@ def test_a_broken_object_is_found_behind_many_healthy_ones():
     names = [f"app{number}" for number in range(30)]
     items = [one for name in names for one in application(name, secret="url" * (name == names[-1]))]
     failed = failure(", ".join(f"Deployment {name}/{name}" for name in names), fact="x")
-    found = walk.trace(failed, health.of_objects(items, taken=SNAPSHOT.taken), (), None)
+    found = walk.find_root_causes(failed, health.snapshot_from_objects(items, taken=SNAPSHOT.taken), (), None)
     assert short(found) == [("Secret app29/app29", "KeyNotFound", False)]
 
 
@@ -321,4 +327,4 @@ def test_the_hosts_of_scenarios_are_not_said_to_be_down_for_users():
     )
     scenario = replace(failure().scenario, diagnosis=(Cause("Tunnel vps", "NoRoute", affects=hosts),))
     run = Run("1", "c", "t", "", scenarios=(scenario,))
-    assert roots(run, evaluate_run(run))[0].affects == ("wiki.example.org", "new websites")
+    assert group_by_root_cause(run, evaluate_run(run))[0].affects == ("wiki.example.org", "new websites")

@@ -18,14 +18,14 @@ NAMES_IT = failure(fact="x", expected=f"the {WORKLOAD} has pods")
 
 
 def logging_errors(level):
-    snapshot = health.of_objects(application("blog"), taken=SNAPSHOT.taken)
+    snapshot = health.snapshot_from_objects(application("blog"), taken=SNAPSHOT.taken)
     finding = Finding.of(ERROR_LOGGED, WORKLOAD, "it logs an error", level=level, since=THEN)
     snapshot.derived(analysis.collect_findings)[WORKLOAD] = [finding]
     return snapshot
 
 
 def test_a_warning_on_the_path_of_a_failure_is_its_cause():
-    (found,) = walk.trace(NAMES_IT, logging_errors("warning"), (), None)
+    (found,) = walk.find_root_causes(NAMES_IT, logging_errors("warning"), (), None)
     assert short([found]) == [(str(WORKLOAD), "ErrorLogged", False)]
     assert not found.warning
 
@@ -34,7 +34,7 @@ def test_a_warning_on_the_path_of_a_failure_is_its_cause():
 def test_a_warning_ends_no_wait_and_is_not_also_broken(level, *, counts):
     snapshot = logging_errors(level)
     assert bool(walk.find_permanent_failure(NAMES_IT, snapshot, (), 180.0)) is counts
-    assert bool(walk.other_problems(snapshot, ())) is counts
+    assert bool(walk.list_unrelated_problems(snapshot, ())) is counts
 
 
 def test_a_warning_that_a_step_only_recorded_is_no_cause():

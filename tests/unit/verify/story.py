@@ -4,16 +4,16 @@ import subprocess
 from datetime import UTC, datetime
 
 from clusterspec import changes, health
-from clusterspec.changes.key import Key
+from clusterspec.changes.key import HmacKey
 from clusterspec.cli import check_result
-from clusterspec.reports.digest import digest
+from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Run
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import BaselineRun
-from clusterspec.verify.revision import History, Target
-from clusterspec.verify.watch import ClusterReader, Watch
+from clusterspec.verify.revision import GitHistory, TargetCommit
+from clusterspec.verify.watch import ClusterReader, SettleWatcher
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.site import Site, ago, ended
 from tests.unit.probes.test_waiting import FakeClock
@@ -67,9 +67,9 @@ def shop(*pods, revision=OLD, image="example.org/app:1", outdated=0, legacy=True
 
 
 def taken(site):
-    snapshot = health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
+    snapshot = health.snapshot_from_objects(site.items, site.logs, taken=datetime.now(UTC))
     snapshot.unread = getattr(site, "unread", {})
-    return snapshot, changes.of_objects(site.items, Key(b"of the test"))
+    return snapshot, changes.build_from_objects(site.items, HmacKey(b"of the test"))
 
 
 def recorded(snapshot):
@@ -80,21 +80,21 @@ def recorded(snapshot):
 
 def verified(before, moments, folder, *, revision=NEW, timeout=120):
     """Return the verdict, and the seconds that it has taken. moments: the site from each second on."""
-    clock, history = FakeClock(0.0), History(folder)
+    clock, history = FakeClock(0.0), GitHistory(folder)
     earlier = before and BaselineRun(recorded(taken(before)[0]), taken(before)[1])
-    target = revision and Target(revision, history)
+    target = revision and TargetCommit(revision, history)
 
     def now():
         return moments[max(second for second in moments if second <= clock.time)]
 
     cluster = ClusterReader(lambda: health.Snapshot(now().items, datetime.now(UTC), {}), lambda: taken(now()))
-    watch = Watch(
+    watch = SettleWatcher(
         cluster, target, lambda _, seen: Comparison(earlier, seen, is_of_a_commit=bool(target)), clock=clock
     )
     look = watch.settle(timeout)
     run = recorded(look.snapshot)
     return verdict.decide(
-        verdict.Evidence(look, [digest(run, evaluate_run(run))], run.scenarios, history, target)
+        verdict.Evidence(look, [build_digest(run, evaluate_run(run))], run.scenarios, history, target)
     ), clock.time
 
 

@@ -56,14 +56,16 @@ def make_page_check(state):
 
 
 def compare(site, original=None):
-    before = changes.of_objects((original or make_site()).items, KEY)
-    return Comparison(BaselineRun(Run("1", "home", "", EARLIER), before), changes.of_objects(site.items, KEY))
+    before = changes.build_from_objects((original or make_site()).items, KEY)
+    return Comparison(
+        BaselineRun(Run("1", "home", "", EARLIER), before), changes.build_from_objects(site.items, KEY)
+    )
 
 
 def measure_levels(site, *scenarios, original=None):
     comparison = compare(site, original)
     starts = ScenarioDependencies(comparison.now, {}).starts
-    coverage = measure_coverage(health.of_objects(site.items), comparison, scenarios, starts)
+    coverage = measure_coverage(health.snapshot_from_objects(site.items), comparison, scenarios, starts)
     assert all(bool(entry.next_step) == (entry.level != "exercised") for entry in coverage.objects)
     return {entry.object.kind: entry.level for entry in coverage.objects}
 
@@ -178,7 +180,9 @@ def test_the_destination_of_a_request_is_recorded(authority, path, contact):
 def test_a_failed_step_without_a_host_is_traced_from_the_host_of_its_journey():
     scenario = make_scenario(Verdict.FAIL, 'she sees "Saved"', subjects=(HOST,), contacted=(HOST,))
     failure = failed_step.Failure(scenario, scenario.steps[0], None, {})
-    assert failed_step.urls(failure, health.of_objects(make_site().items)) == ["https://shop.example.org/"]
+    assert failed_step.list_failed_urls(failure, health.snapshot_from_objects(make_site().items)) == [
+        "https://shop.example.org/"
+    ]
 
 
 def test_the_default_objects_of_a_namespace_count_only_when_edited():

@@ -2,14 +2,14 @@
 
 import pytest
 
-from clusterspec.changes.model import Difference, Field
+from clusterspec.changes.model import Difference, FieldChange
 from clusterspec.changes.suspect_fields import filter_relevant
 from clusterspec.findings.ref import Ref
 
 
 @pytest.mark.parametrize("message", ["exit code 1", "unknown flag: --fast"])
 def test_a_new_object_does_not_displace_an_edit_that_the_failure_does_not_quote(message):
-    option = Field("spec.template.spec.containers[app].args[--fast]", "added")
+    option = FieldChange("spec.template.spec.containers[app].args[--fast]", "added")
     both = [
         Difference(Ref("Deployment", "shop", "web"), "changed", (option,)),
         Difference(Ref("ConfigMap", "shop", "flags"), "added"),
@@ -20,8 +20,8 @@ def test_a_new_object_does_not_displace_an_edit_that_the_failure_does_not_quote(
 def test_the_label_of_a_redaction_does_not_blame_its_variable():
     containers = "spec.template.spec.containers[app]"
     fields = (
-        Field(f"{containers}.image", "changed", "a:1", "a:2"),
-        Field(f"{containers}.env[DB_PASSWORD].value", "added"),
+        FieldChange(f"{containers}.image", "changed", "a:1", "a:2"),
+        FieldChange(f"{containers}.env[DB_PASSWORD].value", "added"),
     )
     changed = [Difference(Ref("Deployment", "shop", "web"), "changed", fields)]
     assert filter_relevant(changed, "CrashLoopBackOff", "cannot use [redacted: DB_PASSWORD]") == changed

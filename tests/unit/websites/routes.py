@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime
 
-from clusterspec.health.snapshots.files import of_objects
-from clusterspec.kube.objects import EVERYWHERE
+from clusterspec.health.snapshots.files import snapshot_from_objects
+from clusterspec.kube.objects import ALL_NAMESPACES
 
 GATEWAY_API = "gateway.networking.k8s.io/v1"
 LONG_AGO = "2020-01-01T00:00:00Z"
@@ -105,4 +105,6 @@ def policy(place, kind, target, *, section=None, **spec):
 def snapshot(*items):
     """Return a snapshot as a check has it: scrubbed, and with all objects of the kinds that publish."""
     kinds = {"Gateway", "HTTPRoute", "Ingress", "Service", "Pod", *(entry["kind"] for entry in items)}
-    return of_objects(items, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, (EVERYWHERE,)))
+    return snapshot_from_objects(
+        items, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, (ALL_NAMESPACES,))
+    )

@@ -33,14 +33,16 @@ def test_healthy_website_is_asked_a_few_times_by_get_and_no_other_host_is(world)
     world.proxy(wiki)
     world.pod(wiki)
     wildcard = route("all", hosts=["*.example.org"])
-    assert checks.findings(snapshot(*SITE, wildcard), None, world.visitor()) == ()
+    assert checks.list_website_findings(snapshot(*SITE, wildcard), None, world.visitor()) == ()
     assert {(method, host) for method, host, _ in world.requests} == {("GET", WIKI)}
     assert len(world.requests) == 5
 
 
 def test_only_the_chosen_published_hosts_are_asked(world):
     objects = snapshot(*SITE, route("shop", hosts=["shop.example.org"]))
-    found = checks.findings(objects, ["shop.example.org", "foreign.example.org"], world.visitor())
+    found = checks.list_website_findings(
+        objects, ["shop.example.org", "foreign.example.org"], world.visitor()
+    )
     assert [(finding.object, finding.reason) for finding in found] == [
         ("Name shop.example.org", "NameNotResolved")
     ]
@@ -61,8 +63,8 @@ def test_silent_resolver_decides_nothing(monkeypatch, code, is_decided):
         raise socket.gaierror(code, "no")
 
     monkeypatch.setattr(socket, "getaddrinfo", resolve)
-    survey = checks.Survey(snapshot(*SITE), checks.Visitor(LocalVantage("here")))
-    outcome = checks.outcome(survey, "hosts-resolve")
+    survey = checks.WebsiteSurvey(snapshot(*SITE), checks.WebsiteClient(LocalVantage("here")))
+    outcome = checks.check_requirement(survey, "hosts-resolve")
     assert (bool(outcome.findings), bool(outcome.obstacle)) == (is_decided, not is_decided)
 
 
@@ -175,7 +177,7 @@ def test_failure_is_traced_to_the_workload(world):
         *("HTTPRoute shop/wiki", "Service shop/wiki", "Deployment shop/wiki"),
     ]
     idle = snapshot(*objects).expecting(Expectations(idle_workloads=("shop/wiki",)))
-    assert checks.outcome(checks.Survey(idle, world.visitor()), ANSWER).findings == ()
+    assert checks.check_requirement(checks.WebsiteSurvey(idle, world.visitor()), ANSWER).findings == ()
 
 
 def test_closed_target_port_is_named(world):
@@ -248,8 +250,8 @@ def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_works
     world.proxy(wiki)
     internet = Place("the internet", {WIKI: ["192.0.2.7"]})
     assert said(world.outcome(ANSWER, *SITE, internet=internet)) == ["Address 192.0.2.7: NoConnection"]
-    survey = checks.Survey(snapshot(*SITE), world.visitor(internet=Place("the internet")))
-    assert checks.outcome(survey, ANSWER).kept
+    survey = checks.WebsiteSurvey(snapshot(*SITE), world.visitor(internet=Place("the internet")))
+    assert checks.check_requirement(survey, ANSWER).kept
     assert [gap.why for gap in checks.list_internet_gaps(survey)] == [
         "the requests were sent from the workstation"
     ]

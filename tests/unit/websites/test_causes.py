@@ -1,11 +1,11 @@
 """A website's failure names its true cause, with advice that fits."""
 
 from clusterspec.cli import check_result
-from clusterspec.reports.digest import Entry, digest
+from clusterspec.reports.digest import DigestEntry, build_digest
 from clusterspec.reports.model import Cause, Run
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.websites import checking, promises, sign_in
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.survey import WebsiteSurvey
 from tests.unit.websites.routes import ingress, item, snapshot
 from tests.unit.websites.world import WIKI, backend, wiki
 
@@ -25,11 +25,11 @@ def test_a_secret_with_two_writers_is_the_only_cause_of_a_wrong_certificate(worl
         for name in ("wiki", "copy")
     )
     objects = snapshot(ingress(tls=[{"hosts": [WIKI], "secretName": "tls"}]), *backend(), *certificates)
-    scenarios = [*checking.check_websites(Survey(objects, world.visitor()), ())]
+    scenarios = [*checking.check_websites(WebsiteSurvey(objects, world.visitor()), ())]
     run = check_result.evaluate_snapshot(
         objects, (), Run("20260101T000000Z-0000", "home", "", "2026-01-01T00:00:00Z"), scenarios
     )
-    causes = [entry.cause for entry in digest(run, evaluate_run(run)).problems]
+    causes = [entry.cause for entry in build_digest(run, evaluate_run(run)).problems]
     assert [(cause.reason, cause.affects, cause.latent) for cause in causes] == [
         ("WrittenTwice", (WIKI,), False)
     ]
@@ -38,10 +38,12 @@ def test_a_secret_with_two_writers_is_the_only_cause_of_a_wrong_certificate(worl
 
 def test_the_advice_for_a_missing_record_names_its_writer(world):
     world.workstation.names.clear()
-    (finding,) = world.outcome(promises.RESOLVE, ingress(), *backend(), *backend("external-dns")).findings
+    (finding,) = world.outcome(
+        promises.HOSTS_RESOLVE, ingress(), *backend(), *backend("external-dns")
+    ).findings
     assert "filters and log of Deployment shop/external-dns" in finding.remediation
 
 
 def test_a_host_whose_login_fails_is_not_called_down():
     cause = Cause("Client wiki", sign_in.LOGIN_REJECTED.reason, affects=(WIKI,))
-    assert Entry(cause, ()).outage == f"nobody can sign in to {WIKI}"
+    assert DigestEntry(cause, ()).outage == f"nobody can sign in to {WIKI}"

@@ -156,7 +156,9 @@ def test_wildcard_stands_for_other_names():
     ],
 )
 def test_rules_of_traefik(text, expected):
-    assert [(way.host, way.path, way.conditional) for way in traefik_rules.alternatives(text)] == expected
+    assert [
+        (way.host, way.path, way.conditional) for way in traefik_rules.parse_alternatives(text)
+    ] == expected
 
 
 def test_middleware_protects_by_what_it_does_and_not_by_its_name():

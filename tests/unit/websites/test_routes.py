@@ -8,7 +8,7 @@ from clusterspec.health.ingress import hosts
 from clusterspec.health.references import policy_targets
 from clusterspec.probes.cluster import resources
 from clusterspec.probes.cluster.snapshots import _PATHS
-from clusterspec.probes.nameservers.published import hosts_of
+from clusterspec.probes.nameservers.published import extract_route_hosts
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.settings.holdings import find_losses
 from clusterspec.probes.web import routes as listing_routes
@@ -41,14 +41,16 @@ def test_route_has_what_an_ingress_has():
     )
     assert (found.covers(WIKI), found.secrets, found.paths) == (True, {("network", "all")}, (f"{WIKI}/",))
     assert (found.authenticated, found.rootless) == (True, ())
-    assert [host.resource for host in hosts_of([found], "example.org")] == ["httproute/shop/wiki"]
+    assert [host.resource for host in extract_route_hosts([found], "example.org")] == ["httproute/shop/wiki"]
 
 
 @pytest.fixture
 def held(monkeypatch):
     def of(*items, forbidden=()):
-        monkeypatch.setattr(listing_routes, "routing", lambda *_: listing_routes.Routing(items, forbidden))
-        return baseline.held(api_of(*(entry for entry in items if entry["kind"] in _PATHS)))
+        monkeypatch.setattr(
+            listing_routes, "read_routing", lambda *_: listing_routes.Routing(items, forbidden)
+        )
+        return baseline.read_current_settings(api_of(*(entry for entry in items if entry["kind"] in _PATHS)))
 
     return of
 

@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec.discovery import login_starts
 from clusterspec.websites import checking, promises
-from clusterspec.websites.survey import Survey
+from clusterspec.websites.survey import WebsiteSurvey
 from tests.unit.websites.routes import gateway, route, rule, snapshot
 from tests.unit.websites.shop import AUTH, Shop
 from tests.unit.websites.world import PUBLIC, WIKI, backend
@@ -45,7 +45,9 @@ def ask(world):
             *(backend("api") if api else ()),
         )
         before = earlier and earlier[promises.STILL_SERVED]
-        found = checking.check_websites_and_logins(Survey(objects, world.visitor()), (), starts or {}, before)
+        found = checking.check_websites_and_logins(
+            WebsiteSurvey(objects, world.visitor()), (), starts or {}, before
+        )
         return {result.id: result for result in found}
 
     return run
@@ -150,13 +152,13 @@ def test_a_loss_is_a_problem_once_and_then_a_warning_until_it_is_mended(ask):
 
 def test_a_host_that_is_down_is_named_once_and_remembered(ask):
     down = ask(answering("/", 502), ask(WITH_API))
-    assert (len(down[promises.ANSWER].diagnosis), said(down)) == (1, [])
+    assert (len(down[promises.HOSTS_RESPOND].diagnosis), said(down)) == (1, [])
     assert said(ask(answering("/api", 404), down)) == [f"{ROUTE}: NoLongerServed"]
 
 
 def test_the_login_of_synapse_is_followed_although_no_page_links_to_it(ask):
     objects = snapshot(gateway(), route("wiki", rule("/_matrix", "synapse")), *backend("synapse"))
-    (start,) = (starts := login_starts.by_host(objects))[WIKI]
+    (start,) = (starts := login_starts.map_login_paths(objects))[WIKI]
     login = f"https://{AUTH}/authorize?client_id=wiki&response_type=code&redirect_uri=https://{WIKI}/callback"
     synapse = answering(start.partition("?")[0], 302, shop=Shop(("/_matrix",)), Location=login)
     assert said(ask(synapse, starts=starts)) == [f"{ROUTE}: CallbackNotServed"]

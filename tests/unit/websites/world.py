@@ -8,7 +8,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from clusterspec.probes.vantage import Completed
 from clusterspec.websites import checks
-from clusterspec.websites.visitor import Visitor
+from clusterspec.websites.visitor import WebsiteClient
 from tests.unit.probes.servers import serving
 from tests.unit.websites.routes import LONG_AGO, item, snapshot
 
@@ -138,10 +138,10 @@ class World:
 
     def visitor(self, **how):
         in_pod = (lambda pod: self.pods.get(pod.name, Place("a pod"))) if self.pods else None
-        return Visitor(self.workstation, self.authority.file, in_pod=in_pod, **how)
+        return WebsiteClient(self.workstation, self.authority.file, in_pod=in_pod, **how)
 
     def outcome(self, promise, *items, **how):
-        return checks.outcome(checks.Survey(snapshot(*items), self.visitor(**how)), promise)
+        return checks.check_requirement(checks.WebsiteSurvey(snapshot(*items), self.visitor(**how)), promise)
 
 
 def said(outcome):

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
-from clusterspec.probes.browser.session import SECONDS, BrowserTimedOut, host_of, strip_query
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, BrowserTimedOut, host_of, strip_query
 
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page
@@ -45,7 +45,7 @@ def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | St
     provider_host, was_prompted, completed_stages = host_of(page.url), False, set[str]()
     if not _is_in_flow(page, provider_host):
         return SignedIn(asked=False)
-    deadline = time.monotonic() + SECONDS
+    deadline = time.monotonic() + PAGE_TIMEOUT_SECONDS
     while time.monotonic() < deadline:
         stage = _detect_next_stage(page, provider_host, completed_stages)
         if stage == "gone":
@@ -61,7 +61,9 @@ def sign_in(page: Page, username: str, password: str) -> SignedIn | Refused | St
         elif stage:
             page.locator(stage).first.click()
         completed_stages.add(stage)
-    return Stuck(strip_query(page.url), page.title(), f"authentik's flow did not end within {SECONDS:g} s")
+    return Stuck(
+        strip_query(page.url), page.title(), f"authentik's flow did not end within {PAGE_TIMEOUT_SECONDS:g} s"
+    )
 
 
 def _submit_identification(page: Page, username: str, password: str) -> bool:

@@ -29,14 +29,14 @@ BACKUPS = {"gitea-backup": "gitea", "identity-backup": "identity", "powerdns-bac
 """The namespace of each backup CronJob, whose Secret holds the restic password and the backup server's SSH key."""
 
 
-def file(lab: Lab, name: str = NAME) -> Path:
+def manifest_path(lab: Lab, name: str = NAME) -> Path:
     """Return the path of a SealedSecret (YAML)."""
     return lab.persistent / f"{name}.sealed.yaml"
 
 
 def read_encrypted_data(lab: Lab, name: str = NAME) -> dict[str, str]:
     """Return the sealed values of a SealedSecret, by their keys."""
-    return yaml.safe_load(file(lab, name).read_text())["spec"]["encryptedData"]
+    return yaml.safe_load(manifest_path(lab, name).read_text())["spec"]["encryptedData"]
 
 
 def start(lab: Lab) -> None:
@@ -48,7 +48,7 @@ def start(lab: Lab) -> None:
 
 
 def _seal(lab: Lab, name: str, namespace: str, values: Mapping[str, str]) -> None:
-    if file(lab, name).exists():
+    if manifest_path(lab, name).exists():
         return
     secret = {
         "apiVersion": "v1",
@@ -60,9 +60,9 @@ def _seal(lab: Lab, name: str, namespace: str, values: Mapping[str, str]) -> Non
     sealed = lab.run(
         ["kubeseal", "--format=yaml", "--cert", lab.persistent / "sealing.crt"], stdin=json.dumps(secret)
     )
-    temporary_file = file(lab, name).with_suffix(".new")
+    temporary_file = manifest_path(lab, name).with_suffix(".new")
     temporary_file.write_text(sealed)
-    temporary_file.replace(file(lab, name))
+    temporary_file.replace(manifest_path(lab, name))
 
 
 UNIT: Unit[Lab] = Unit(
@@ -72,7 +72,7 @@ UNIT: Unit[Lab] = Unit(
     artifacts=("sealed-secrets",),
     start=start,
     gate=Gate(
-        observe=lambda lab: [name for name in (NAME, *BACKUPS) if not file(lab, name).exists()],
+        observe=lambda lab: [name for name in (NAME, *BACKUPS) if not manifest_path(lab, name).exists()],
         expected="the sealed files exist",
         timeouts="file",
     ),

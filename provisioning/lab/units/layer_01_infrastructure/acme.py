@@ -36,12 +36,12 @@ def environments(lab: Lab) -> Mapping[str, AcmeEnvironment]:
     return {"production": lab.acme.production, "staging": lab.acme.staging}
 
 
-def https_authority(lab: Lab) -> Path:
+def https_ca_file(lab: Lab) -> Path:
     """Return the certificate (PEM) that clients of the ACME directories must trust."""
     return lab.pki / "acme-https.crt"
 
 
-def roots(lab: Lab, name: str) -> Path:
+def root_ca_file(lab: Lab, name: str) -> Path:
     """Return the path of the root certificate (PEM) of an environment."""
     return lab.state / "acme" / f"{name}-roots.pem"
 
@@ -51,7 +51,7 @@ def start(lab: Lab) -> None:
     names = sorted({_host(environment) for environment in environments(lab).values()})
     certificates.create_ca(lab.pki / "acme-https", "the lab's authority for ACME servers")
     if not (lab.pki / "acme-server.crt").exists():
-        certificates.sign(
+        certificates.issue_certificate(
             lab.pki / "acme-https", lab.pki / "acme-server", names[0], serves=(*names, "127.0.0.1")
         )
     shared = {
@@ -102,7 +102,7 @@ def ready_environments(lab: Lab) -> tuple[str, ...]:
 
 def _save_root(lab: Lab, name: str, environment: AcmeEnvironment) -> bool:
     root = _fetch_body(lab, lab.vantage(HOST), f"https://127.0.0.1:{_management_port(environment)}/roots/0")
-    file = roots(lab, name)
+    file = root_ca_file(lab, name)
     if root and not (file.exists() and file.read_bytes() == root):
         file.parent.mkdir(exist_ok=True)
         file.write_bytes(root)
@@ -111,7 +111,7 @@ def _save_root(lab: Lab, name: str, environment: AcmeEnvironment) -> bool:
 
 def _fetch_body(lab: Lab, vantage: Vantage, url: str) -> bytes:
     """Return the response body; empty if there is none."""
-    reply = http.get(vantage, url, verify=https_authority(lab), timeout=5.0)
+    reply = http.get(vantage, url, verify=https_ca_file(lab), timeout=5.0)
     return reply.body if isinstance(reply, Response) and reply.status == HTTPStatus.OK else b""
 
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.units.layer_01_infrastructure.apiserver import health
+from clusterspec.provisioning.lab.units.layer_01_infrastructure.apiserver import check_health
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -53,7 +53,7 @@ UNIT: Unit[Lab] = Unit(
     artifacts=("etcd",),  # its gate waits for an API server
     start=start,
     gate=Gate(
-        observe=lambda lab: health(lab, str(lab.inventory.vips.api)),
+        observe=lambda lab: check_health(lab, str(lab.inventory.vips.api)),
         until=lambda answer: answer.answering,
         expected="the API is ready behind its VIP",
         timeouts="apiserver",

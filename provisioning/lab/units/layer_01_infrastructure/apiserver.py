@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.cluster.etcd import endpoint
+from clusterspec.probes.cluster.etcd import etcd_client_url
 from clusterspec.probes.kubernetes import ApiHealth, api_health
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
@@ -24,7 +24,7 @@ AUDIT_POLICY, AUDIT_LOG = "/etc/kubernetes/audit.yaml", "/var/log/kubernetes/aud
 
 def start(lab: Lab) -> None:
     """Start the API servers."""
-    etcd_endpoints = ",".join(endpoint(host.address) for host in lab.controlplanes)
+    etcd_endpoints = ",".join(etcd_client_url(host.address) for host in lab.controlplanes)
     for host in lab.controlplanes:
         lab.serve(
             host.name,
@@ -77,11 +77,11 @@ def start(lab: Lab) -> None:
 
 def unready_servers(lab: Lab) -> tuple[ApiHealth, ...]:
     """Return the health check result of each API server that is not ready."""
-    answers = (health(lab, host.address) for host in lab.controlplanes)
+    answers = (check_health(lab, host.address) for host in lab.controlplanes)
     return tuple(answer for answer in answers if not answer.answering)
 
 
-def health(lab: Lab, address: str) -> ApiHealth:
+def check_health(lab: Lab, address: str) -> ApiHealth:
     """Ask the API server at `address` whether it is ready, from the workstation."""
     return api_health(lab.vantage("workstation"), lab.kubeconfig, address, timeout=2.0)
 

@@ -54,7 +54,7 @@ def nodes_missing_routes(lab: Lab) -> tuple[str, ...]:
     expected_routes = len(lab.nodes) - 1
     problems: list[str] = []
     for host in lab.nodes:
-        table = network.run_in_namespace(network.namespace(lab.name, host.name), ["ip", "-4", "route"])
+        table = network.run_in_namespace(network.netns_name(lab.name, host.name), ["ip", "-4", "route"])
         routes = sum(
             1 for line in table.splitlines() if line.startswith(_pod_route_prefix(lab)) and " via " in line
         )

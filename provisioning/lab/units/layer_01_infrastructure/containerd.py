@@ -25,7 +25,7 @@ def start(lab: Lab) -> None:
         root = lab.root(host.name)
         store = root / "var/lib/containerd"
         if not store.exists():
-            images.plant(lab.artifacts.image_seed, store)
+            images.preload_images(lab.artifacts.image_seed, store)
         plugins = root / "opt/cni/bin"
         plugins.mkdir(parents=True, exist_ok=True)
         for name in PLUGINS:

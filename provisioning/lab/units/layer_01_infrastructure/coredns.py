@@ -24,5 +24,5 @@ UNIT: Unit[Lab] = Unit(
     layer=Layer.INFRASTRUCTURE,
     needs=("cni", "operator_access", "controller_manager", "scheduler"),
     start=start,
-    gate=rollout.complete("kube-system", "deployment/coredns"),
+    gate=rollout.completion_gate("kube-system", "deployment/coredns"),
 )

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.cluster.etcd import Certificates, endpoint, status
+from clusterspec.probes.cluster.etcd import Certificates, etcd_client_url, get_member_status
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
@@ -34,8 +34,8 @@ def start(lab: Lab, newer_flags: tuple[str, ...] = ("--snapshot-catchup-entries=
             f"--initial-cluster-token={lab.name}",
             f"--initial-advertise-peer-urls=https://{host.address}:2380",
             f"--listen-peer-urls=https://{host.address}:2380",
-            f"--advertise-client-urls={endpoint(host.address)}",
-            f"--listen-client-urls={endpoint('127.0.0.1')},{endpoint(host.address)}",
+            f"--advertise-client-urls={etcd_client_url(host.address)}",
+            f"--listen-client-urls={etcd_client_url('127.0.0.1')},{etcd_client_url(host.address)}",
             f"--cert-file={PKI}/server.crt",
             f"--key-file={PKI}/server.key",
             "--client-cert-auth",
@@ -66,8 +66,8 @@ def members_without_leader(lab: Lab) -> tuple[str, ...]:
     )
     problems: list[str] = []
     for host in lab.controlplanes:
-        member_status = status(
-            lab.vantage("workstation"), endpoint(host.address), client_certificates, timeout=2.0
+        member_status = get_member_status(
+            lab.vantage("workstation"), etcd_client_url(host.address), client_certificates, timeout=2.0
         )
         if isinstance(member_status, NetworkFailure) or not member_status.leader:
             problems.append(f"{host.name}: {member_status}")

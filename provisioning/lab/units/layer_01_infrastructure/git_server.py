@@ -23,17 +23,17 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 HOST, BRANCH = "parent", "main"
-SYNC = REPOSITORY / "k8s/flux-system/gotk-sync.yaml"
+SYNC_MANIFEST = REPOSITORY / "k8s/flux-system/gotk-sync.yaml"
 """The manifest with Flux's GitRepository and root Kustomization."""
 
 
 def url() -> str:
     """Return the repository URL from Flux's GitRepository."""
-    source, _ = yaml.safe_load_all(SYNC.read_text())
+    source, _ = yaml.safe_load_all(SYNC_MANIFEST.read_text())
     return str(source["spec"]["url"])
 
 
-def name() -> str:
+def get_hostname() -> str:
     """Return the server's host name."""
     return urlsplit(url()).hostname or ""
 
@@ -41,7 +41,7 @@ def name() -> str:
 def known_host(lab: Lab) -> str:
     """Return the server's known_hosts entry, for both its hostname and its address."""
     kind, key, _ = (lab.persistent / "git_host.pub").read_text().split()
-    return f"{name()},{lab.inventory.lab.parent} {kind} {key}\n"
+    return f"{get_hostname()},{lab.inventory.lab.parent} {kind} {key}\n"
 
 
 def start(lab: Lab) -> None:
@@ -68,7 +68,7 @@ def repository(lab: Lab) -> Path:
     return lab.git_storage / Path(urlsplit(url()).path).name
 
 
-def head(lab: Lab) -> str:
+def read_head_commit(lab: Lab) -> str:
     """Return the branch's current commit on the server. Raises CannotObserve if nothing has been pushed."""
     file = repository(lab) / "refs/heads" / BRANCH
     try:
@@ -80,7 +80,7 @@ def head(lab: Lab) -> str:
 def is_reachable(lab: Lab) -> bool:
     """Return whether a node can connect to the Git server by hostname."""
     try:
-        lab.vantage(lab.nodes[-1].name).dial(name(), 22, timeout=2).close()
+        lab.vantage(lab.nodes[-1].name).dial(get_hostname(), 22, timeout=2).close()
     except OSError:
         return False
     return True

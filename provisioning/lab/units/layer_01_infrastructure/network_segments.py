@@ -17,12 +17,12 @@ if TYPE_CHECKING:
 
 def start(lab: Lab) -> None:
     """Create each segment, and connect the hosts without processes of their own."""
-    present = network.namespaces(lab.name)
+    present = network.list_netns(lab.name)
     for segment in lab.topology.networks:
-        if network.namespace(lab.name, segment.name) not in present:
+        if network.netns_name(lab.name, segment.name) not in present:
             network.create_segment(lab.name, segment)
     for host in lab.topology.hosts:
-        if host not in lab.machines and network.namespace(lab.name, host.name) not in present:
+        if host not in lab.machines and network.netns_name(lab.name, host.name) not in present:
             network.connect_host(lab.name, lab.topology, host)
 
 
@@ -32,7 +32,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("sealing_key_pair", "operator_identity"),
     start=start,
     gate=Gate(
-        observe=lambda lab: network.namespaces(lab.name),
+        observe=lambda lab: network.list_netns(lab.name),
         until=lambda namespaces: len(namespaces) > 0,
         expected="the network segments exist",
         timeouts="file",

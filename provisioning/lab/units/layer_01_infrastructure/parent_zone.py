@@ -34,12 +34,12 @@ COMMAND = "mkdir -p /run/pdns /etc/powerdns/pdns.d && exec pdns_server --guardia
 
 def start(lab: Lab) -> None:
     """Write the zones and start the server."""
-    serve(lab, zones(lab))
+    serve(lab, build_zones(lab))
 
 
-def zones(lab: Lab) -> dict[str, list[str]]:
+def build_zones(lab: Lab) -> dict[str, list[str]]:
     """Return the records of each zone, by its name."""
-    return {name: zone(lab, name) for name in ("", *_ancestor_zones(lab), "example")}
+    return {name: build_zone_records(lab, name) for name in ("", *_ancestor_zones(lab), "example")}
 
 
 def serve(lab: Lab, zones: Mapping[str, list[str]]) -> None:
@@ -56,7 +56,7 @@ def serve(lab: Lab, zones: Mapping[str, list[str]]) -> None:
     lab.serve(HOST, "pdns", "/bin/sh", "-c", COMMAND, files=files)
 
 
-def zone(lab: Lab, name: str) -> list[str]:
+def build_zone_records(lab: Lab, name: str) -> list[str]:
     """The records of one zone, except SOA and NS, in zone file format."""
     servers = lab.dns.nameservers
     if name == "example":
@@ -70,7 +70,7 @@ def zone(lab: Lab, name: str) -> list[str]:
             f"{SERVER} IN A {lab.inventory.lab.parent}",
             f"{backup_store.NAME}. IN A {lab.inventory.lab.parent}",
             f"{chart_repository.NAME}. IN A {lab.inventory.lab.parent}",
-            f"{git_server.name()}. IN A {lab.inventory.lab.parent}",
+            f"{git_server.get_hostname()}. IN A {lab.inventory.lab.parent}",
             *(f"{host}. IN A {lab.inventory.lab.internet}" for host in sorted(filter(None, hosts))),
         ]
     if name == lab.dns.parent:

@@ -44,7 +44,7 @@ def start(lab: Lab) -> None:
         _run_kubeadm_phase(lab, host, folder, "certs", "all")
         for name in ("controller-manager", "scheduler"):
             _run_kubeadm_phase(lab, host, folder, "kubeconfig", name, "--kubeconfig-dir", folder.parent)
-        sign(lab, folder / "vip-check", VIP_CHECK)
+        issue_client_certificate(lab, folder / "vip-check", VIP_CHECK)
     for host in lab.nodes:
         folder = _etc_kubernetes(lab, host)
         shared = lab.pki / "shared"
@@ -59,7 +59,7 @@ def start(lab: Lab) -> None:
             )
         )
         # The cluster's CA signs the kubelet's serving certificate, so that clients can verify it.
-        sign(
+        issue_client_certificate(
             lab,
             folder / "pki/kubelet",
             f"system:node:{host.name}",
@@ -100,12 +100,14 @@ def _copy(source: Path, target: Path) -> None:
     shutil.copy2(source, target)
 
 
-def sign(lab: Lab, target: Path, user: str, group: str = "", *, serves: tuple[str, ...] = ()) -> None:
+def issue_client_certificate(
+    lab: Lab, target: Path, user: str, group: str = "", *, serves: tuple[str, ...] = ()
+) -> None:
     """Write `target`.crt and .key for `user` in `group`, signed by the cluster's CA.
 
     With `serves` it is a serving certificate for these names and IPv4 addresses, otherwise a client certificate.
     """
-    certificates.sign(lab.pki / "shared/ca", target, user, group, serves=serves)
+    certificates.issue_certificate(lab.pki / "shared/ca", target, user, group, serves=serves)
 
 
 UNIT: Unit[Lab] = Unit(

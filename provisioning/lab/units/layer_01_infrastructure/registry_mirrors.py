@@ -19,16 +19,16 @@ PREFIX = "/docker-hub-proxy"
 """The path in the platform's registry that serves the Docker Hub pull-through cache."""
 
 
-def mirror(lab: Lab, registry: str = "") -> str:
+def mirror_url(lab: Lab, registry: str = "") -> str:
     """Return the URL of the platform's registry for containerd. For "quay.example" its path is "/quay-proxy"."""
-    is_docker_hub = registry in {"", upstream_registry.name(lab)}
+    is_docker_hub = registry in {"", upstream_registry.docker_hub_hostname(lab)}
     prefix = PREFIX if is_docker_hub else f"/{registry.partition('.')[0]}-proxy"
     return f"https://{lab.inventory.services['registry'].host}{prefix}"
 
 
 def start(lab: Lab) -> None:
     """Write the mirrors of each node."""
-    for registry in upstream_registry.names(lab):
+    for registry in upstream_registry.list_hostnames(lab):
         _write_mirror_config(lab, registry)
 
 
@@ -37,12 +37,12 @@ def _write_mirror_config(lab: Lab, registry: str) -> None:
     folder = f"/etc/containerd/certs.d/{registry}"
     ca_files = {
         f"{folder}/upstream.pem": upstream_registry.ca_file(lab).read_text(),
-        f"{folder}/mirror.pem": acme.roots(lab, lab.acme.environment).read_text(),
+        f"{folder}/mirror.pem": acme.root_ca_file(lab, lab.acme.environment).read_text(),
     }
     hosts_toml = lab.render(
         "registry_mirror.toml",
         registry=registry,
-        mirror=mirror(lab, registry),
+        mirror=mirror_url(lab, registry),
         upstream_authority=f"{folder}/upstream.pem",
         mirror_authority=f"{folder}/mirror.pem",
     )

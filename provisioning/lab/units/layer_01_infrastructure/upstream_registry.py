@@ -29,14 +29,14 @@ FOLDER = "/var/lib/registry"
 _BUSYBOX = SystemPath("/bin/busybox")
 
 
-def names(lab: Lab) -> tuple[str, ...]:
+def list_hostnames(lab: Lab) -> tuple[str, ...]:
     """Return the host names of the registry; the lab's nodes have a mirror for each."""
     return require_section(lab.inventory.registry, "registry").mirrored
 
 
-def name(lab: Lab) -> str:
+def docker_hub_hostname(lab: Lab) -> str:
     """Return the hostname that replaces Docker Hub."""
-    return names(lab)[0]
+    return list_hostnames(lab)[0]
 
 
 def ca_file(lab: Lab) -> Path:
@@ -50,11 +50,13 @@ def start(lab: Lab) -> None:
     for reference in require_section(lab.inventory.registry, "registry").unseen:
         path = urlsplit(f"//{reference}").path.lstrip("/")
         image, _, tag = path.rpartition(":")
-        published.publish(lab.root(HOST) / FOLDER.lstrip("/"), image, tag, busybox)
+        published.publish_image(lab.root(HOST) / FOLDER.lstrip("/"), image, tag, busybox)
     certificates.create_ca(ca_file(lab).with_suffix(""), "the lab's authority for public registries")
     server = lab.pki / "registry-upstream"
     if not server.with_suffix(".crt").exists():
-        certificates.sign(ca_file(lab).with_suffix(""), server, name(lab), serves=names(lab))
+        certificates.issue_certificate(
+            ca_file(lab).with_suffix(""), server, docker_hub_hostname(lab), serves=list_hostnames(lab)
+        )
     files = {
         f"/etc/registry/https.{extension}": server.with_suffix(f".{extension}").read_text()
         for extension in ("crt", "key")
@@ -72,7 +74,7 @@ def start(lab: Lab) -> None:
 def is_reachable(lab: Lab) -> bool:
     """Return whether the registry answers a node at its public name."""
     node = lab.vantage(lab.nodes[-1].name)
-    reply = http.get(node, f"https://{name(lab)}/v2/", verify=ca_file(lab), timeout=5.0)
+    reply = http.get(node, f"https://{docker_hub_hostname(lab)}/v2/", verify=ca_file(lab), timeout=5.0)
     return isinstance(reply, Response) and reply.status == HTTPStatus.OK
 
 

@@ -26,7 +26,9 @@ def start(lab: Lab) -> None:
     certificates.create_ca(lab.pki / "own-sites-ca", "the lab's authority for the VPS' own sites")
     sites = lab.front.own_sites or (HOST,)
     if not (lab.pki / "own-sites.crt").exists():
-        certificates.sign(lab.pki / "own-sites-ca", lab.pki / "own-sites", sites[0], serves=sites)
+        certificates.issue_certificate(
+            lab.pki / "own-sites-ca", lab.pki / "own-sites", sites[0], serves=sites
+        )
     lab.serve(
         HOST,
         lab.front.proxy,

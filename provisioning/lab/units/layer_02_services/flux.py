@@ -8,13 +8,16 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import kustomization, rollout, settings
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.units.layer_02_services import repository
-from clusterspec.provisioning.lab.units.layer_02_services.flux_definitions import CONTROLLERS, STAND_IN
+from clusterspec.provisioning.lab.units.layer_02_services.flux_definitions import (
+    CONTROLLERS,
+    SIMULATED_CONTROLLER,
+)
 from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
 
 if TYPE_CHECKING:
@@ -22,15 +25,17 @@ if TYPE_CHECKING:
 
     from clusterspec.provisioning.lab.lab import Lab
 
-ROOT = "flux-system"
+ROOT_KUSTOMIZATION = "flux-system"
 """The name of the namespace, the GitRepository, the root Kustomization and the Secret with the deploy key."""
 _RECONCILE_ANNOTATION = "reconcile.fluxcd.io/requestedAt"
-_SOURCE = f"/apis/source.toolkit.fluxcd.io/v1/namespaces/{ROOT}/gitrepositories/{ROOT}"
+_SOURCE = (
+    f"/apis/source.toolkit.fluxcd.io/v1/namespaces/{ROOT_KUSTOMIZATION}/gitrepositories/{ROOT_KUSTOMIZATION}"
+)
 
 
 def start(lab: Lab) -> None:
     """Install Flux with the platform's settings."""
-    install(lab, settings.values(lab))
+    install(lab, settings.build_flux_variables(lab))
 
 
 def install(lab: Lab, values: Mapping[str, str]) -> None:
@@ -43,7 +48,7 @@ def install(lab: Lab, values: Mapping[str, str]) -> None:
     manifests = (
         lab.kustomize("flux", *CONTROLLERS, controllers=CONTROLLERS),
         lab.render("flux_settings.yaml", settings=values, access=git_credentials),
-        git_server.SYNC.read_text(),
+        git_server.SYNC_MANIFEST.read_text(),
     )
     lab.apply("\n---\n".join(manifests))
     _request_reconcile(lab)
@@ -51,22 +56,24 @@ def install(lab: Lab, values: Mapping[str, str]) -> None:
 
 def _request_reconcile(lab: Lab) -> None:
     """Request an immediate fetch if the GitRepository is behind the Git server."""
-    git_repository = lab.api().get(f"GitRepository {ROOT}", _SOURCE) or {}
-    revision = str(part(git_repository, "status", "artifact").get("revision", ""))
-    if revision and not revision.endswith(git_server.head(lab)):
+    git_repository = lab.api().get(f"GitRepository {ROOT_KUSTOMIZATION}", _SOURCE) or {}
+    revision = str(get_mapping(git_repository, "status", "artifact").get("revision", ""))
+    if revision and not revision.endswith(git_server.read_head_commit(lab)):
         lab.kubectl(
             "annotate",
             "--overwrite",
-            f"--namespace={ROOT}",
-            f"gitrepository/{ROOT}",
+            f"--namespace={ROOT_KUSTOMIZATION}",
+            f"gitrepository/{ROOT_KUSTOMIZATION}",
             f"{_RECONCILE_ANNOTATION}={datetime.now(UTC).isoformat()}",
         )
 
 
 def readiness_problems(lab: Lab) -> tuple[str, ...]:
     """Return which controllers are not ready, or why the repository's newest commit is not applied."""
-    names = (f"deployment/{controller}" for controller in (*CONTROLLERS, STAND_IN))
-    return rollout.readiness_problems(lab, ROOT, *names) or kustomization.readiness_problems(lab, ROOT)
+    names = (f"deployment/{controller}" for controller in (*CONTROLLERS, SIMULATED_CONTROLLER))
+    return rollout.readiness_problems(lab, ROOT_KUSTOMIZATION, *names) or kustomization.readiness_problems(
+        lab, ROOT_KUSTOMIZATION
+    )
 
 
 UNIT: Unit[Lab] = Unit(
@@ -89,6 +96,6 @@ UNIT: Unit[Lab] = Unit(
         observe=readiness_problems,
         expected="Flux has applied the latest commit of the platform's repository",
         timeouts="workload",
-        abort_if=rollout.abort_if,
+        abort_if=rollout.find_fatal_problem,
     ),
 )

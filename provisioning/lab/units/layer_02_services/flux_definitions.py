@@ -15,9 +15,12 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 CONTROLLERS = ("source-controller", "kustomize-controller", "notification-controller")
-STAND_IN = "helm-controller"
+SIMULATED_CONTROLLER = "helm-controller"
 """The controller that the lab simulates, with its own Deployment and CRD."""
-SERVED = ("kustomize.toolkit.fluxcd.io/v1/kustomizations", "source.toolkit.fluxcd.io/v1/gitrepositories")
+RESOURCE_PATHS = (
+    "kustomize.toolkit.fluxcd.io/v1/kustomizations",
+    "source.toolkit.fluxcd.io/v1/gitrepositories",
+)
 """The Flux resources that the bootstrap itself creates."""
 
 
@@ -34,7 +37,7 @@ def start(lab: Lab) -> None:
 
 def are_crds_served(lab: Lab) -> bool:
     """Return True once the API serves the Flux CRDs. Raises CannotObserve until then."""
-    return all(lab.api().get(kind, f"/apis/{kind}") for kind in SERVED)
+    return all(lab.api().get(kind, f"/apis/{kind}") for kind in RESOURCE_PATHS)
 
 
 UNIT: Unit[Lab] = Unit(

@@ -27,17 +27,17 @@ def settings(lab: Lab) -> Identity:
     return require_section(lab.inventory.identity, "identity")
 
 
-def address(lab: Lab) -> str:
+def internal_url(lab: Lab) -> str:
     """Return Keycloak's in-cluster URL, which uses plain HTTP."""
     return f"http://{SERVICE}.{namespace(lab)}.svc.cluster.local"
 
 
-def userinfo(lab: Lab) -> str:
+def userinfo_url(lab: Lab) -> str:
     """Return the URL in the cluster that answers 200 for a valid access token and 401 without one."""
-    return f"{address(lab)}/realms/{realm_of(settings(lab))}/protocol/openid-connect/userinfo"
+    return f"{internal_url(lab)}/realms/{realm_of(settings(lab))}/protocol/openid-connect/userinfo"
 
 
-def administration(lab: Lab) -> Keycloak:
+def connect_as_admin(lab: Lab) -> Keycloak:
     """Return a client for Keycloak's admin API at the in-cluster URL.
 
     Raises:
@@ -49,7 +49,7 @@ def administration(lab: Lab) -> Keycloak:
     identity = settings(lab)
     return Keycloak(
         publishing.cluster_vantage(lab),
-        address(lab),
+        internal_url(lab),
         realm_of(identity),
         identity.administrator,
         secret,

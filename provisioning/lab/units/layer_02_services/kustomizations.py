@@ -55,4 +55,4 @@ AFTER = {"identity-backup": ("vault_oidc",), "powerdns-backup": ("gitea", "matri
 
 A restore test cannot tell the age of a record that was written during the dump.
 """
-UNITS = kustomization.units(MORE, TIMEOUTS, after=AFTER)
+UNITS = kustomization.create_units(MORE, TIMEOUTS, after=AFTER)

@@ -25,7 +25,11 @@ def start(lab: Lab) -> None:
     """Create the Secrets that do not exist yet."""
     powerdns_api.ensure_api_key(lab)
     credentials.ensure_secret(
-        lab, vault_api.KEYS, "unseal-key", vault_api.namespace(lab), make=credentials.symmetric_key
+        lab,
+        vault_api.UNSEAL_KEYS_SECRET,
+        "unseal-key",
+        vault_api.namespace(lab),
+        make=credentials.generate_symmetric_key,
     )
     credentials.ensure_secret(lab, "webhook-token", "token", "flux-system")
     credentials.ensure_secret(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
@@ -34,7 +38,9 @@ def start(lab: Lab) -> None:
     lab.apply(lab.render("metallb_certificate.yaml", **webhook_certificate.ensure_secret_data(lab)))
     certificate = lab.pki / "metrics-server"
     if not certificate.with_suffix(".crt").exists():
-        pki.sign(lab, certificate, "metrics-server", serves=("metrics-server.kube-system.svc",))
+        pki.issue_client_certificate(
+            lab, certificate, "metrics-server", serves=("metrics-server.kube-system.svc",)
+        )
     pair = {
         name: read_base64(certificate.with_suffix(f".{extension}"))
         for name, extension in (("certificate", "crt"), ("key", "key"))

@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.secret import Secret
 
 NAMESPACE = "dns-system"
-EXPIRE = 7 * 24 * 3600
+SOA_EXPIRE = 7 * 24 * 3600
 """SOA expire in seconds: how long a secondary answers without contact to the primary."""
-MINIMUM = 5
+SOA_MINIMUM = 5
 """SOA minimum in seconds: how long resolvers cache an NXDOMAIN. Short, because names are queried before they exist."""
 _OK = range(200, 300)
 _NOT_FOUND = 404

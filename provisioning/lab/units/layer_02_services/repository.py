@@ -30,7 +30,7 @@ def known_hosts(lab: Lab) -> Path:
     return lab.state / "git_known_hosts"
 
 
-def publish(lab: Lab) -> str:
+def commit_platform(lab: Lab) -> str:
     """Commit the files of `platform/`, without those of Flux. Creates the repository if it is missing."""
     folder = git_server.repository(lab)
     # The Git server's user also writes here. Refs stay unpacked, so that the lab can read them without Git.
@@ -46,7 +46,7 @@ def start(lab: Lab) -> str:
     return _commit(lab, "Flux", "Add Flux sync manifests", "add", "--all", _FLUX)
 
 
-def uninstall(lab: Lab) -> str:
+def commit_flux_removal(lab: Lab) -> str:
     """Commit the removal of the Flux manifests."""
     return _commit(lab, "Flux", "Uninstall Flux", "rm", "-rf", "--cached", "--ignore-unmatch", _FLUX)
 
@@ -83,7 +83,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("git_server",),
     start=start,
     gate=Gate(
-        observe=git_server.head,
+        observe=git_server.read_head_commit,
         until=bool,
         expected="the Git server has the platform's repository",
         timeouts="file",

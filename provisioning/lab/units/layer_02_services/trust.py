@@ -13,7 +13,7 @@ import hashlib
 import json
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import outputs
@@ -27,18 +27,18 @@ if TYPE_CHECKING:
 SECRET = "cluster-root-ca-secret"  # noqa: S105 - a Secret's name
 
 
-def root(lab: Lab) -> str:
+def read_root_ca(lab: Lab) -> str:
     """Return the internal root CA certificate as PEM. Raises CannotObserve if it is missing or cannot be read."""
     path = f"/api/v1/namespaces/cert-manager/secrets/{SECRET}"
-    encoded = part(lab.api().get(SECRET, path) or {}, "data").get("tls.crt")
+    encoded = get_mapping(lab.api().get(SECRET, path) or {}, "data").get("tls.crt")
     if not encoded:
         raise CannotObserve(SECRET, "the workstation", "the root CA Secret has no certificate yet")
     return base64.b64decode(str(encoded)).decode()
 
 
-def root_file(lab: Lab) -> Path:
-    """Return a file with the root certificate, for clients outside the cluster. Raises as `root`."""
-    file, current_pem = lab.state / "internal-root.pem", root(lab)
+def root_ca_file(lab: Lab) -> Path:
+    """Return a file with the root certificate, for clients outside the cluster. Raises as `read_root_ca`."""
+    file, current_pem = lab.state / "internal-root.pem", read_root_ca(lab)
     if not (file.exists() and file.read_text() == current_pem):
         temporary = file.with_suffix(".new")
         temporary.write_text(current_pem)
@@ -48,15 +48,17 @@ def root_file(lab: Lab) -> Path:
 
 def public_roots(lab: Lab) -> str:
     """Return the root CAs (PEM) for public hostnames. On the real platform, container images include such CAs."""
-    return acme.roots(lab, lab.acme.environment).read_text() + root(lab)
+    return acme.root_ca_file(lab, lab.acme.environment).read_text() + read_root_ca(lab)
 
 
 def internal_roots(lab: Lab) -> str:
     """Return the internal root CA (PEM), plus the ACME staging roots if the lab uses staging."""
-    return root(lab) + (acme.roots(lab, "staging").read_text() if lab.acme.environment == "staging" else "")
+    return read_root_ca(lab) + (
+        acme.root_ca_file(lab, "staging").read_text() if lab.acme.environment == "staging" else ""
+    )
 
 
-def values(lab: Lab) -> dict[str, str]:
+def build_flux_variables(lab: Lab) -> dict[str, str]:
     """Return the CA bundles as Flux variables, JSON-encoded because Flux removes line breaks. Raises CannotObserve."""
     public = public_roots(lab)
     return {
@@ -70,5 +72,5 @@ UNIT: Unit[Lab] = Unit(
     name="trust",
     layer=Layer.SERVICES,
     needs=("cert_manager_trust", "acme"),
-    start=lambda lab: outputs.publish(lab, "trust", values(lab)),
+    start=lambda lab: outputs.publish(lab, "trust", build_flux_variables(lab)),
 )

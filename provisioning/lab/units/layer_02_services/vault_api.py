@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 SERVICE = "instance"
 REPLICAS = tuple(f"{SERVICE}-{number}" for number in range(3))
 # The Secret that holds Vault's keys, and the key of the root token in that Secret.
-KEYS, ROOT_TOKEN = "instance-unseal-keys", "vault-root"
+UNSEAL_KEYS_SECRET, ROOT_TOKEN = "instance-unseal-keys", "vault-root"
 _OK = range(200, 300)
 _NOT_FOUND = 404
 _PORT = 8200
@@ -96,7 +96,7 @@ def namespace(lab: Lab) -> str:
     return lab.inventory.services["vault"].namespace
 
 
-def address(vault_namespace: str, name: str = SERVICE) -> str:
+def internal_url(vault_namespace: str, name: str = SERVICE) -> str:
     """Return the URL of Vault, or of one server, inside the cluster."""
     return f"https://{name}.{vault_namespace}.svc.cluster.local:{_PORT}"
 
@@ -108,19 +108,21 @@ def connect(lab: Lab, name: str = SERVICE, *, token: Secret | None = None) -> Va
     """
     vault_namespace = namespace(lab)
     vantage = replace(lab.vantage(lab.controlplanes[0].name), nameservers=(lab.cluster_dns,))
-    return Vault(vantage, address(vault_namespace, name), trust.root_file(lab), token)
+    return Vault(vantage, internal_url(vault_namespace, name), trust.root_ca_file(lab), token)
 
 
 def root_token(lab: Lab) -> Secret | None:
     """Return the root token, None if it does not exist. Raises CannotObserve as `Api.get`."""
-    return credentials.read(lab, KEYS, ROOT_TOKEN, namespace(lab))
+    return credentials.read(lab, UNSEAL_KEYS_SECRET, ROOT_TOKEN, namespace(lab))
 
 
-def as_root(lab: Lab) -> Vault:
+def connect_as_root(lab: Lab) -> Vault:
     """Return the API with the root token. Raises CannotObserve as `Api.get`, and if the token does not exist."""
     token = root_token(lab)
     if token is None:
         raise CannotObserve(
-            "Vault's root token", "the workstation", f"the Secret {KEYS} has no key {ROOT_TOKEN}"
+            "Vault's root token",
+            "the workstation",
+            f"the Secret {UNSEAL_KEYS_SECRET} has no key {ROOT_TOKEN}",
         )
     return connect(lab, token=token)

@@ -63,7 +63,7 @@ def has_drifted(current: Mapping[str, Any], wanted: Mapping[str, Any]) -> bool:
 
 def reconcile_settings(lab: Lab) -> None:
     """Create or update Vault's mounts, policies, roles and client secrets. Raises CannotObserve or Refused."""
-    vault = vault_api.as_root(lab)
+    vault = vault_api.connect_as_root(lab)
     if f"{KV}/" not in _read_data(vault, "sys/mounts"):
         vault.send("POST", f"sys/mounts/{KV}", {"type": "kv", "options": {"version": "2"}})
     if f"{KUBERNETES}/" not in _read_data(vault, "sys/auth"):

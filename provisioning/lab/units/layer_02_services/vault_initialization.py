@@ -17,13 +17,18 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
-from clusterspec.provisioning.lab.units.layer_02_services.vault_api import KEYS, REPLICAS, ROOT_TOKEN, Refused
+from clusterspec.provisioning.lab.units.layer_02_services.vault_api import (
+    REPLICAS,
+    ROOT_TOKEN,
+    UNSEAL_KEYS_SECRET,
+    Refused,
+)
 from clusterspec.provisioning.secret import Secret
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-STABLE = "1s"
+STABILIZATION_TIME = "1s"
 """How long a server must be stable before it becomes a voter. The default is 10 s."""
 _INIT_TIMEOUT = 90.0
 """The timeout of an initialization in seconds."""
@@ -68,12 +73,12 @@ def form_raft_cluster(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...
     leader = next((replica.name for replica in replicas if replica.initialized and not replica.sealed), None)
     if leader is None:
         return ("no replica is unsealed",)
-    vault = vault_api.as_root(lab)
+    vault = vault_api.connect_as_root(lab)
     _shorten_stabilization(vault)
     for replica in replicas:
         if not replica.initialized:
             body = {
-                "leader_api_addr": vault_api.address(namespace, leader),
+                "leader_api_addr": vault_api.internal_url(namespace, leader),
                 "leader_ca_cert": vault.roots.read_text(),
                 "retry": False,
             }
@@ -101,14 +106,14 @@ def _initialize(lab: Lab, name: str) -> None:
         ROOT_TOKEN: Secret(ROOT_TOKEN, response["root_token"]),
         "recovery-key": Secret("recovery-key", response["recovery_keys_base64"][0]),
     }
-    credentials.add(lab, KEYS, vault_api.namespace(lab), values)
+    credentials.add(lab, UNSEAL_KEYS_SECRET, vault_api.namespace(lab), values)
 
 
 def _shorten_stabilization(vault: vault_api.Vault) -> None:
     path = "sys/storage/raft/autopilot/configuration"
     autopilot = (vault.get(path) or {}).get("data", {})
-    if autopilot.get("server_stabilization_time") != STABLE:
-        vault.send("POST", path, {"server_stabilization_time": STABLE})
+    if autopilot.get("server_stabilization_time") != STABILIZATION_TIME:
+        vault.send("POST", path, {"server_stabilization_time": STABILIZATION_TIME})
 
 
 UNIT: Unit[Lab] = Unit(

@@ -18,7 +18,11 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, outputs
 from clusterspec.provisioning.lab.units.layer_02_services import powerdns_api
-from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import EXPIRE, MINIMUM, NAMESPACE
+from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import (
+    NAMESPACE,
+    SOA_EXPIRE,
+    SOA_MINIMUM,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -30,11 +34,11 @@ if TYPE_CHECKING:
 
 TTL = 3600
 """The TTL in seconds of the records that this unit writes, as on the real platform."""
-UPDATER = "cert-manager"
+TSIG_KEY_NAME = "cert-manager"
 """The name of the TSIG key with which cert-manager writes DNS-01 challenges."""
-OUTPUTS = {"tsig_key_name": UPDATER}
+OUTPUTS = {"tsig_key_name": TSIG_KEY_NAME}
 SETTINGS = {"kind": "Native", "soa_edit_api": "INCREASE"}
-METADATA = {"SOA-EDIT-DNSUPDATE": "INCREASE", "TSIG-ALLOW-DNSUPDATE": UPDATER}
+METADATA = {"SOA-EDIT-DNSUPDATE": "INCREASE", "TSIG-ALLOW-DNSUPDATE": TSIG_KEY_NAME}
 _SERIAL_INDEX = 2
 """The index of the serial in a SOA record."""
 
@@ -49,7 +53,7 @@ def desired_records(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]
         msg = "this inventory does not describe a lab: [dns] is missing"
         raise ValueError(msg)
     zone, names = f"{inventory.cluster.domain}.", [f"{name}." for name in dns_settings.nameservers]
-    times = (int(dns_settings.refresh), int(dns_settings.retry), EXPIRE, MINIMUM)
+    times = (int(dns_settings.refresh), int(dns_settings.retry), SOA_EXPIRE, SOA_MINIMUM)
     serial = f"{dt.datetime.now(dt.UTC):%Y%m%d}00"
     return {
         (zone, "SOA"): (f"{names[0]} hostmaster.{zone} {serial} {' '.join(map(str, times))}",),
@@ -117,18 +121,18 @@ def ensure_tsig_key(lab: Lab) -> Secret:
     """Return the TSIG key for dynamic updates of the zone, creating it if it is missing."""
     clients = () if lab.is_subset else ("cert-manager",)
     return credentials.ensure_secret(
-        lab, "powerdns-tsig", "TSIG_KEY", NAMESPACE, *clients, make=credentials.symmetric_key
+        lab, "powerdns-tsig", "TSIG_KEY", NAMESPACE, *clients, make=credentials.generate_symmetric_key
     )
 
 
 def _allow_dynamic_updates(lab: Lab, server: PowerDns, path: str) -> None:
     key = ensure_tsig_key(lab).reveal()
-    body = {"name": UPDATER, "algorithm": "hmac-sha256", "key": key}
-    existing_key = server.get(f"tsigkeys/{UPDATER}.")
+    body = {"name": TSIG_KEY_NAME, "algorithm": "hmac-sha256", "key": key}
+    existing_key = server.get(f"tsigkeys/{TSIG_KEY_NAME}.")
     if existing_key is None:
         server.send("POST", "tsigkeys", body)
     elif existing_key.get("key") != key:
-        server.send("PUT", f"tsigkeys/{UPDATER}.", body)
+        server.send("PUT", f"tsigkeys/{TSIG_KEY_NAME}.", body)
     for kind, value in METADATA.items():
         metadata = server.get(f"{path}/metadata/{kind}")
         if metadata is None or metadata.get("metadata") != [value]:

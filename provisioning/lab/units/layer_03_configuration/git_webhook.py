@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import publishing
@@ -22,8 +22,8 @@ _RECEIVER = "/apis/notification.toolkit.fluxcd.io/v1/namespaces/flux-system/rece
 
 def start(lab: Lab) -> None:
     """Write the configuration of the server's hook. The path is a secret, so curl reads it from a file."""
-    path = part(lab.api().get("the Receiver", _RECEIVER) or {}, "status")["webhookPath"]
-    lab.write(git_server.HOST, "/etc/git/roots.pem", acme.roots(lab, lab.acme.environment).read_text())
+    path = get_mapping(lab.api().get("the Receiver", _RECEIVER) or {}, "status")["webhookPath"]
+    lab.write(git_server.HOST, "/etc/git/roots.pem", acme.root_ca_file(lab, lab.acme.environment).read_text())
     url = f"https://{lab.inventory.services[_SERVICE].host}{path}"
     lab.write(git_server.HOST, "/etc/git/webhook", f"url = {url}\ncacert = /etc/git/roots.pem\n")
 

@@ -10,7 +10,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.identity.keycloak_flows import ALLOWED_ONLY, allowed_only, put_browser_flow
+from clusterspec.provisioning.identity.keycloak_flows import (
+    RESTRICTED_FLOW,
+    make_restricted_flow,
+    put_browser_flow,
+)
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
 
 if TYPE_CHECKING:
@@ -46,7 +50,7 @@ OTHER_CLIENT = "another-client"
 """A client that does not exist."""
 
 
-def foreign_audience(scope: str) -> Mapping[str, Any]:
+def build_wrong_audience_scope(scope: str) -> Mapping[str, Any]:
     """Return a scope that puts the wrong audience into the ID token, so tests can check that it is rejected."""
     return {
         "name": scope,
@@ -72,7 +76,7 @@ def foreign_audience(scope: str) -> Mapping[str, Any]:
 
 def start(lab: Lab) -> str:
     """Create or correct the realm."""
-    identity, keycloak = identity_provider.settings(lab), identity_provider.administration(lab)
+    identity, keycloak = identity_provider.settings(lab), identity_provider.connect_as_admin(lab)
     keycloak.put_realm(
         {
             "enabled": True,
@@ -92,9 +96,9 @@ def start(lab: Lab) -> str:
         keycloak.put_group(group)
     keycloak.put_scope(GROUPS)
     if identity.foreign_audience is not None:
-        keycloak.put_scope(foreign_audience(identity.foreign_audience))
+        keycloak.put_scope(build_wrong_audience_scope(identity.foreign_audience))
     if identity.allowed_group is not None:
-        put_browser_flow(keycloak, ALLOWED_ONLY, allowed_only(identity.allowed_group))
+        put_browser_flow(keycloak, RESTRICTED_FLOW, make_restricted_flow(identity.allowed_group))
     return f"realm {keycloak.realm_name}, {1 + len(administrators)} groups"
 
 

@@ -18,24 +18,24 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
     from clusterspec.provisioning.secret import Secret
 
-CLIENTS = "identity-clients"
+CLIENTS_SECRET = "identity-clients"  # noqa: S105 - not a secret
 """The Secret with the client secret of each relying party, copied from Vault."""
 
 
 def start(lab: Lab) -> str:
     """Create the clients; correct one whose secret, redirect URI or scopes differ."""
-    keycloak = identity_provider.administration(lab)
+    keycloak = identity_provider.connect_as_admin(lab)
     foreign_audience_scope = identity_provider.settings(lab).foreign_audience
     for name, party in lab.inventory.relying_parties.items():
-        secret = credentials.require_secret(lab, CLIENTS, name, identity_provider.namespace(lab))
+        secret = credentials.require_secret(lab, CLIENTS_SECRET, name, identity_provider.namespace(lab))
         keycloak.put_client(
-            client(party, secret, (foreign_audience_scope,) if foreign_audience_scope else ())
+            build_oidc_client(party, secret, (foreign_audience_scope,) if foreign_audience_scope else ())
         )
-    outputs.publish(lab, "relying_parties", values(lab))
+    outputs.publish(lab, "relying_parties", build_flux_variables(lab))
     return f"clients {', '.join(lab.inventory.relying_parties)}"
 
 
-def values(lab: Lab) -> dict[str, str]:
+def build_flux_variables(lab: Lab) -> dict[str, str]:
     """Return each application's OIDC client settings, as Flux variables named APPLICATION_SETTING."""
     return {
         f"{name.replace('-', '_')}_{setting}": value
@@ -52,7 +52,7 @@ def values(lab: Lab) -> dict[str, str]:
     }
 
 
-def client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) -> dict[str, Any]:
+def build_oidc_client(party: RelyingParty, secret: Secret, scopes: tuple[str, ...] = ()) -> dict[str, Any]:
     """Return the Keycloak representation of a confidential client with one redirect URI and the code flow only.
 
     As on the real platform, users are not asked for consent, because all clients are first-party.

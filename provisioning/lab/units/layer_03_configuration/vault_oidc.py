@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, login_start
@@ -28,9 +28,9 @@ _LIFETIMES = {"default_lease_ttl": "1h", "max_lease_ttl": "24h"}
 
 def configure(lab: Lab) -> str:
     """Apply the auth method and return Vault's error message, or "" on success."""
-    vault = vault_api.as_root(lab)
+    vault = vault_api.connect_as_root(lab)
     try:
-        if f"{MOUNT}/" not in part(vault.get("sys/auth") or {}, "data"):
+        if f"{MOUNT}/" not in get_mapping(vault.get("sys/auth") or {}, "data"):
             vault.send("POST", f"sys/auth/{MOUNT}", {"type": "oidc"})
         vault.send("POST", f"sys/auth/{MOUNT}/tune", {"listing_visibility": "unauth", **_LIFETIMES})
         vault.send("POST", f"auth/{MOUNT}/config", _provider_config(lab))
@@ -81,8 +81,8 @@ def _map_admin_group(lab: Lab, vault: Vault) -> None:
         return
     group = {"name": name, "type": "external", "policies": [vault_configuration.ADMIN]}
     vault.send("POST", f"identity/group/name/{name}", group)
-    stored_group = part(vault.get(f"identity/group/name/{name}") or {}, "data")
-    accessor = part(vault.get("sys/auth") or {}, "data", f"{MOUNT}/").get("accessor")
+    stored_group = get_mapping(vault.get(f"identity/group/name/{name}") or {}, "data")
+    accessor = get_mapping(vault.get("sys/auth") or {}, "data", f"{MOUNT}/").get("accessor")
     alias: dict[str, Any] = stored_group.get("alias") or {}
     if (alias.get("name"), alias.get("mount_accessor")) != (name, accessor):
         body = {"name": name, "mount_accessor": accessor, "canonical_id": stored_group.get("id")}

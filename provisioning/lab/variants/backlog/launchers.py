@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.provisioning.lab.variants.backlog.programs import on_machine, tree
+from clusterspec.provisioning.lab.variants.backlog.programs import artifact_folder, path_on_machine
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -15,7 +15,7 @@ def install(lab: Lab, pin: str, program: str) -> None:
 
     `pin` names the `[[unpacked]]` entry in pins.toml whose unpacked Debian packages contain the program.
     """
-    root = on_machine(lab, tree(lab, pin))
+    root = path_on_machine(lab, artifact_folder(lab, pin))
     libraries = f"{root}/usr/lib:{root}/usr/lib/x86_64-linux-gnu:{root}/lib/x86_64-linux-gnu"
     script = f'#!/bin/sh\nLD_LIBRARY_PATH={libraries} exec {root}/usr/bin/{program} "$@"\n'
     lab.write("vps", f"/root/.local/bin/{program}", script, mode=0o755)

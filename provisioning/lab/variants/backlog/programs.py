@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 _ARTIFACTS_MOUNT_POINT = PurePosixPath("/opt/clusterspec/artifacts")
 
 
-def tree(lab: Lab, name: str) -> Path:
+def artifact_folder(lab: Lab, name: str) -> Path:
     """Return the folder of an `[[unpacked]]` or `[[python]]` pin on this machine."""
     pinned = pins.load(variants=lab.variants)
     series = {pin.package: pin.series for pin in pinned.packages}
@@ -27,6 +27,6 @@ def tree(lab: Lab, name: str) -> Path:
     return CacheLayout(cache.default_root()).store.entry(name, matching_tree.key)
 
 
-def on_machine(lab: Lab, path: Path) -> PurePosixPath:
+def path_on_machine(lab: Lab, path: Path) -> PurePosixPath:
     """Return where the lab's machines see a path in `tree(…)` or in `lab.artifacts.bin`."""
     return _ARTIFACTS_MOUNT_POINT / path.resolve().relative_to(lab.artifacts.bin.resolve().parents[1])

@@ -55,7 +55,7 @@ def open_api(lab: Lab, host: str, client: str, settings: Mapping[str, object]) -
     _configure(lab, host, "pdns", "/etc/powerdns/pdns.d/api.conf", text, "-r")
 
 
-def route(lab: Lab, name: str, to: str) -> None:
+def add_sni_route(lab: Lab, name: str, to: str) -> None:
     """Make the VPS proxy forward TLS for the hostname `name`. `to` is an address, or the nginx upstream `cluster`."""
     _configure(
         lab, vps_proxy.HOST, lab.front.proxy, f"/etc/nginx/names.d/{name}.conf", f"{name} {to};\n", "-h"

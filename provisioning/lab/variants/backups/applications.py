@@ -28,7 +28,7 @@ def _application_unit(name: str, annotations: Mapping[str, str]) -> Unit[Lab]:
         layer=Layer.SERVICES,
         needs=("volumes",),
         start=start,
-        gate=rollout.complete(name, f"deployment/{name}"),
+        gate=rollout.completion_gate(name, f"deployment/{name}"),
     )
 
 

@@ -66,6 +66,6 @@ UNITS: tuple[Unit[Lab], ...] = (
         layer=Layer.SERVICES,
         needs=("cloudnative_pg",),
         start=install,
-        gate=rollout.complete(NAMESPACE, f"deployment/{SERVICE}"),
+        gate=rollout.completion_gate(NAMESPACE, f"deployment/{SERVICE}"),
     ),
 )

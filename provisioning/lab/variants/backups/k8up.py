@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import parts
+from clusterspec.jsonobjects import get_list
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, rollout
@@ -18,7 +18,7 @@ from clusterspec.provisioning.lab.variants.postgres import store
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-NAMESPACE, FIRST = "k8up-system", "first"
+NAMESPACE, FIRST_BACKUP = "k8up-system", "first"
 SECRET = "restic"  # noqa: S105 - a name
 """The Secret with the restic `password`, in the namespaces of the operator and the application."""
 
@@ -30,15 +30,17 @@ def install(lab: Lab) -> None:
     lab.apply(lab.kustomize("k8up", "k8up", namespace=NAMESPACE, secret=SECRET, store=store))
 
 
-def schedule(lab: Lab) -> None:
+def schedule_backups(lab: Lab) -> None:
     """Apply the Schedule and the first Backup."""
-    lab.apply(lab.render("k8up_schedule.yaml", namespace=DOCUMENTS, first=FIRST, secret=SECRET, store=store))
+    lab.apply(
+        lab.render("k8up_schedule.yaml", namespace=DOCUMENTS, first=FIRST_BACKUP, secret=SECRET, store=store)
+    )
 
 
-def outcome(lab: Lab) -> str:
+def read_backup_outcome(lab: Lab) -> str:
     """Return the reason of the first Backup's condition `Completed`; empty before it has one."""
-    path = f"/apis/k8up.io/v1/namespaces/{DOCUMENTS}/backups/{FIRST}"
-    conditions = parts(lab.api().get(f"Backup {FIRST}", path) or {}, "status", "conditions")
+    path = f"/apis/k8up.io/v1/namespaces/{DOCUMENTS}/backups/{FIRST_BACKUP}"
+    conditions = get_list(lab.api().get(f"Backup {FIRST_BACKUP}", path) or {}, "status", "conditions")
     return next((condition["reason"] for condition in conditions if condition["type"] == "Completed"), "")
 
 
@@ -48,15 +50,15 @@ UNITS: tuple[Unit[Lab], ...] = (
         layer=Layer.SERVICES,
         needs=("nodes", "coredns", "object_store"),
         start=install,
-        gate=rollout.complete(NAMESPACE, "deployment/k8up"),
+        gate=rollout.completion_gate(NAMESPACE, "deployment/k8up"),
     ),
     Unit(
         name="k8up_backup",
         layer=Layer.SERVICES,
         needs=("k8up", DOCUMENTS),
-        start=schedule,
+        start=schedule_backups,
         gate=Gate(
-            observe=outcome,
+            observe=read_backup_outcome,
             until=lambda reason: reason == "Succeeded",
             expected="K8up's first Backup has succeeded",
             timeouts="backup",

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, rollout
@@ -18,7 +18,7 @@ from clusterspec.provisioning.lab.variants.postgres import store
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-NAMESPACE, LOCATION, FIRST = "velero", "default", f"{PHOTOS}-first"
+NAMESPACE, LOCATION, FIRST_BACKUP = "velero", "default", f"{PHOTOS}-first"
 _OBJECTS = f"/apis/velero.io/v1/namespaces/{NAMESPACE}"
 _OPTIONS = (
     "--use-node-agent",
@@ -69,7 +69,9 @@ def readiness_problems(lab: Lab) -> tuple[str, ...]:
     if problems := rollout.readiness_problems(lab, NAMESPACE, "deployment/velero", "daemonset/node-agent"):
         return problems
     object_name = f"BackupStorageLocation {LOCATION}"
-    status = part(lab.api().get(object_name, f"{_OBJECTS}/backupstoragelocations/{LOCATION}") or {}, "status")
+    status = get_mapping(
+        lab.api().get(object_name, f"{_OBJECTS}/backupstoragelocations/{LOCATION}") or {}, "status"
+    )
     return (
         ()
         if status.get("phase") == "Available"
@@ -77,17 +79,17 @@ def readiness_problems(lab: Lab) -> tuple[str, ...]:
     )
 
 
-def schedule(lab: Lab) -> None:
+def schedule_backups(lab: Lab) -> None:
     """Apply the Schedule, and start its first Backup unless that exists."""
     lab.apply(lab.render("velero_schedule.yaml", name=PHOTOS, namespace=NAMESPACE, location=LOCATION))
-    if phase(lab) is None:
-        _run_velero(lab, "backup", "create", FIRST, f"--from-schedule={PHOTOS}")
+    if read_backup_phase(lab) is None:
+        _run_velero(lab, "backup", "create", FIRST_BACKUP, f"--from-schedule={PHOTOS}")
 
 
-def phase(lab: Lab) -> str | None:
+def read_backup_phase(lab: Lab) -> str | None:
     """Return the phase of the first Backup; None if it does not exist."""
-    backup = lab.api().get(f"Backup {FIRST}", f"{_OBJECTS}/backups/{FIRST}", optional=True)
-    return None if backup is None else part(backup, "status").get("phase", "New")
+    backup = lab.api().get(f"Backup {FIRST_BACKUP}", f"{_OBJECTS}/backups/{FIRST_BACKUP}", optional=True)
+    return None if backup is None else get_mapping(backup, "status").get("phase", "New")
 
 
 def _failure_reason(backup_phase: str | None) -> str | None:
@@ -104,16 +106,16 @@ UNITS: tuple[Unit[Lab], ...] = (
             observe=readiness_problems,
             expected="Velero runs, and reaches its storage location",
             timeouts="workload",
-            abort_if=rollout.abort_if,
+            abort_if=rollout.find_fatal_problem,
         ),
     ),
     Unit(
         name="velero_backup",
         layer=Layer.SERVICES,
         needs=("velero", PHOTOS),
-        start=schedule,
+        start=schedule_backups,
         gate=Gate(
-            observe=phase,
+            observe=read_backup_phase,
             until=lambda backup_phase: backup_phase == "Completed",
             expected="Velero's first Backup is completed",
             timeouts="backup",

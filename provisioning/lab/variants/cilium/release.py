@@ -32,9 +32,9 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 RELEASE, NAMESPACE = "cilium", "kube-system"
-OWN = "/var/lib/cilium-lab"
-"""The node folder with private replacements for the `SHARED` paths."""
-SHARED = ("/proc/sys/kernel", "/lib/modules")
+PRIVATE_MOUNTS_DIR = "/var/lib/cilium-lab"
+"""The node folder with private replacements for the `SHARED_HOST_PATHS` paths."""
+SHARED_HOST_PATHS = ("/proc/sys/kernel", "/lib/modules")
 """Paths that the chart mounts into the agent, and that lab machines share with the host."""
 SETTINGS = ("timer_migration", "unprivileged_bpf_disabled")
 """Kernel-wide sysctls that the agent writes. It gets dummy files instead, to protect the host."""
@@ -51,15 +51,18 @@ def require_own_cgroup(lab: str, host: str, membership: str) -> None:
 
 
 def isolate_host_mounts(daemonset: str) -> str:
-    """Rewrite the agent's DaemonSet template to mount folders of `OWN` instead of `SHARED`. Raises UserError."""
-    for path in SHARED:
+    """Rewrite the agent's DaemonSet template to mount folders of `PRIVATE_MOUNTS_DIR` instead of `SHARED_HOST_PATHS`.
+
+    Raises UserError.
+    """
+    for path in SHARED_HOST_PATHS:
         volume = f" path: {path}\n"
         if daemonset.count(volume) != 1:
             raise UserError(
                 f"Cilium's chart mounts {path} {daemonset.count(volume)} times; expected once",
                 "correct SHARED",
             )
-        daemonset = daemonset.replace(volume, f" path: {OWN}/{Path(path).name}\n")
+        daemonset = daemonset.replace(volume, f" path: {PRIVATE_MOUNTS_DIR}/{Path(path).name}\n")
     return daemonset
 
 
@@ -79,7 +82,11 @@ def _render_values(lab: Lab) -> str:
     # relies on podCIDR fails reliably.
     _, pool = lab.inventory.cluster.pod_network.subnets()
     # On a cgroup v1 host, the agent mounts the v2 hierarchy itself and sees its machine's cgroup as the root.
-    root = "/sys/fs/cgroup" if machine.hierarchies() == (machine.CGROUPS,) else "/run/cilium/cgroupv2"
+    root = (
+        "/sys/fs/cgroup"
+        if machine.list_cgroup_hierarchies() == (machine.CGROUPS,)
+        else "/run/cilium/cgroupv2"
+    )
     return lab.render("cilium_values.yaml", pool=pool, cgroup_root=root)
 
 
@@ -104,7 +111,7 @@ def install(lab: Lab) -> None:
         )
     for host in lab.nodes:
         for name in SETTINGS:
-            lab.write(host.name, f"{OWN}/kernel/{name}", "")
+            lab.write(host.name, f"{PRIVATE_MOUNTS_DIR}/kernel/{name}", "")
     if not _is_installed(lab, values := _render_values(lab)):
         process = _run_helm(
             lab, "upgrade", "--install", RELEASE, str(_prepare_chart(lab)), "--values=-", stdin=values
@@ -129,7 +136,7 @@ UNITS: tuple[Unit[Lab], ...] = (
             observe=readiness_problems,
             expected="Cilium runs on every node, with routes to the pods on the other nodes",
             timeouts="cni",
-            abort_if=rollout.abort_if,
+            abort_if=rollout.find_fatal_problem,
         ),
     ),
     replace(nodes.UNIT, needs=("kubelet", "cni")),

@@ -39,10 +39,10 @@ def forward_ports(lab: Lab) -> None:
 
 def apply_crds(lab: Lab) -> None:
     """Apply the Gateway API and Traefik CRDs."""
-    lab.apply(definitions((lab.artifacts.manifests / "gateway-api").glob("*.yaml")))
+    lab.apply(render_crds((lab.artifacts.manifests / "gateway-api").glob("*.yaml")))
 
 
-def definitions(of_gateway_api: Iterable[Path]) -> str:
+def render_crds(of_gateway_api: Iterable[Path]) -> str:
     """Return the manifests in these files, plus a CRD for every Traefik kind, all of which Traefik needs to start."""
     texts = [file.read_text() for file in sorted(of_gateway_api)]
     return "\n---\n".join((*texts, *map(_schemaless_crd, _TRAEFIK_KINDS)))

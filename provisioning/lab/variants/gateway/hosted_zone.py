@@ -37,8 +37,8 @@ TTL_SECONDS = 60
 def delegate(lab: Lab) -> None:
     """Start the server of the parent zones, with a delegation to the DNS provider."""
     (server,) = lab.dns.nameservers
-    zones = parent_zone.zones(lab)
-    zones["example"].append(f"{server}. IN A {layout.HOSTER_ADDRESS}")
+    zones = parent_zone.build_zones(lab)
+    zones["example"].append(f"{server}. IN A {layout.DNS_PROVIDER_ADDRESS}")
     zones[lab.dns.parent] = [f"{lab.inventory.cluster.domain}. IN NS {server}."]
     parent_zone.serve(lab, zones)
 
@@ -58,14 +58,16 @@ def records(lab: Lab) -> Iterator[tuple[str, str, str]]:
 
 def start(lab: Lab) -> None:
     """Create the zone and its TSIG key, share the key with cert-manager, and start the provider's DNS server."""
-    key = credentials.ensure_secret(lab, KEY_SECRET, "key", KEY_NAMESPACE, make=credentials.symmetric_key)
+    key = credentials.ensure_secret(
+        lab, KEY_SECRET, "key", KEY_NAMESPACE, make=credentials.generate_symmetric_key
+    )
     _make_database(lab, key)
-    files = {"/etc/powerdns/pdns.conf": lab.render("hoster.conf", address=layout.HOSTER_ADDRESS)}
-    lab.serve(layout.HOSTER, "pdns", "/bin/sh", "-c", parent_zone.COMMAND, files=files)
+    files = {"/etc/powerdns/pdns.conf": lab.render("hoster.conf", address=layout.DNS_PROVIDER_ADDRESS)}
+    lab.serve(layout.DNS_PROVIDER, "pdns", "/bin/sh", "-c", parent_zone.COMMAND, files=files)
 
 
 def _make_database(lab: Lab, key: Secret) -> None:
-    file = lab.root(layout.HOSTER) / _DATABASE
+    file = lab.root(layout.DNS_PROVIDER) / _DATABASE
     if file.exists():
         return
     file.parent.mkdir(parents=True, exist_ok=True)
@@ -97,7 +99,7 @@ def resolve_public_gateway(lab: Lab) -> tuple[str, ...]:
     The public resolver is not used, because it avoids a server for a minute after a refused query during startup.
     """
     name = f"public.{lab.inventory.cluster.domain}"
-    answer = dns.query(lab.vantage("workstation"), layout.HOSTER_ADDRESS, name, "A")
+    answer = dns.query(lab.vantage("workstation"), layout.DNS_PROVIDER_ADDRESS, name, "A")
     return answer.data("A") if isinstance(answer, dns.Answer) else ()
 
 
@@ -107,7 +109,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         name="hosted_zone",
         layer=Layer.INFRASTRUCTURE,
         needs=("public_resolver", "operator_access"),
-        on=layout.HOSTER,
+        on=layout.DNS_PROVIDER,
         start=start,
         gate=Gate(
             observe=resolve_public_gateway,

@@ -47,11 +47,11 @@ if TYPE_CHECKING:
 def settings(lab: Lab) -> dict[str, str]:
     """Return the Flux substitution variables whose values are known only at build time."""
     return {
-        "acme_authority": read_base64(acme.https_authority(lab)),
+        "acme_authority": read_base64(acme.https_ca_file(lab)),
         "acme_directory": lab.acme.chosen.directory,
         "alert_receiver": alert_receiver.URL,
         "images": REGISTRY,
-        "public_roots": json.dumps(acme.roots(lab, lab.acme.environment).read_text()),
+        "public_roots": json.dumps(acme.root_ca_file(lab, lab.acme.environment).read_text()),
         "version_cert_manager": lab.artifacts.versions["cert-manager"],
         **{f"image_{name.replace('-', '_')}": image for name, image in lab.artifacts.images.items()},
     }

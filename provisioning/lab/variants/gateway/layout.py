@@ -4,16 +4,24 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.provisioning.lab.topology import GATEWAY_PUBLIC, PUBLIC, Host, Network, Nic, Route, Topology
+from clusterspec.provisioning.lab.topology import (
+    GATEWAY_PUBLIC_IP,
+    PUBLIC_CIDR,
+    Host,
+    Network,
+    Nic,
+    Route,
+    Topology,
+)
 
 if TYPE_CHECKING:
     from clusterspec.inventory import Strict
 
 # The hostnames of the home router and of the DNS hosting provider's server.
-ROUTER, HOSTER = "router", "hoster"
-PUBLIC_IPV4, PUBLIC_IPV6 = GATEWAY_PUBLIC, "2001:db8:113::1"
+ROUTER, DNS_PROVIDER = "router", "hoster"
+PUBLIC_IPV4, PUBLIC_IPV6 = GATEWAY_PUBLIC_IP, "2001:db8:113::1"
 """The router's addresses on the internet, in the documentation ranges."""
-HOSTER_ADDRESS = "203.0.113.30"
+DNS_PROVIDER_ADDRESS = "203.0.113.30"
 GATEWAYS = {"public": "192.168.42.80", "internal": "192.168.42.81"}
 """The address of each Gateway. The router forwards `WEB_PORTS` to the public one."""
 WEB_PORTS = (80, 443)
@@ -54,7 +62,7 @@ def topology(inventory: Strict) -> Topology:
     outside = (
         Host("internet", "internet", (Nic("eth0", "public", str(addresses.internet), "2001:db8:113::10"),)),
         Host("parent", "parent", (Nic("eth0", "public", str(addresses.parent)),)),
-        Host(HOSTER, "internet", (Nic("eth0", "public", HOSTER_ADDRESS),)),
+        Host(DNS_PROVIDER, "internet", (Nic("eth0", "public", DNS_PROVIDER_ADDRESS),)),
     )
-    networks = (Network("lan", str(inventory.cluster.node_network)), Network("public", PUBLIC))
+    networks = (Network("lan", str(inventory.cluster.node_network)), Network("public", PUBLIC_CIDR))
     return Topology(networks, (*nodes, router, workstation, *outside))

@@ -23,10 +23,10 @@ def start(lab: Lab) -> None:
     script.write_text(
         lab.render(
             "workstation.sh",
-            namespace=network.NETNS / network.namespace(lab.name, "workstation"),
+            namespace=network.NETNS / network.netns_name(lab.name, "workstation"),
             resolvers=resolvers,
             tools=tools.folder(),
-            roots=acme.roots(lab, lab.acme.environment),
+            roots=acme.root_ca_file(lab, lab.acme.environment),
         )
     )
     script.chmod(0o755)

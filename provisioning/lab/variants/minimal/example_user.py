@@ -18,7 +18,7 @@ _USERNAME = "alice"
 def create_user(lab: Lab) -> None:
     """Create the user and the Secret that variant.toml names, unless they exist."""
     password = credentials.ensure_secret(lab, "example-user", "password", identity_provider.namespace(lab))
-    keycloak = identity_provider.administration(lab)
+    keycloak = identity_provider.connect_as_admin(lab)
     if _USERNAME not in keycloak.people(_USERNAME):
         keycloak.create_person(
             Person(_USERNAME, f"{_USERNAME}@example.org", "Alice", "Example", password), ()

@@ -29,7 +29,7 @@ def configure_bridge(lab: Lab) -> None:
 
 def announce_vips(lab: Lab) -> None:
     """Make the node answer ARP requests for the Services' VIPs. As with MetalLB, no interface has these addresses."""
-    namespace = network.namespace(lab.name, lab.nodes[0].name)
+    namespace = network.netns_name(lab.name, lab.nodes[0].name)
     for vip in (lab.inventory.vips.dns, lab.inventory.vips.ingress):
         network.run_in_namespace(namespace, ["ip", "route", "replace", "local", str(vip), "dev", "lo"])
 

@@ -64,7 +64,7 @@ def install_certificate(lab: Lab) -> None:
 def _order_certificate(lab: Lab) -> None:
     """Run lego on the node. It solves a DNS-01 challenge by a dynamic update, as cert-manager does."""
     node, domain, ca_file = lab.nodes[0].name, lab.inventory.cluster.domain, f"/{_LEGO_FOLDER}/acme-ca.crt"
-    lab.write(node, ca_file, acme.https_authority(lab).read_text())
+    lab.write(node, ca_file, acme.https_ca_file(lab).read_text())
     pids = {running.host: running.pid for running in machine.list_running(lab.name)}
     lab.run(
         [
@@ -81,7 +81,7 @@ def _order_certificate(lab: Lab) -> None:
             "RFC2136_POLLING_INTERVAL": "1",
             "RFC2136_PROPAGATION_TIMEOUT": str(int(lab.inventory.timeouts["certificate_issued"].within)),
             "RFC2136_TSIG_ALGORITHM": "hmac-sha256.",
-            "RFC2136_TSIG_KEY": zone.UPDATER,
+            "RFC2136_TSIG_KEY": zone.TSIG_KEY_NAME,
             "RFC2136_TSIG_SECRET": zone.ensure_tsig_key(lab).reveal(),
         },
     )

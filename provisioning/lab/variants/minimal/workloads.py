@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 import yaml
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, login_start, rollout, settings
@@ -31,9 +31,9 @@ _VARIABLE = re.compile(r"\$\{(\w+)\}")
 
 def variables(lab: Lab) -> dict[str, str]:
     """Return the manifest variables that units pass to Flux in the full lab."""
-    roots = acme.roots(lab, lab.acme.environment).read_text()
+    roots = acme.root_ca_file(lab, lab.acme.environment).read_text()
     return {
-        **relying_parties.values(lab),
+        **relying_parties.build_flux_variables(lab),
         "public_roots": json.dumps(roots),
         "roots_checksum": hashlib.sha256(roots.encode()).hexdigest(),
     }
@@ -41,12 +41,12 @@ def variables(lab: Lab) -> dict[str, str]:
 
 def apply_folder(lab: Lab, folder: str) -> None:
     """Build a folder of `platform/k8s`, substitute its variables as Flux does, and apply it."""
-    values = settings.values(lab)
+    values = settings.build_flux_variables(lab)
     manifest = lab.run(["kubectl", "kustomize", lab.repository / "k8s" / folder])
     manifest = _VARIABLE.sub(lambda match: values[match[1]], manifest)
     lab.apply(manifest)
     for item in yaml.safe_load_all(manifest):
-        if vip := part(item, "metadata", "annotations").get("metallb.io/loadBalancerIPs"):
+        if vip := get_mapping(item, "metadata", "annotations").get("metallb.io/loadBalancerIPs"):
             _assign_vip(lab, item["metadata"]["namespace"], item["metadata"]["name"], vip)
 
 
@@ -62,7 +62,7 @@ def create_secrets(lab: Lab) -> None:
     powerdns_api.ensure_api_key(lab)
     credentials.ensure_secret(lab, "mariadb", "MARIADB_PASSWORD", powerdns_api.NAMESPACE)
     credentials.ensure_secret(lab, identity_provider.ADMINISTRATOR, "password", identity)
-    client_secret = credentials.ensure_secret(lab, relying_parties.CLIENTS, "gitea", identity)
+    client_secret = credentials.ensure_secret(lab, relying_parties.CLIENTS_SECRET, "gitea", identity)
     credentials.ensure_secret(lab, "gitea-oauth-client-secret", "secret", "gitea", make=client_secret.reveal)
     credentials.ensure_secret(lab, "gitea-admin-password", "password", "gitea")
     # Not by `credentials.add`: reports would then redact these public names.
@@ -88,14 +88,16 @@ def _define_service(folder: str, gate: Gate[Lab]) -> Unit[Lab]:
 UNITS: tuple[Unit[Lab], ...] = (
     Unit(name="platform_secrets", layer=Layer.SERVICES, needs=("operator_access",), start=create_secrets),
     _define_service(
-        "authentik", rollout.complete("identity", "deployment/keycloak", timeouts="identity_provider")
+        "authentik", rollout.completion_gate("identity", "deployment/keycloak", timeouts="identity_provider")
     ),
     _define_service(
-        "ingress-nginx", rollout.complete("ingress-system", "deployment/ingress-nginx-controller")
+        "ingress-nginx", rollout.completion_gate("ingress-system", "deployment/ingress-nginx-controller")
     ),
-    _define_service("powerdns", rollout.complete("dns-system", "statefulset/mariadb", "deployment/powerdns")),
     _define_service(
-        "probe", rollout.complete("clusterspec-probe", "daemonset/node-probe", "daemonset/pod-probe")
+        "powerdns", rollout.completion_gate("dns-system", "statefulset/mariadb", "deployment/powerdns")
+    ),
+    _define_service(
+        "probe", rollout.completion_gate("clusterspec-probe", "daemonset/node-probe", "daemonset/pod-probe")
     ),
     replace(identity_published.UNIT, needs=("realm", "certificates", "ingress_nginx", "vps_proxy")),
     replace(relying_parties.UNIT, needs=("realm", "identity_published")),
@@ -111,7 +113,7 @@ UNITS: tuple[Unit[Lab], ...] = (
             ),
             expected="Gitea is rolled out, and its login redirects to the identity provider",
             timeouts="test_site",
-            abort_if=rollout.abort_if,
+            abort_if=rollout.find_fatal_problem,
         ),
     ),
 )

@@ -11,7 +11,7 @@ import gzip
 import json
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import TimedOut
 from clusterspec.probes.web import http
 from clusterspec.provisioning.gates import Gate
@@ -57,9 +57,9 @@ def _release_secret(manifest: str) -> str:
 def enforcement_problems(lab: Lab) -> tuple[str, ...]:
     """Check that source-controller is reachable from its own node and blocked from another; return any problems."""
     pods = lab.api().list("the pods of source-controller", _PODS, labelSelector="app=source-controller")
-    if not (pods and (address := part(pods[0], "status").get("podIP"))):
+    if not (pods and (address := get_mapping(pods[0], "status").get("podIP"))):
         return ("source-controller has no address",)
-    url, pod_node = f"http://{address}:{_ARTIFACT_PORT}/", part(pods[0], "spec")["nodeName"]
+    url, pod_node = f"http://{address}:{_ARTIFACT_PORT}/", get_mapping(pods[0], "spec")["nodeName"]
     other_node = next(host.name for host in lab.nodes if host.name != pod_node)
     responses = {node: http.get(lab.vantage(node), url, timeout=2.0) for node in (pod_node, other_node)}
     enforced = isinstance(responses[pod_node], http.Response) and isinstance(responses[other_node], TimedOut)
@@ -72,7 +72,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         layer=Layer.INFRASTRUCTURE,
         needs=("nodes", "operator_access", "controller_manager", "scheduler"),
         start=install,
-        gate=rollout.complete("kube-system", "daemonset/flannel-agent"),
+        gate=rollout.completion_gate("kube-system", "daemonset/flannel-agent"),
     ),
     Unit(
         name="network_policies",

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import part, parts
+from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import rollout
@@ -55,24 +55,25 @@ def create(lab: Lab, instances: int = INSTANCES) -> None:
 def unmet_conditions(lab: Lab) -> tuple[str, ...]:
     """Return the conditions that the Cluster lacks."""
     cluster = lab.api().get(f"Cluster {NAME}", f"{_OBJECTS}/clusters/{NAME}") or {}
-    conditions = {condition["type"]: condition for condition in parts(cluster, "status", "conditions")}
+    conditions = {condition["type"]: condition for condition in get_list(cluster, "status", "conditions")}
     return tuple(
         f"{name}: {conditions.get(name, {}).get('message', 'not reported')} "
-        f"({part(cluster, 'status').get('phase', 'no phase')})"
+        f"({get_mapping(cluster, 'status').get('phase', 'no phase')})"
         for name in ("Ready", "ContinuousArchiving")
         if conditions.get(name, {}).get("status") != "True"
     )
 
 
-def schedule(lab: Lab) -> None:
+def schedule_backups(lab: Lab) -> None:
     """Apply the ScheduledBackup, which takes the first backup at once."""
     lab.apply(lab.render("schedule.yaml", name=NAME, store=store))
 
 
-def phases(lab: Lab) -> list[str]:
+def list_backup_phases(lab: Lab) -> list[str]:
     """Return the phase of each Backup."""
     return [
-        part(backup, "status").get("phase", "") for backup in lab.api().list("Backups", f"{_OBJECTS}/backups")
+        get_mapping(backup, "status").get("phase", "")
+        for backup in lab.api().list("Backups", f"{_OBJECTS}/backups")
     ]
 
 
@@ -86,7 +87,7 @@ UNITS: tuple[Unit[Lab], ...] = (
             observe=admission_problems,
             expected="CloudNativePG's admission webhook accepts the Cluster",
             timeouts="workload",
-            abort_if=rollout.abort_if,
+            abort_if=rollout.find_fatal_problem,
         ),
     ),
     Unit(
@@ -104,9 +105,9 @@ UNITS: tuple[Unit[Lab], ...] = (
         name="first_backup",
         layer=Layer.SERVICES,
         needs=("database",),
-        start=schedule,
+        start=schedule_backups,
         gate=Gate(
-            observe=phases,
+            observe=list_backup_phases,
             until=lambda backup_phases: "completed" in backup_phases,
             expected="a Backup is completed",
             timeouts="database",

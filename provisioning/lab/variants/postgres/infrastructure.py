@@ -36,7 +36,7 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
-_PROVISIONER = variants.HERE / "gateway/platform/k8s/volumes/provisioner.yaml"
+_PROVISIONER = variants.VARIANTS_DIR / "gateway/platform/k8s/volumes/provisioner.yaml"
 
 
 def provide_volumes(lab: Lab) -> None:
@@ -54,7 +54,7 @@ def write_workstation(lab: Lab) -> None:
     """Write the `workstation` script, which runs a command in the workstation's network namespace."""
     script = lab.state / "workstation"
     script.write_text(
-        lab.render("workstation.sh", namespace=network.NETNS / network.namespace(lab.name, "workstation"))
+        lab.render("workstation.sh", namespace=network.NETNS / network.netns_name(lab.name, "workstation"))
     )
     script.chmod(0o755)
 
@@ -73,13 +73,13 @@ UNITS: tuple[Unit[Lab], ...] = (
         layer=Layer.INFRASTRUCTURE,
         needs=("nodes", "scheduler"),
         start=provide_volumes,
-        gate=rollout.complete("volumes", "deployment/local-path-provisioner"),
+        gate=rollout.completion_gate("volumes", "deployment/local-path-provisioner"),
     ),
     Unit(
         name="network_policies",
         layer=Layer.INFRASTRUCTURE,
         needs=("nodes", "scheduler"),
         start=enforce_policies,
-        gate=rollout.complete("kube-system", "daemonset/kube-network-policies"),
+        gate=rollout.completion_gate("kube-system", "daemonset/kube-network-policies"),
     ),
 )

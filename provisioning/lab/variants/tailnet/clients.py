@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
-from clusterspec.inventory.tailnet import AUTHORITY
+from clusterspec.inventory.tailnet import HEADSCALE_CA_CREDENTIAL
 from clusterspec.probes.tailnet.client import NO_DAEMON, Client
 from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning.gates import Gate
@@ -25,7 +25,7 @@ _CA_FILE, _AUTH_KEY_FILE = "/etc/tailscale/ca.crt", "/run/tailscale.key"
 
 def client(lab: Lab, host: str) -> Client:
     """Return the client of a machine."""
-    return Client(control.machine(lab, host), control.settings(lab).client)
+    return Client(control.machine_vantage(lab, host), control.settings(lab).client)
 
 
 def start(lab: Lab) -> None:
@@ -33,12 +33,12 @@ def start(lab: Lab) -> None:
     hosts = [host.name for host in lab.controlplanes]
     # Headscale assigns addresses sequentially, so the VPS must join at the position of its inventory address.
     hosts.insert(int(lab.inventory.lab.vps_tailnet) - int(control.ADDRESSES[1]), control.HOST)
-    roots = {_CA_FILE: control.files(lab.state)[AUTHORITY].read_text()}
+    roots = {_CA_FILE: control.credential_paths(lab.state)[HEADSCALE_CA_CREDENTIAL].read_text()}
     # Without /var/run, the daemon would put its socket into its working folder, where no client looks.
     serve = f"mkdir -p /var/run && exec {PROGRAM} --state={STATE} --tun={INTERFACE} --port={PORT}"
     for host in hosts:
         lab.serve(host, PROGRAM, "/bin/sh", "-c", serve, files=roots, SSL_CERT_FILE=_CA_FILE)
-    registered = {node["name"] for node in json.loads(control.headscale(lab, "nodes", "list")) or ()}
+    registered = {node["name"] for node in json.loads(control.run_headscale(lab, "nodes", "list")) or ()}
     for host in hosts:
         if host not in registered:
             join(lab, host)
@@ -53,9 +53,9 @@ def join(lab: Lab, host: str) -> None:
         expected=f"{PROGRAM} of {host} answers",
         timeouts=control.STARTUP_TIMEOUTS,
     )
-    (user,) = json.loads(control.headscale(lab, "users", "list"))
+    (user,) = json.loads(control.run_headscale(lab, "users", "list"))
     tags = (f"--tags={control.TAG}",) if is_router else ()
-    auth_key = json.loads(control.headscale(lab, "preauthkeys", "create", f"--user={user['id']}", *tags))
+    auth_key = json.loads(control.run_headscale(lab, "preauthkeys", "create", f"--user={user['id']}", *tags))
     flags = (
         *("--reset", "--force-reauth", "--timeout=60s", f"--auth-key=file:{_AUTH_KEY_FILE}"),
         *(f"--login-server={control.settings(lab).control}", "--accept-dns=false"),
@@ -76,7 +76,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("headscale",),
     start=start,
     gate=Gate(
-        observe=lambda lab: control.survey(lab).whole(),
+        observe=lambda lab: control.create_tailnet_probe(lab).whole(),
         expected="every machine is in the tailnet, and the VPS has the subnet route",
         timeouts="tailnet",
     ),

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from clusterspec.inventory.tailnet import API_KEY, AUTHORITY, Tailnet
+from clusterspec.inventory.tailnet import HEADSCALE_API_CREDENTIAL, HEADSCALE_CA_CREDENTIAL, Tailnet
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -33,9 +33,12 @@ ADDRESSES = IPv4Network("100.64.0.0/10")
 STARTUP_TIMEOUTS = Timeouts(within=60.0, every=0.5)
 
 
-def files(state: Path) -> dict[str, Path]:
+def credential_paths(state: Path) -> dict[str, Path]:
     """Return the paths of the Headscale API key and CA certificate in a lab's state folder."""
-    return {API_KEY: state / "tailnet/api.key", AUTHORITY: state / "tailnet/ca.crt"}
+    return {
+        HEADSCALE_API_CREDENTIAL: state / "tailnet/api.key",
+        HEADSCALE_CA_CREDENTIAL: state / "tailnet/ca.crt",
+    }
 
 
 def settings(lab: Lab) -> Tailnet:
@@ -43,23 +46,25 @@ def settings(lab: Lab) -> Tailnet:
     return require_section(lab.inventory.tailnet, "tailnet")
 
 
-def machine(lab: Lab, host: str) -> NamespaceVantage:
+def machine_vantage(lab: Lab, host: str) -> NamespaceVantage:
     """Return an object that runs commands and sends requests from inside a lab machine."""
     resolvers = (str(lab.inventory.lab.resolver),)
-    return NamespaceVantage(host, network.namespace(lab.name, host), resolvers, whole=True)
+    return NamespaceVantage(host, network.netns_name(lab.name, host), resolvers, whole=True)
 
 
-def survey(lab: Lab) -> Survey:
+def create_tailnet_probe(lab: Lab) -> Survey:
     """Return a probe that inspects the lab's tailnet."""
-    return tailnet.survey(lab.inventory, machine(lab, HOST), files(lab.state).__getitem__)
+    return tailnet.create_tailnet_probe(
+        lab.inventory, machine_vantage(lab, HOST), credential_paths(lab.state).__getitem__
+    )
 
 
-def headscale(lab: Lab, *arguments: str) -> str:
+def run_headscale(lab: Lab, *arguments: str) -> str:
     """Run the Headscale CLI on the VPS and return its JSON output.
 
     Raises OSError on failure, without the standard output, which may contain a key.
     """
-    process = machine(lab, HOST).run(
+    process = machine_vantage(lab, HOST).run(
         [f"/opt/clusterspec/bin/{PROGRAM}", *arguments, "--output=json"], timeout=60
     )
     if process.returncode:
@@ -71,11 +76,11 @@ def headscale(lab: Lab, *arguments: str) -> str:
 
 def start(lab: Lab) -> None:
     """Start the server; create the user and the API key unless they exist."""
-    url, (key, ca) = urlsplit(settings(lab).control), files(lab.state).values()
+    url, (key, ca) = urlsplit(settings(lab).control), credential_paths(lab.state).values()
     server_certificate, name = ca.with_name("control.crt"), url.hostname or ""
     certificates.create_ca(ca, "the lab's authority for the tailnet")
     if not server_certificate.exists():
-        certificates.sign(ca, server_certificate, name, serves=(name,))
+        certificates.issue_certificate(ca, server_certificate, name, serves=(name,))
     values = {"url": url.geturl(), "port": url.port, "addresses": ADDRESSES, "user": USER, "tag": TAG}
     lab.serve(
         HOST,
@@ -98,13 +103,13 @@ def start(lab: Lab) -> None:
         expected="Headscale listens",
         timeouts=STARTUP_TIMEOUTS,
     )
-    if not json.loads(headscale(lab, "users", "list")):
-        headscale(lab, "users", "create", USER)
+    if not json.loads(run_headscale(lab, "users", "list")):
+        run_headscale(lab, "users", "create", USER)
         key.unlink(missing_ok=True)  # a new database knows no key
     if not key.exists():
         unfinished = key.with_suffix(".unfinished")
         unfinished.touch(mode=0o600)
-        unfinished.write_text(json.loads(headscale(lab, "apikeys", "create", "--expiration=365d")))
+        unfinished.write_text(json.loads(run_headscale(lab, "apikeys", "create", "--expiration=365d")))
         unfinished.rename(key)
 
 
@@ -114,7 +119,7 @@ UNIT: Unit[Lab] = Unit(
     needs=("machines", "parent_zone", "public_resolver"),
     start=start,
     gate=Gate(
-        observe=lambda lab: survey(lab).control.own_key(),
+        observe=lambda lab: create_tailnet_probe(lab).control.own_key(),
         until=lambda response: not isinstance(response, NetworkFailure),
         expected="Headscale accepts the API key",
         timeouts="tailnet",

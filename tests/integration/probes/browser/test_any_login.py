@@ -13,7 +13,7 @@ import pytest
 
 from clusterspec.probes import refusals
 from clusterspec.probes.browser import any_login
-from clusterspec.probes.browser.any_login import THE_PROVIDER, Account, Outcome
+from clusterspec.probes.browser.any_login import IDENTITY_PROVIDER_LABEL, Account, Outcome
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
 from clusterspec.probes.browser.session import Browser
 from clusterspec.probes.oidc.entrances import Stranger
@@ -184,7 +184,7 @@ def test_the_account_arrives(sign_in: SignIn, served: Sites, answers: Answers) -
 @pytest.mark.parametrize("name", ["Kanidm", "Authelia", "authentik"])
 def test_a_wrong_password_is_sent_once(sign_in: SignIn, served: Sites, name: str) -> None:
     outcome = sign_in(PROVIDERS[name], WRONG)
-    assert (outcome.by, outcome.message[:7]) == (THE_PROVIDER, "Not you")
+    assert (outcome.by, outcome.message[:7]) == (IDENTITY_PROVIDER_LABEL, "Not you")
     assert sent(served, WRONG) == [f"{AT}/check"]
 
 
@@ -193,7 +193,10 @@ def test_a_refused_password_is_not_sent_in_a_later_login(
 ) -> None:
     with refusals.use_ledger(refusals.Ledger(tmp_path / "run", tmp_path / "lasting", b"key")):
         outcomes = [sign_in({}, WRONG), sign_in({}, WRONG)]
-    assert outcomes == [Refused(THE_PROVIDER, "Not you"), Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)]
+    assert outcomes == [
+        Refused(IDENTITY_PROVIDER_LABEL, "Not you"),
+        Refused(IDENTITY_PROVIDER_LABEL, refusals.NOT_SENT_AGAIN),
+    ]
     assert len(sent(served, WRONG)) == 1
 
 
@@ -203,7 +206,7 @@ def test_a_password_that_may_be_refused_is_not_sent_again(
 ) -> None:
     account, answers = Account(PROVIDER, "anna", WRONG), {f"{AT}/check": refusal, CALLBACK: page("No", 403)}
     sign_in(answers, account=account)
-    assert sign_in(answers, account=account) == Refused(THE_PROVIDER, refusals.NOT_SENT_AGAIN)
+    assert sign_in(answers, account=account) == Refused(IDENTITY_PROVIDER_LABEL, refusals.NOT_SENT_AGAIN)
     assert len(sent(served, WRONG)) == 1
 
 
@@ -308,7 +311,7 @@ def test_the_account_does_not_arrive(sign_in: SignIn, answers: Answers, words: s
     outcome = sign_in(answers)
     assert isinstance(outcome, Refused | Stuck)
     assert words in str(outcome)
-    assert THE_PROVIDER not in str(outcome)
+    assert IDENTITY_PROVIDER_LABEL not in str(outcome)
 
 
 def test_the_password_is_typed_only_at_the_named_provider(sign_in: SignIn, served: Sites) -> None:

@@ -14,7 +14,7 @@ from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.harbor import pages as harbor_pages
 from clusterspec.applications.vault import pages as vault_pages
 from clusterspec.probes.browser.outcomes import Refused, Stuck
-from clusterspec.probes.browser.session import SECONDS, Browser, Visitor
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, Browser, Visitor
 from clusterspec.probes.browser.site import Held, Site
 from tests.recorded import answers
 from tests.unit.probes.browser.places import Reply, World, listening_site
@@ -75,7 +75,7 @@ def app(window: Window, replies: Replies) -> Iterator[Visitor]:
     for other in visitor.context.pages:
         if other is not visitor.page:
             other.close()
-    visitor.page.set_default_timeout(SECONDS * 1000)
+    visitor.page.set_default_timeout(PAGE_TIMEOUT_SECONDS * 1000)
     window.replies.clear()
     visitor.open("http://app.example/there")
     visitor.page.evaluate("localStorage.clear(); sessionStorage.clear()")
@@ -298,7 +298,7 @@ def test_harbor_starts_a_login_after_its_portal_has_loaded(
 
 
 def test_harbor_without_oidc_names_the_setting(window: Window, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(harbor_pages, "SECONDS", 0.2)
+    monkeypatch.setattr(harbor_pages, "PAGE_TIMEOUT_SECONDS", 0.2)
     with app(window, {}) as visitor:
         outcome = harbor.begin(visitor.page, SITE)
     assert isinstance(outcome, Stuck)
@@ -430,7 +430,7 @@ def test_vault_s_refusal_of_a_code_ends_the_login_and_an_earlier_complaint_does_
     with app(window, {"/there": page(200, text)}) as visitor:
         began = time.monotonic()
         assert vault.landed(visitor.page, SITE) == Refused("Vault", "Vault login failed.")
-        assert time.monotonic() - began < SECONDS
+        assert time.monotonic() - began < PAGE_TIMEOUT_SECONDS
 
 
 def of_a_token(good: Reply, otherwise: Reply) -> Callable[[Mapping[str, str]], Reply]:

@@ -90,7 +90,7 @@ def test_a_refusal_is_told_in_its_own_words(
 
 
 def test_a_stage_that_nobody_knows_leads_nowhere(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(authentik, "SECONDS", 2.0)
+    monkeypatch.setattr(authentik, "PAGE_TIMEOUT_SECONDS", 2.0)
     with flow(browser, '["ak-stage-identification", "ak-stage-captcha"]') as visitor:
         assert isinstance(authentik.sign_in(visitor.page, "ada", "right"), Stuck)
 

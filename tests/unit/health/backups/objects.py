@@ -27,7 +27,9 @@ def taken(site, **expectations):
     """As of a whole cluster: a kind of which there is no object has none."""
     kinds = {item["kind"] for item in site.items} | {"Pod", "PersistentVolumeClaim", "Backup", "Cluster"}
     kinds |= {"Repository", "ObjectStore", "Snapshot", "PodVolumeBackup", "DataUpload"}
-    snapshot = health.of_objects(site.items, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, "*"))
+    snapshot = health.snapshot_from_objects(
+        site.items, taken=datetime.now(UTC), complete=dict.fromkeys(kinds, "*")
+    )
     return snapshot.with_expectations(Expectations(**expectations))
 
 

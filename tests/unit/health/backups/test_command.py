@@ -13,7 +13,7 @@ from clusterspec.reports import backups, check_page
 from clusterspec.reports.console import Style
 from clusterspec.reports.model import Observation, Run, Scenario, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.text import clean
+from clusterspec.text import sanitize_text
 from tests.apiserver.site import Site
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, taken
@@ -58,7 +58,7 @@ def test_a_terminal_gets_what_fits_it_in_colour(shop, capsys, monkeypatch, name,
     objects.volsync(shop, last=10 * DAY)
     monkeypatch.setattr(Style, "for_stream", lambda _stream: Style(colours=True, width=width))
     coloured = command(shop, capsys)[1]
-    lines = clean(coloured).splitlines()
+    lines = sanitize_text(coloured).splitlines()
     assert "\x1b[1;31mfailing" in coloured
     assert max(map(len, lines)) <= width
     assert any(line.startswith(f"shop/{name}") for line in lines)
@@ -87,7 +87,10 @@ def test_a_promise_in_a_file(shop, capsys, tmp_path, promise, expected, words):
 
 
 def reasons(site, out, *forget):
-    return [finding.reason for finding in health.findings(memory.recall(taken(site), out, forget))]
+    return [
+        finding.reason
+        for finding in health.list_confirmed_findings(memory.sync_backup_history(taken(site), out, forget))
+    ]
 
 
 def test_a_deleted_backup_is_missed_until_it_is_forgotten(shop, tmp_path):
@@ -133,7 +136,7 @@ def test_the_report_has_the_drills_of_its_own_run(shop, verdict, is_shown):
     objects.volsync(shop)
     run = check_result.evaluate_snapshot(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
     fact = {"data": ["PersistentVolumeClaim shop/data"], "seconds": 41.6}
-    proof = Observation(backups.PROVEN, "", at="2030-01-01T00:05:00Z", fact=fact)
+    proof = Observation(backups.RESTORE_PASSED_OBSERVATION, "", at="2030-01-01T00:05:00Z", fact=fact)
     drill = Scenario("web-restore", "Restores", "It is restored", verdict, observations=(proof,))
     run = replace(run, scenarios=(*run.scenarios, drill))
     page = check_page.render(run, evaluate_run(run))

@@ -83,7 +83,7 @@ def edited(item, field, age):
 )
 def test_what_was_wrongly_green_keeps_no_promise(capsys, name, status, expected, words):
     file = REPORTED / f"{name}.yaml"
-    assert {row.name: row.state for row in table.rows(health.load(file))} == expected
+    assert {row.name: row.state for row in table.build_rows(health.load(file))} == expected
     assert cli.main(["backups", "--snapshot", str(file)]) == status
     assert words in " ".join(capsys.readouterr().out.split())
     assert cli.main(["backups", "--snapshot", str(file), "--accepted", str(REPORTED / "promise.toml")]) == 1
@@ -124,7 +124,7 @@ def test_a_claim_that_a_run_has_left_out_fails_alone(shop, phase, words):
     objects.claim(shop, "other")
     objects.velero_upload(shop, velero(shop), "other")
     assert states(shop) == {"data": "failing", "other": "backed up"}
-    assert any(words in finding.message for finding in health.findings(taken(shop)))
+    assert any(words in finding.message for finding in health.list_confirmed_findings(taken(shop)))
 
 
 def test_a_claim_that_only_earlier_runs_have_has_their_time(shop):
@@ -161,9 +161,9 @@ def test_the_number_of_velero_s_snapshots_names_no_claim(shop):
 def test_a_schedule_that_has_made_no_copy_is_not_missed(shop, tmp_path):
     shop.add("Namespace", "kube-system", metadata={"uid": "the-cluster"})
     objects.velero(shop, **FILES)
-    memory.recall(taken(shop), tmp_path)
+    memory.sync_backup_history(taken(shop), tmp_path)
     shop.items.remove(shop.item("Schedule"))
-    assert problems(memory.recall(taken(shop), tmp_path)) == []
+    assert problems(memory.sync_backup_history(taken(shop), tmp_path)) == []
 
 
 @pytest.mark.parametrize(("annotated", "expected"), [(60, []), (DAY, [LEFT_OUT])])
@@ -305,7 +305,7 @@ def test_the_log_of_a_job_goes_before_the_declaration(shop, log, state):
     shop.add("Pod", "restic-1-a", {"phase": "Succeeded"}, shop.owned("Job", "restic-1"), **copy.deepcopy(pod))
     snapshot = taken(shop)
     snapshot.logs = (Log(Ref("Pod", "shop", "restic-1-a"), "job", log),)
-    assert [row.state for row in table.rows(snapshot)] == [state]
+    assert [row.state for row in table.build_rows(snapshot)] == [state]
 
 
 @pytest.mark.parametrize(
@@ -334,7 +334,9 @@ def test_the_platform_declares_its_backups(file, claims):
 
 def test_a_misspelt_declaration_is_named(shop):
     objects.cron_job(shop, "dump", backs_up="date")
-    (finding,) = (finding for finding in health.findings(taken(shop)) if finding.check == "backups")
+    (finding,) = (
+        finding for finding in health.list_confirmed_findings(taken(shop)) if finding.check == "backups"
+    )
     assert (row(shop).state, finding.reason, "shop/date" in finding.message) == (
         "no backup",
         "BackupSourceMissing",

@@ -35,7 +35,7 @@ def add_backup(site, source, declared, node="n1"):
 
 
 def read_states(site):
-    return {row.name: row.state for row in table.rows(taken(site))}
+    return {row.name: row.state for row in table.build_rows(taken(site))}
 
 
 @pytest.mark.parametrize(
@@ -58,7 +58,7 @@ def read_states(site):
     ],
 )
 def test_writable_persistent_volume_has_a_row_and_no_finding(source, options, name):
-    (row,) = table.rows(taken(make_site(source, **options)))
+    (row,) = table.build_rows(taken(make_site(source, **options)))
     assert (row.kind, row.name, row.state, row.findings) == ("InlineVolume", name, "no backup", ())
 
 
@@ -108,7 +108,7 @@ def test_cron_job_must_be_declared_and_reach_the_data(path, declared, node, stat
 def test_source_share_is_not_reported_as_the_destination():
     site = make_site(NFS)
     add_backup(site, NFS, "nfs:*")
-    (row,) = table.rows(taken(site))
+    (row,) = table.build_rows(taken(site))
     assert (row.state, row.backups[0].where, row.findings) == ("backed up", "", ())
 
 
@@ -135,7 +135,7 @@ def test_velero_upload_must_be_of_this_volume(pod, volume, state):
 
 
 def test_promise_includes_inline_volumes():
-    (row,) = table.rows(taken(make_site(host_path("/srv/wiki")), promised_backups={"home/*": DAY}))
+    (row,) = table.build_rows(taken(make_site(host_path("/srv/wiki")), promised_backups={"home/*": DAY}))
     assert row.findings == ("InlineVolume home/hostPath:/srv/wiki: BackupPromiseBroken",)
 
 
@@ -143,9 +143,9 @@ def test_removed_backup_is_reported(tmp_path):
     site = make_site(host_path("/srv/wiki"))
     site.add("Namespace", "kube-system", metadata={"uid": "the-cluster"})
     add_backup(site, host_path("/srv/wiki"), "hostPath:/srv/wiki")
-    memory.recall(taken(site), tmp_path)
+    memory.sync_backup_history(taken(site), tmp_path)
     site.items.remove(site.item("CronJob"))
-    (row,) = table.rows(memory.recall(taken(site), tmp_path))
+    (row,) = table.build_rows(memory.sync_backup_history(taken(site), tmp_path))
     assert row.findings == ("InlineVolume home/hostPath:/srv/wiki: BackupRemoved",)
 
 

@@ -21,7 +21,9 @@ def site():
 
 
 def found(site):
-    return [finding for finding in health.findings(taken(site)) if finding.rule is CLAIM_MADE_ANEW]
+    return [
+        finding for finding in health.list_confirmed_findings(taken(site)) if finding.rule is CLAIM_MADE_ANEW
+    ]
 
 
 def levels(site):

@@ -41,11 +41,11 @@ def rows(snapshot):
 
 @pytest.fixture(scope="module")
 def findings(snapshot):
-    return [finding for finding in health.findings(snapshot) if finding.check == "backups"]
+    return [finding for finding in health.list_confirmed_findings(snapshot) if finding.check == "backups"]
 
 
 def rows_of(snapshot):
-    found = {(row.namespace, row.name): row for row in table.rows(snapshot)}
+    found = {(row.namespace, row.name): row for row in table.build_rows(snapshot)}
     return {case: found[case.namespace, case.name] for case in CASES}
 
 
@@ -65,7 +65,7 @@ def changed(snapshot, case, change):
         if case.namespace in f"{item['metadata'].get('namespace')} {item['metadata']['name']}":
             own.setdefault(item["kind"], []).append(item)
     change(own)
-    (row,) = (row for row in table.rows(files.from_json(document)) if row.name == case.name)
+    (row,) = (row for row in table.build_rows(files.from_json(document)) if row.name == case.name)
     return row
 
 
@@ -88,7 +88,7 @@ def test_no_promise_holds_in_silence_for_a_marker_that_does_not_return(snapshot,
     promised = snapshot.expecting(Expectations(promised_backups={"*": 26 * HOUR}))
     broken = {
         (finding.object.namespace, finding.object.name)
-        for finding in (*walk.findings(promised), *walk.within_grace(promised))
+        for finding in (*walk.list_confirmed_findings(promised), *walk.list_findings_in_grace(promised))
         if finding.reason == "BackupPromiseBroken"
     }
     silent = [case for case in CASES if (case.namespace, case.name) not in broken]

@@ -32,16 +32,16 @@ def problems(site, **expectations):
 
 
 def row(site, name="data"):
-    (found,) = (row for row in table.rows(taken(site)) if row.name == name)
+    (found,) = (row for row in table.build_rows(taken(site)) if row.name == name)
     return found
 
 
 def states(site):
-    return {row.name: row.state for row in table.rows(taken(site))}
+    return {row.name: row.state for row in table.build_rows(taken(site))}
 
 
 def test_every_path_of_the_entries_is_in_the_definition_of_its_kind():
-    for (group, kind), entry in tools.kinds().items():
+    for (group, kind), entry in tools.load_kinds().items():
         known = {path: fact for (*of, path), fact in definitions.facts().items() if of == [group, kind]}
         states = {**entry.succeeded, **entry.failed, **entry.running}
         paths = [
@@ -54,7 +54,7 @@ def test_every_path_of_the_entries_is_in_the_definition_of_its_kind():
             *(need.path for need in entry.needs),
         ]
         for path in filter(None, (*paths, entry.schedule, entry.last_success)):
-            plain = ".".join(key for key, _ in descriptions.steps(path))
+            plain = ".".join(key for key, _ in descriptions.parse_field_path(path))
             assert any(fnmatchcase(field, plain) for field in known), (kind, path)
         for path, values in (*entry.succeeded.items(), *entry.failed.items(), *entry.running.items()):
             if allowed := known.get(path, ("", ""))[1]:
@@ -155,7 +155,7 @@ def test_a_snapshot_of_an_earlier_release_does_not_say_no_backup(shop):
 def test_a_kind_that_may_not_be_listed_does_not_say_no_backup(shop):
     snapshot = taken(shop, former_backups={"PersistentVolumeClaim shop/data": "ReplicationSource shop/web"})
     snapshot.unread["ReplicationSource"] = "forbidden"
-    assert ([row.state for row in table.rows(snapshot)], problems(snapshot)) == (["unknown"], [])
+    assert ([row.state for row in table.build_rows(snapshot)], problems(snapshot)) == (["unknown"], [])
 
 
 def test_kopiur_selects_by_labels_and_needs_its_repository(shop):
@@ -294,7 +294,9 @@ def test_a_database_is_judged_by_its_last_success_and_not_by_its_last_start(site
     site.add("Secret", "s3", data={"id": "eA=="})
     objects.postgres(site, status={"lastSuccessfulBackup": ago(days * DAY)}, backup=STORE)
     assert problems(site) == expected
-    assert [(row.name, row.size, row.replicas) for row in table.rows(taken(site))] == [("db", "20Gi", 2)]
+    assert [(row.name, row.size, row.replicas) for row in table.build_rows(taken(site))] == [
+        ("db", "20Gi", 2)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -434,7 +436,7 @@ def test_a_backup_of_velero_does_not_end_while_its_pod_restarts(shop):
 def test_a_degraded_volume_of_longhorn_is_no_failure_of_its_backup(shop):
     objects.longhorn(shop)
     shop.item("Volume")["status"]["robustness"] = "degraded"
-    assert [finding.object.kind for finding in health.findings(taken(shop))] == ["Volume"]
+    assert [finding.object.kind for finding in health.list_confirmed_findings(taken(shop))] == ["Volume"]
     assert (row(shop).state, problems(shop)) == ("backed up", [])
 
 

@@ -12,7 +12,7 @@ from clusterspec.health.backups import table
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.nodes import failure_domains
 from clusterspec.health.snapshot import Log
-from clusterspec.health.snapshots.files import of_raw_logs
+from clusterspec.health.snapshots.files import snapshot_from_raw_logs
 from tests.apiserver.site import Site, ago
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, HOUR, of_tool, taken
@@ -70,10 +70,10 @@ def test_only_the_log_of_k8up_shows_files_that_it_could_not_read(
             "Pod", f"backup-{age}", {"phase": "Succeeded"}, metadata, **copy.deepcopy(job["spec"]["template"])
         )
         logs[Run(Ref("Pod", "shop", f"backup-{age}"), "backup")] = log_of_k8up({"data": count, "other": 0})
-    snapshot = of_raw_logs(shop.items, logs, datetime.now(UTC))
+    snapshot = snapshot_from_raw_logs(shop.items, logs, datetime.now(UTC))
     health.save(snapshot, tmp_path / "snapshot.json")
     assert "diary" not in (tmp_path / "snapshot.json").read_text()
-    assert [row.name for row in table.rows(snapshot) if row.state != "backed up"] == unknown
+    assert [row.name for row in table.build_rows(snapshot) if row.state != "backed up"] == unknown
     assert cli.main(["backups", "--snapshot", str(tmp_path / "snapshot.json")]) == (2 if unknown else 0)
     assert ("BackupIncomplete" in capsys.readouterr().out) == bool(unknown)
 
@@ -93,7 +93,7 @@ def test_an_earlier_job_whose_log_was_not_read_does_not_make_up_for_the_last(sho
     shop.add("Pod", "last", {"phase": "Succeeded"}, shop.owned("Job", f"restic-{HOUR}"), **copy.deepcopy(pod))
     snapshot = taken(shop)
     snapshot.logs = (Log(Ref("Pod", "shop", "last"), "job", "processed 0 files"),)
-    assert [row.state for row in table.rows(snapshot)] == ["unknown"]
+    assert [row.state for row in table.build_rows(snapshot)] == ["unknown"]
 
 
 @pytest.mark.parametrize(("phase", "expected"), [("Bound", [LEFT_OUT]), ("Pending", [])])

@@ -12,11 +12,11 @@ OLD = {"creationTimestamp": ago(600)}
 
 
 def taken(site):
-    return health.of_objects(site.items, taken=datetime.now(UTC))
+    return health.snapshot_from_objects(site.items, taken=datetime.now(UTC))
 
 
 def cause(site):
-    (only,) = health.roots(taken(site))
+    (only,) = health.find_root_causes(taken(site))
     return str(only.finding)
 
 
@@ -107,7 +107,9 @@ def test_an_address_needs_a_node_that_may_announce_it(policy, selected, words):
     service["status"] = {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}
     site.add("IPAddressPool", "lan")
     site.add("L2Advertisement", "lan", spec={"nodeSelectors": [{"matchLabels": {"name": selected}}]})
-    assert [words in one.message for one in health.findings(taken(site))] == [True] * bool(words)
+    assert [words in one.message for one in health.list_confirmed_findings(taken(site))] == [True] * bool(
+        words
+    )
 
 
 @pytest.mark.parametrize(
@@ -125,4 +127,4 @@ def test_what_an_ingress_asks_before_each_request_is_on_its_path(key, value, exp
     site.web(READY)
     site.add("Secret", "other", data={})
     site.item("Ingress")["metadata"]["annotations"] = {f"nginx.ingress.kubernetes.io/{key}": value}
-    assert str(health.trace(taken(site), site.host, "http")).startswith(expected)
+    assert str(health.trace_root_cause(taken(site), site.host, "http")).startswith(expected)

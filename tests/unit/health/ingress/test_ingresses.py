@@ -22,9 +22,9 @@ def traced(*, served, age):
         site.add("IngressClass", name, spec={"controller": f"example.org/{name}"})
     for name in served:
         site.add("Ingress", name, ADDRESS, spec={"ingressClassName": name})
-    snapshot = health.of_objects(site.items, taken=datetime.now(UTC))
-    assert health.findings(snapshot) == ()
-    return health.trace(snapshot, site.host, "tls")
+    snapshot = health.snapshot_from_objects(site.items, taken=datetime.now(UTC))
+    assert health.list_confirmed_findings(snapshot) == ()
+    return health.trace_root_cause(snapshot, site.host, "tls")
 
 
 def test_a_class_that_alone_gets_no_address_is_suspected_when_its_host_fails():
@@ -45,7 +45,12 @@ def test_a_missing_address_alone_says_nothing_of_the_class(served, age):
 
 def reasons(site):
     site.add("IngressClass", "public")
-    return [one.reason for one in health.findings(health.of_objects(site.items, taken=datetime.now(UTC)))]
+    return [
+        one.reason
+        for one in health.list_confirmed_findings(
+            health.snapshot_from_objects(site.items, taken=datetime.now(UTC))
+        )
+    ]
 
 
 @pytest.mark.parametrize(

@@ -38,7 +38,7 @@ def test_a_repeated_error_counts_where_an_object_explains_it(address, lines, fin
     site.workload(
         "web", READY, app=app, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
     )
-    objects, pod = health.of_objects(copy.deepcopy(site.items)), health.Ref("Pod", "shop", "web-0")
+    objects, pod = health.snapshot_from_objects(copy.deepcopy(site.items)), health.Ref("Pod", "shop", "web-0")
     kept = excerpts.extract_dependency_errors(objects, pod, "\n".join(["GET /private 502", *lines]))
     site.log(kept)
     assert (kept.splitlines(), found(site)) == ((lines, [(*finding, "references")]) if finding else ([], []))

@@ -29,7 +29,8 @@ def shop(status=READY, app=None, **variables):
 def causes(site, *given):
     snapshot = health.from_json(health.to_json(with_log(site, log(*given))))
     return [
-        (str(root.finding.object), root.finding.reason, root.finding.level) for root in health.roots(snapshot)
+        (str(root.finding.object), root.finding.reason, root.finding.level)
+        for root in health.find_root_causes(snapshot)
     ]
 
 
@@ -53,7 +54,7 @@ def test_a_service_that_the_error_names_has_no_pods():
     site = shop()
     site.workload("queue", replicas=0)
     site.service("queue")
-    found = health.findings(with_log(site, log("ERROR dial tcp queue:80: connection refused")))
+    found = health.list_confirmed_findings(with_log(site, log("ERROR dial tcp queue:80: connection refused")))
     assert [finding.level for finding in found if finding.reason == "CannotConnect"] == ["problem"]
 
 
@@ -62,13 +63,13 @@ def test_a_probe_fails_beside_the_error(ready_for, level):
     site = shop({**READY, **said("Ready", "True", since=ready_for)})
     site.item("Deployment")["status"]["readyReplicas"] = 1
     site.warn("Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 500")
-    found = health.findings(with_log(site, log("ERROR the queue is gone")))
+    found = health.list_confirmed_findings(with_log(site, log("ERROR the queue is gone")))
     assert [finding.level for finding in found if finding.reason == "ErrorLogged"] == [level]
 
 
 def test_a_request_has_just_failed():
     snapshot = with_log(shop(), log("ERROR the queue is gone", [5]))
-    assert errors.last_logged(snapshot, health.Ref("Pod", "shop", "web-0")).level == "problem"
+    assert errors.find_last_logged_errors(snapshot, health.Ref("Pod", "shop", "web-0")).level == "problem"
 
 
 @pytest.mark.parametrize(
@@ -152,7 +153,7 @@ def test_the_roles_confirm_a_refusal(resources, known, answer):
     site.add("RoleBinding", "reader", subjects=subjects, roleRef={"kind": "Role", "name": "reader"})
     site.item("Role")["apiVersion"] = site.item("RoleBinding")["apiVersion"]
     kinds = ["Role", "RoleBinding", *(["ClusterRole", "ClusterRoleBinding"] if known else [])]
-    snapshot = health.of_objects(site.items, complete={kind: ["*"] for kind in kinds})
+    snapshot = health.snapshot_from_objects(site.items, complete={kind: ["*"] for kind in kinds})
     line = 'User "system:serviceaccount:shop:web" cannot list resource "secrets" in API group ""'
     line += ' in the namespace "shop"'
     assert rights.verify_denial(snapshot, json.dumps(line)) == answer
@@ -161,5 +162,5 @@ def test_the_roles_confirm_a_refusal(resources, known, answer):
 def test_own_name_servers_are_a_suspect_when_a_name_fails():
     site = Site("shop")
     site.workload("web", READY, dnsPolicy="None", dnsConfig={"nameservers": ["192.0.2.53"]})
-    (finding,) = health.findings(with_log(site, log(NO_NAME)))
+    (finding,) = health.list_confirmed_findings(with_log(site, log(NO_NAME)))
     assert "possible cause: the pod queries its own name servers 192.0.2.53" in finding.message

@@ -21,15 +21,17 @@ def log(text, ages=GOES_ON, others=()):
 
 
 def excerpt(*given):
-    return loglines.excerpt(loglines.parse_timestamped(log(*given)), datetime.now(UTC))
+    return loglines.excerpt_errors(loglines.parse_timestamped(log(*given)), datetime.now(UTC))
 
 
 def saved(site):
-    return json.dumps(health.to_json(health.of_objects(site.items, logs=site.logs, taken=datetime.now(UTC))))
+    return json.dumps(
+        health.to_json(health.snapshot_from_objects(site.items, logs=site.logs, taken=datetime.now(UTC)))
+    )
 
 
 def causes(site):
-    roots = health.roots(health.from_json(json.loads(saved(site))))
+    roots = health.find_root_causes(health.from_json(json.loads(saved(site))))
     return [f"{one.finding.object}: {one.finding.reason}" for one in roots]
 
 
@@ -127,7 +129,9 @@ def test_a_job_that_succeeds_after_an_error(text, age, count):
     site.add("CronJob", "dump", spec={"schedule": "@daily"})
     site.add("Job", "dump-1", metadata=site.owned("CronJob", "dump"))
     site.add("Pod", "web-0", {"phase": "Succeeded"}, site.owned("Job", "dump-1"))
-    site.log("", errors=excerpts.last_errors(log(text, [age], [(600, "all done")]), datetime.now(UTC)))
+    site.log(
+        "", errors=excerpts.extract_last_errors(log(text, [age], [(600, "all done")]), datetime.now(UTC))
+    )
     assert causes(site) == ["CronJob shop/dump: JobHidesError"] * count
 
 
@@ -261,7 +265,7 @@ def controller(text, ages=(50,)):
 
 
 def only_cause(site):
-    (cause,) = health.roots(health.from_json(json.loads(saved(site))))
+    (cause,) = health.find_root_causes(health.from_json(json.loads(saved(site))))
     return cause.finding
 
 

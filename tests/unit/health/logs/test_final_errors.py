@@ -20,10 +20,17 @@ def reasons(site, *lines):
         datetime.now(UTC),
         loglines.parse_timestamped("\n".join(f"{ago(age)} {text}" for age, text in lines)),
     )
-    kept = (loglines.omissions(log), False, loglines.excerpt(log, now), loglines.ends_in_error(log))
-    taken = health.of_objects(site.items, logs=[Log(Ref("Pod", "shop", "web-0"), "app", *kept)], taken=now)
+    kept = (
+        loglines.find_omitted_data_line(log),
+        False,
+        loglines.excerpt_errors(log, now),
+        loglines.ends_in_error(log),
+    )
+    taken = health.snapshot_from_objects(
+        site.items, logs=[Log(Ref("Pod", "shop", "web-0"), "app", *kept)], taken=now
+    )
     saved = json.loads(json.dumps(health.to_json(taken)))
-    return [one.reason for one in health.findings(health.from_json(saved))]
+    return [one.reason for one in health.list_confirmed_findings(health.from_json(saved))]
 
 
 def server():

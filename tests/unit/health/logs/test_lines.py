@@ -15,13 +15,13 @@ from clusterspec.health.logs.rules import (
 
 @pytest.mark.parametrize("signature", signatures.SIGNATURES, ids=lambda signature: signature.matches[:40])
 def test_a_signature_finds_its_line_and_not_the_similar_one(signature):
-    pattern = signatures.any_of([signature])
+    pattern = signatures.combine_patterns([signature])
     assert signature.source
     assert signature.rule or signature.means in {"inbound", "hang-up", "routine", "omission"}
     assert pattern.search(signature.matches)
     assert not pattern.search(signature.harmless)
     if signature.rule:
-        assert signatures.failure_in(signature.matches) is signature
+        assert signatures.match_failure(signature.matches) is signature
 
 
 @pytest.mark.parametrize(
@@ -66,7 +66,7 @@ def test_a_signature_finds_its_line_and_not_the_similar_one(signature):
     ],
 )
 def test_the_level_is_read_before_any_word(text, level):
-    assert lines.level(text) == level
+    assert lines.parse_level(text) == level
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,7 @@ def test_a_line_that_is_no_error_of_the_program(text):
     ],
 )
 def test_an_error_is_named_only_by_a_sure_mechanism(text, rule):
-    assert (lines.is_error(text), lines.rule_of(text)) == (True, rule)
+    assert (lines.is_error(text), lines.match_rule(text)) == (True, rule)
 
 
 JAVA = """\

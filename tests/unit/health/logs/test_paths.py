@@ -4,7 +4,7 @@ import pytest
 
 from clusterspec import health
 from clusterspec.health.logs import selection
-from clusterspec.health.logs.paths import LogPaths
+from clusterspec.health.logs.paths import LogPathMatcher
 from clusterspec.health.logs.sources import Why
 from clusterspec.health.snapshots.omissions import Omitted
 from tests.apiserver.objects import READY
@@ -21,7 +21,7 @@ PODS = {
     "shop/cache": ("cache", "kube-cache"),
     "shop/agent-x2k4q": ("agent", "init"),
 }
-PATHS = LogPaths(
+PATHS = LogPathMatcher(
     {
         "kind": "Pod",
         "metadata": dict(zip(("namespace", "name"), place.split("/"), strict=True)),
@@ -93,7 +93,7 @@ def test_of_several_pods_one_is_read_whose_log_the_file_has(tmp_path):
     site.workload("web", ended(), ended(), ended())
     files = {"all": as_json(listed(stored(site))), "web-1/app.log": CRASH, "web-2/app.log": CRASH}
     snapshot = loaded(tmp_path, files)
-    assert any(CAUSE in quote.text for quote in health.findings(snapshot)[0].evidence)
+    assert any(CAUSE in quote.text for quote in health.list_confirmed_findings(snapshot)[0].evidence)
     assert (snapshot.unread_logs, left_out(snapshot)) == ((), {Omitted.OTHER_LOG.value: 1})
 
 
@@ -118,7 +118,7 @@ def test_the_log_of_a_ready_static_pod_is_read(tmp_path, level, reasons):
         f'{ago(age)} {level}0101 00:00:00.000000 1 sync.go:7] "the queue is gone"\n' for age in GOES_ON
     )
     snapshot = loaded(tmp_path, {"all": as_json(listed(items)), "manager-nuc/app.log": log})
-    assert [(finding.reason, finding.level) for finding in health.findings(snapshot)] == [
+    assert [(finding.reason, finding.level) for finding in health.list_confirmed_findings(snapshot)] == [
         (one, "warning") for one in reasons
     ]
     assert (snapshot.unread_logs, snapshot.left_out) == ((), ())

@@ -43,7 +43,9 @@ def test_each_unread_log_is_saved_with_its_reason(answer, expected):
     taken = with_answers(site_with(3), Answering(lambda *_: answer))
     snapshot = health.from_json(json.loads(json.dumps(health.to_json(taken))))
     assert [log.why for log in snapshot.unread_logs] == [expected[0]] * 3
-    assert [(finding.reason, finding.level) for finding in health.findings(snapshot)] == expected[1]
+    assert [
+        (finding.reason, finding.level) for finding in health.list_confirmed_findings(snapshot)
+    ] == expected[1]
 
 
 @pytest.mark.parametrize("answer", [(400, "container is waiting to start"), (404, 'pods "web0-0" not found')])
@@ -70,7 +72,7 @@ def test_logs_beyond_the_limit_are_counted(monkeypatch):
 
 
 def test_logs_that_are_switched_off_are_counted():
-    logs, unread = excerpts.gather(health.of_objects(site_with(2).items), NoLogs())
+    logs, unread = excerpts.collect_excerpts(health.snapshot_from_objects(site_with(2).items), NoLogs())
     assert (logs, [log.why for log in unread]) == ([], [Why.SWITCHED_OFF] * 2)
 
 

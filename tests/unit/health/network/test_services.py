@@ -38,14 +38,16 @@ def test_only_the_pools_that_may_serve_it_are_named_as_used_up(asks_for, free, m
     )
     site.warn("Other", "it marks the present", "Pod", "other")
     found = [
-        one.message for one in health.findings(health.of_objects(site.items)) if one.reason == "NoAddress"
+        one.message
+        for one in health.list_confirmed_findings(health.snapshot_from_objects(site.items))
+        if one.reason == "NoAddress"
     ]
     assert found == [f"no load balancer has given it an address{more}"]
 
 
 def reported(site, **expectations):
-    snapshot = health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
-    return health.findings(snapshot.with_expectations(Expectations(**expectations)))
+    snapshot = health.snapshot_from_objects(site.items, site.logs, taken=datetime.now(UTC))
+    return health.list_confirmed_findings(snapshot.with_expectations(Expectations(**expectations)))
 
 
 def verdicts(site, **expectations):
@@ -73,7 +75,7 @@ def test_on_k3s_the_cause_is_the_daemon_set_of_the_service():
     balancer.update(kind="DaemonSet", status={"desiredNumberScheduled": 1})
     balancer["metadata"]["labels"] = {f"{prefix}/svcname": "web", f"{prefix}/svcnamespace": "shop"}
     site.item("Pod")["metadata"].update(site.owned("DaemonSet", "svclb-web"))
-    (cause,) = health.roots(health.of_objects(site.items))
+    (cause,) = health.find_root_causes(health.snapshot_from_objects(site.items))
     assert str(cause.finding.object) == "DaemonSet shop/svclb-web"
     assert [found.reason for found in cause.symptoms] == ["NoAddress"]
 
@@ -189,6 +191,9 @@ def test_a_named_port_is_listed_once(name, exposed):
     site.workload("web", READY)
     site.service(target=9999)["spec"]["ports"][0].update(port=8080, name=name)
     site.ingress()
-    messages = {finding.reason: finding.message for finding in health.findings(health.of_objects(site.items))}
+    messages = {
+        finding.reason: finding.message
+        for finding in health.list_confirmed_findings(health.snapshot_from_objects(site.items))
+    }
     assert messages["ServicePortNotFound"].endswith(f"port 80, but Service shop/web only exposes {exposed}")
     assert messages["TargetPortNotFound"].endswith("which only expose 9090 (http)")

@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec import cli, health
 from clusterspec.health.nodes import failure_domains
-from clusterspec.health.scenarios.selection import on_request
+from clusterspec.health.scenarios.selection import select_opt_in_findings
 from tests.apiserver.site import Site
 from tests.unit.health.backups import objects
 from tests.unit.health.examples.nodes import failure_domains as examples
@@ -63,7 +63,7 @@ def test_the_control_plane_needs_its_majority(site):
 
 
 def test_a_misspelt_label_is_no_promise_that_holds(site):
-    (finding,) = on_request(objects.taken(site, failure_domains=("zones",)), "spreading")
+    (finding,) = select_opt_in_findings(objects.taken(site, failure_domains=("zones",)), "spreading")
     assert str(finding) == "Label zones: StopsWithDomain: no node has this label"
 
 

@@ -51,7 +51,7 @@ def test_a_cluster_that_is_red_for_something_else_is_safe(site):
     objects.claim(site)
     stuck = {"lastSyncStartTime": objects.ago(40 * objects.DAY)}
     objects.volsync(site, last=41 * objects.DAY, status=stuck)
-    assert len(health.findings(expecting(site))) >= 4
+    assert len(health.list_confirmed_findings(expecting(site))) >= 4
     assert unsafe(site) == []
 
 

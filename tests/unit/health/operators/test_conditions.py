@@ -10,7 +10,12 @@ from tests.apiserver.site import Site, ago
 
 
 def reasons(*items):
-    return [one.reason for one in health.findings(health.of_objects(items, taken=datetime.now(UTC)))]
+    return [
+        one.reason
+        for one in health.list_confirmed_findings(
+            health.snapshot_from_objects(items, taken=datetime.now(UTC))
+        )
+    ]
 
 
 def widget(*conditions, since=3600, **status):
@@ -82,7 +87,7 @@ def test_a_failed_run_is_history_after_a_later_one():
 
 def test_a_kind_with_a_well_known_name_is_not_taken_for_that():
     node = {**widget("Ready False ManagerDown"), "apiVersion": "longhorn.io/v1beta2", "kind": "Node"}
-    (found,) = health.findings(health.of_objects([node]))
+    (found,) = health.list_confirmed_findings(health.snapshot_from_objects([node]))
     assert str(found.object) == "Node.longhorn.io shop/one"
 
 
@@ -117,9 +122,9 @@ def test_a_custom_resource_may_have_any_shape(odd):
     site = Site("shop")
     for number, body in enumerate((odd, dict.fromkeys(FIELDS, odd))):
         site.add("Widget", f"odd-{number}", spec=body)["status"] = body
-    snapshot = health.of_objects(site.items)
-    health.roots(snapshot)
-    assert health.trace(snapshot, "Widget shop/odd-1").start.name == "odd-1"
+    snapshot = health.snapshot_from_objects(site.items)
+    health.find_root_causes(snapshot)
+    assert health.trace_root_cause(snapshot, "Widget shop/odd-1").start.name == "odd-1"
 
 
 @pytest.mark.parametrize(("warned", "found"), [(False, []), (True, ["its state is pending: no solver fits"])])
@@ -128,4 +133,6 @@ def test_what_is_pending_counts_if_a_warning_says_why(warned, found):
     site.add("Widget", "one", {"state": "pending"})
     if warned:
         site.warn("Solver", "no solver fits", "Widget", "one")
-    assert [one.message for one in health.findings(health.of_objects(site.items))] == found
+    assert [
+        one.message for one in health.list_confirmed_findings(health.snapshot_from_objects(site.items))
+    ] == found

@@ -39,11 +39,13 @@ def owned_by(item):
 
 
 def snapshot_of(*items, **expectations):
-    return health.of_objects(items, taken=datetime.now(UTC)).with_expectations(Expectations(**expectations))
+    return health.snapshot_from_objects(items, taken=datetime.now(UTC)).with_expectations(
+        Expectations(**expectations)
+    )
 
 
 def verdicts(*items, **expectations):
-    found = health.findings(snapshot_of(*items, **expectations))
+    found = health.list_confirmed_findings(snapshot_of(*items, **expectations))
     return [f"{finding.level} {finding.reason}" for finding in found]
 
 
@@ -288,7 +290,7 @@ def test_the_steps_of_a_replaced_backup_are_history_with_it():
     step = make("velero.io/DataUpload", metadata=owned_by(failed), phase="Failed")
     later = make(VELERO, name="daily-20300102030000", age=HOUR, phase="Completed")
     assert verdicts(failed, step, later) == []
-    assert [str(cause.finding.object) for cause in health.roots(snapshot_of(failed, step))] == [
+    assert [str(cause.finding.object) for cause in health.find_root_causes(snapshot_of(failed, step))] == [
         "DataUpload shop/one"
     ]
 
@@ -332,7 +334,7 @@ def unserved_gateway(age):
 
 
 def test_a_class_without_a_controller_is_the_cause_of_its_gateway_and_routes():
-    (cause,) = health.roots(snapshot_of(*unserved_gateway(HOUR)))
+    (cause,) = health.find_root_causes(snapshot_of(*unserved_gateway(HOUR)))
     assert str(cause.finding.object) == "GatewayClass one"
     assert cause.finding.message.endswith("it names the controller a.example/b")
     assert {finding.object.kind for finding in cause.symptoms} == {"Gateway", "HTTPRoute"}
@@ -350,7 +352,7 @@ def test_what_hangs_says_since_when_and_names_its_controller():
         metadata={"managedFields": writes},
     )
     since = hanging["status"]["conditions"][0]["lastTransitionTime"]
-    (found,) = health.findings(snapshot_of(hanging))
+    (found,) = health.list_confirmed_findings(snapshot_of(hanging))
     assert found.message == f"Initializing; unchanged since {since}; its controller is tf-controller"
     assert found.remediation == "Check that its controller runs, and read its log."
 
@@ -358,7 +360,7 @@ def test_what_hangs_says_since_when_and_names_its_controller():
 def test_a_cluster_of_fleet_only_repeats_its_bundles():
     bundle = make("fleet.cattle.io/Bundle", "Ready False - Modified(1) [Cluster shop/local]", name="charts")
     cluster = make("fleet.cattle.io/Cluster", "Ready False - Modified(1) [Bundle charts]", name="local")
-    assert [str(cause.finding.object) for cause in health.roots(snapshot_of(bundle, cluster))] == [
+    assert [str(cause.finding.object) for cause in health.find_root_causes(snapshot_of(bundle, cluster))] == [
         "Bundle shop/charts"
     ]
 
@@ -433,14 +435,14 @@ def test_a_failed_validation_has_its_cause_without_a_secret():
         "no location with token=x7Kq9ZpL2mVb8RtY",
     ]
     item = make("velero.io/Schedule", phase="FailedValidation", validationErrors=errors)
-    (found,) = health.findings(snapshot_of(item))
+    (found,) = health.list_confirmed_findings(snapshot_of(item))
     assert found.message == f"its phase is FailedValidation: {errors[0]}; no location with token=[redacted]"
 
 
 def test_a_state_has_the_time_of_its_transition():
     since = ago(HOUR)
     item = make("argoproj.io/Application", health={"status": "Degraded", "lastTransitionTime": since})
-    assert [found.since for found in health.findings(snapshot_of(item))] == [since]
+    assert [found.since for found in health.list_confirmed_findings(snapshot_of(item))] == [since]
 
 
 @pytest.mark.parametrize("options", [20, 200])
@@ -449,6 +451,8 @@ def test_a_long_message_keeps_what_follows_its_last_error(options):
     message = (
         f"Failed to load: `helm template{' --set a=b' * options}` failed: {reason}{' Use --debug.' * options}"
     )
-    (found,) = health.findings(snapshot_of(make("a.example/Widget", f"Ready False Failed {message}")))
+    (found,) = health.list_confirmed_findings(
+        snapshot_of(make("a.example/Widget", f"Ready False Failed {message}"))
+    )
     assert reason in console.shorten_message(found.message)
     assert len(console.shorten_message(found.message)) < 290

@@ -64,4 +64,4 @@ def test_an_absent_file_is_named(tmp_path):
 )
 def test_the_runners_of_tofu_controller_and_their_certificate_are_transient(kind, labels, transient):
     item = Site("shop").add(kind, "one", metadata={"labels": labels})
-    assert descriptions.is_transient(health.of_objects([item]), item) is transient
+    assert descriptions.is_transient(health.snapshot_from_objects([item]), item) is transient

@@ -19,7 +19,7 @@ def test_a_helm_release_reports_its_original_error(summary):
     release = make(
         "helm.toolkit.fluxcd.io/HelmRelease", f"Ready False {summary}", "Released False InstallFailed no host"
     )
-    (finding,) = health.findings(snapshot_of(release))
+    (finding,) = health.list_confirmed_findings(snapshot_of(release))
     assert (finding.reason, finding.message) == ("InstallFailed", "no host")
 
 
@@ -29,7 +29,7 @@ def test_a_lasting_outage_outweighs_a_failed_backup(seconds, expected):
         "Ready False ClusterIsNotReady Cluster Is Not Ready",
         "LastBackupSucceeded False LastBackupFailed exit status 2",
     )
-    (finding,) = health.findings(
+    (finding,) = health.list_confirmed_findings(
         snapshot_of(make(CNPG, *conditions, since=seconds, phaseReason="Unknown plugin"))
     )
     assert expected in finding.message

@@ -14,7 +14,7 @@ from tests.unit.health.examples.workloads.availability import creating
 def test_a_namespace_that_is_being_deleted_is_not_said_to_start():
     site = Site("shop")
     site.items[0]["metadata"] |= {"creationTimestamp": ago(1), "deletionTimestamp": ago(1)}
-    seen = coverage.measure_coverage(health.of_objects(site.items), "terminating")
+    seen = coverage.measure_coverage(health.snapshot_from_objects(site.items), "terminating")
     assert seen.why.startswith("Namespace shop is being deleted and may be within its grace period")
     assert [gap.why.partition(",")[0] for gap in seen.gaps] == ["being deleted"]
 
@@ -23,7 +23,9 @@ def test_a_file_with_pods_is_not_said_to_lack_them():
     shop, blog = Site("shop"), Site("blog")
     shop.workload("web", READY)
     blog.service()
-    (gap,) = coverage.measure_coverage(health.of_objects([*shop.items, *blog.items]), "services").gaps
+    (gap,) = coverage.measure_coverage(
+        health.snapshot_from_objects([*shop.items, *blog.items]), "services"
+    ).gaps
     assert gap.why == "the file has the kind Pod, but no complete list of it for that namespace"
 
 
@@ -35,6 +37,8 @@ def test_while_one_workload_starts_only_another_that_runs_lets_the_scenario_pass
     site.workload("web", creating(5), nodeName="nuc")
     site.workload("other", *pods, replicas=pods.count(READY))
     assert (
-        coverage.measure_coverage(health.of_objects(site.items, taken=datetime.now(UTC)), "workloads").extent
+        coverage.measure_coverage(
+            health.snapshot_from_objects(site.items, taken=datetime.now(UTC)), "workloads"
+        ).extent
         == extent
     )

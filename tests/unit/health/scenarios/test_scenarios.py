@@ -7,7 +7,7 @@ from pytest_bdd.parser import FeatureParser
 
 from clusterspec import health
 from clusterspec.health.scenarios import coverage, facts
-from clusterspec.health.scenarios.definitions import FURTHER, SCENARIOS
+from clusterspec.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
 from clusterspec.steps.nodes.rules import compare_nodes_with_inventory
 from tests.apiserver.objects import READY, condition, crashing
 from tests.apiserver.site import Site, ago, said
@@ -45,7 +45,7 @@ def test_the_subjects_are_the_scenarios_with_the_tag_health():
             if "health" in scenario.tags | feature.tags:
                 tagged.add(name)
     assert sorted(subject.id for subject in SCENARIOS.values()) == sorted(tagged)
-    every = (*SCENARIOS.values(), *FURTHER.values())
+    every = (*SCENARIOS.values(), *EXTRA_SCENARIOS.values())
     assert [subject.id for subject in every if titles[subject.id] != subject.title] == []
 
 
@@ -101,7 +101,7 @@ def test_a_deleted_claim_in_use_is_a_finding_and_a_fact(site):
     site.add("PersistentVolumeClaim", "data", {"phase": "Bound"}, deleted, spec={})
     site.workload("web", READY, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}])
     assert problems(site, "claims") == ["PersistentVolumeClaim shop/data: StuckTerminating"]
-    assert [(claim.name, claim.deleting) for claim in facts.deleted_claims(snapshot_of(site))] == [
+    assert [(claim.name, claim.deleting) for claim in facts.list_terminating_pvcs(snapshot_of(site))] == [
         ("data", True)
     ]
 
@@ -151,7 +151,7 @@ def test_a_risk_is_no_suspect_of_a_failed_website(site):
     site.service()
     site.ingress()
     assert problems(site, "scheduling")
-    assert health.trace(snapshot_of(site), site.host, "http").finding is None
+    assert health.trace_root_cause(snapshot_of(site), site.host, "http").finding is None
 
 
 def test_the_next_pod_needs_its_objects_and_its_secrets_apart(site):
@@ -176,21 +176,21 @@ def test_budgets_and_paused_deployments_are_problems_only_of_their_scenarios(sit
     site.add("PodDisruptionBudget", "web", status, spec={"selector": {"matchLabels": {"app": "web"}}})
     assert problems(site, "budgets") == ["PodDisruptionBudget shop/web: BlocksEviction"]
     assert problems(site, "paused") == ["Deployment shop/web: Paused"]
-    assert health.findings(snapshot_of(site)) == ()
+    assert health.list_confirmed_findings(snapshot_of(site)) == ()
 
 
 def test_what_is_unavailable_is_recorded_from_the_findings(site):
     site.workload("web", READY, crashing())
     site.workload("wiki", READY)
-    (workload,) = facts.availability(snapshot_of(site)).unavailable
+    (workload,) = facts.summarize_availability(snapshot_of(site)).unavailable
     assert workload.headline == "Deployment shop/web: 1 of 2 ready"
     assert [(trouble.kind, trouble.reason, trouble.pod) for trouble in workload.troubles] == [
         ("crash", "CrashLoopBackOff", "web-1")
     ]
 
 
-@pytest.mark.parametrize("check", [*list(SCENARIOS)[6:], *FURTHER])
+@pytest.mark.parametrize("check", [*list(SCENARIOS)[6:], *EXTRA_SCENARIOS])
 def test_a_file_without_its_kinds_neither_fails_nor_passes_a_scenario(site, check):
-    snapshot = health.of_objects(site.items)
+    snapshot = health.snapshot_from_objects(site.items)
     assert judged(snapshot, check).open == ()
     assert coverage.measure_coverage(snapshot, check).extent in {"none", "refused"}

@@ -37,7 +37,7 @@ def lines(form, hours=0):
 
 
 def verdict(snapshot):
-    return [finding.reason for finding in health.findings(snapshot)], [
+    return [finding.reason for finding in health.list_confirmed_findings(snapshot)], [
         log.why for log in snapshot.unread_logs
     ]
 

@@ -211,7 +211,7 @@ def logs_of_a_node(items):
 def test_the_crash_is_the_only_finding_and_the_rest_is_counted(tmp_path, collector):
     content, omitted = collector(cluster())
     snapshot = loaded(tmp_path, content)
-    (found,) = [cause.finding for cause in health.roots(snapshot)]
+    (found,) = [cause.finding for cause in health.find_root_causes(snapshot)]
     assert (found.reason, found.message.rpartition("): ")[2]) == ("CrashLoopBackOff", CAUSE)
     assert left_out(snapshot) == {reason.value: count for reason, count in omitted.items()}
     assert not snapshot.incomplete
@@ -289,7 +289,7 @@ def test_an_unset_backup_target_of_harvester_is_no_finding(tmp_path):
     }
     name = "yamls/namespaced/longhorn-system/longhorn.io/v1beta2/backuptargets.yaml"
     snapshot = loaded(tmp_path, {name: as_yaml(listed([target])), "all": as_yaml(listed(cluster(READY)))})
-    assert health.findings(snapshot) == ()
+    assert health.list_confirmed_findings(snapshot) == ()
 
 
 def test_other_files_do_not_use_up_the_limit(tmp_path):

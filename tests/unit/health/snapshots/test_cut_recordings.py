@@ -49,7 +49,7 @@ FORMS = {
     "tar.gz of one file": lambda items: tarred({"all": as_json(backwards(items))}),
     "zip": lambda items: zipped(one_file_each(items)),
     "zip in a tar": lambda items: tarred({"inner": zipped(one_file_each(items))}, "").rstrip(b"\0"),
-    "our own": lambda items: json.dumps(health.to_json(health.of_objects(items[::-1]))).encode(),
+    "our own": lambda items: json.dumps(health.to_json(health.snapshot_from_objects(items[::-1]))).encode(),
 }
 
 
@@ -69,7 +69,7 @@ def test_a_healthy_cluster_that_is_cut_anywhere_is_unknown(tmp_path, form):
 def test_a_problem_before_the_cut_is_found(tmp_path, form):
     content = FORMS[form](cluster())
     snapshot = loaded(tmp_path, content[: len(content) * 9 // 10])
-    assert "CrashLoopBackOff" in [finding.reason for finding in health.findings(snapshot)]
+    assert "CrashLoopBackOff" in [finding.reason for finding in health.list_confirmed_findings(snapshot)]
     assert "ends early" in health.from_json(health.to_json(snapshot)).incomplete
 
 
@@ -126,7 +126,7 @@ def test_a_file_that_lacks_its_beginning_makes_a_recording_incomplete(tmp_path):
 
 def test_bytes_in_a_log_that_are_no_text_do_not_spoil_a_dump(tmp_path):
     content = (as_json(listed(cluster())) + dumped(f"?\n{CRASH}")).encode().replace(b"?", b"\xff")
-    assert health.findings(loaded(tmp_path, content))[0].message.endswith(CAUSE)
+    assert health.list_confirmed_findings(loaded(tmp_path, content))[0].message.endswith(CAUSE)
 
 
 def test_the_loss_of_a_node_is_not_foretold_from_a_part_of_the_objects(tmp_path, capsys):

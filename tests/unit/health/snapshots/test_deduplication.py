@@ -25,7 +25,7 @@ def test_siblings_share_what_is_equal_and_keep_what_is_not(tmp_path):
     items[-1]["spec"]["containers"][0]["env"].append({"name": "WORKERS", "value": "4"})
     items[-1]["status"]["phase"] = "Pending"
     (tmp_path / "dump.json").write_text(json.dumps({"kind": "List", "items": items}))
-    snapshot, alone = health.load(tmp_path / "dump.json"), health.of_objects(replicas(1))
+    snapshot, alone = health.load(tmp_path / "dump.json"), health.snapshot_from_objects(replicas(1))
     first, second, third = (snapshot.get(Ref("Pod", "shop", f"web-{number}")) for number in range(3))
     assert first["spec"] is second["spec"]
     assert first["spec"] == alone.get(Ref("Pod", "shop", "web-0"))["spec"]

@@ -50,7 +50,9 @@ def test_a_support_bundle_is_read_with_its_logs_and_without_their_secrets(site, 
             member = tarfile.TarInfo(f"support-bundle-2030/{name}")
             member.size = len(text)
             archive.addfile(member, io.BytesIO(text.encode()))
-    found = {one.reason: one for one in health.findings(health.load(tmp_path / "bundle.tar.gz"))}
+    found = {
+        one.reason: one for one in health.list_confirmed_findings(health.load(tmp_path / "bundle.tar.gz"))
+    }
     assert {str(one.object) for one in found.values()} == {"Deployment shop/web", "Service shop/web"}
     assert found["CrashLoopBackOff"].message.endswith(
         "fatal: no table users, password=[redacted: credential]"
@@ -63,14 +65,16 @@ def test_a_support_bundle_is_read_with_its_logs_and_without_their_secrets(site, 
         lambda items: json.dumps({"kind": "List", "items": items}).encode("utf-16"),
         lambda items: "\r\n".join(map(json.dumps, items)).encode("utf-8-sig"),
         lambda items: yaml.safe_dump_all(json.loads(json.dumps(items))).encode(),
-        lambda items: json.dumps(health.to_json(health.of_objects(items))).encode(),
+        lambda items: json.dumps(health.to_json(health.snapshot_from_objects(items))).encode(),
     ],
     ids=["a list in UTF-16", "a stream", "YAML", "our own"],
 )
 @pytest.mark.parametrize("name", ["objects", "objects.gz"])
 def test_each_form_gives_the_same_cause(site, tmp_path, write, name):
     (tmp_path / name).write_bytes((gzip.compress if name.endswith(".gz") else bytes)(write(site.items)))
-    assert [one.finding.reason for one in health.roots(health.load(tmp_path / name))] == ["CrashLoopBackOff"]
+    assert [one.finding.reason for one in health.find_root_causes(health.load(tmp_path / name))] == [
+        "CrashLoopBackOff"
+    ]
 
 
 def as_list(items):
@@ -86,7 +90,7 @@ def zipped(*texts):
 
 
 def own(items):
-    return json.dumps(health.to_json(health.of_objects(items)))
+    return json.dumps(health.to_json(health.snapshot_from_objects(items)))
 
 
 @pytest.mark.parametrize(
@@ -102,7 +106,9 @@ def own(items):
 )
 def test_a_file_is_read_whole_however_it_was_saved(site, tmp_path, name, write):
     (tmp_path / name).write_bytes(write(site.items))
-    assert health.load(tmp_path / name).objects.keys() == health.of_objects(site.items).objects.keys()
+    assert (
+        health.load(tmp_path / name).objects.keys() == health.snapshot_from_objects(site.items).objects.keys()
+    )
 
 
 def test_a_dump_of_kubectl_is_read_from_the_input_with_its_logs(site, monkeypatch, capsys):
@@ -161,7 +167,7 @@ def test_a_finding_is_accepted_by_the_inventory_of_the_folder(
     site, tmp_path, monkeypatch, capsys, expires, status, said
 ):
     monkeypatch.chdir(tmp_path)
-    health.save(health.of_objects(site.items), tmp_path / "file")
+    health.save(health.snapshot_from_objects(site.items), tmp_path / "file")
     table = 'object = "Deployment shop/web"\nfinding = "CrashLoopBackOff"\nreason = "it is being replaced"'
     (tmp_path / "inventory.toml").write_text(f"[[accepted]]\n{table}\nexpires = {expires}")
     assert main(["check", "--snapshot=file"]) == status
@@ -181,7 +187,7 @@ def test_the_change_just_before_is_not_laid_on_the_newest_revision():
     service["metadata"]["managedFields"] = [
         {"manager": "kustomize-controller", "time": ago(60), "fieldsV1": {"f:spec": {"f:ports": {}}}}
     ]
-    change = health.trace(health.of_objects(site.items), site.host).change
+    change = health.trace_root_cause(health.snapshot_from_objects(site.items), site.host).change
     assert (change.object.kind, change.what, change.revision) == (
         "Service",
         "written (spec.ports)",
@@ -206,7 +212,7 @@ def test_the_name_of_an_external_secrets_key_is_not_taken_for_a_secret():
         custom("ExternalSecret", {"data": data}, "the store has no password"),
         custom("Bucket", {"secretKey": "canary-2"}, "canary-2 is refused"),
     ]
-    saved = json.dumps(health.to_json(health.of_objects(items)))
+    saved = json.dumps(health.to_json(health.snapshot_from_objects(items)))
     assert "the store has no password" in saved
     assert "canary-2" not in saved
 
@@ -219,7 +225,7 @@ def test_the_evidence_of_a_run_is_read_although_the_data_of_its_secrets_are_reda
     for one in (one for one in document["items"] if "data" in one):
         one["data"] = "[redacted: a Secret]"
     (tmp_path / "objects.zip").write_bytes(zipped(json.dumps(document)))
-    found = health.roots(health.load(tmp_path / "objects.zip"))
+    found = health.find_root_causes(health.load(tmp_path / "objects.zip"))
     assert [one.finding.reason for one in found] == ["CrashLoopBackOff"]
 
 
@@ -231,5 +237,7 @@ def test_the_evidence_of_a_run_still_shows_a_missing_key():
     )
     kept = Redactor().text(own(site.items))
     assert "[redacted: a Secret]" in kept
-    found = {one.reason: one.message for one in health.findings(health.from_json(json.loads(kept)))}
+    found = {
+        one.reason: one.message for one in health.list_confirmed_findings(health.from_json(json.loads(kept)))
+    }
     assert found["KeyNotFound"].endswith("it has only password and unused")

@@ -12,7 +12,7 @@ TOKEN = "x7Kq9ZpL2mVb8RtY4wNc"
 
 def scrubbed(version, kind, name="one", **body):
     item = {"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": "shop"}, **body}
-    (found,) = health.of_objects([item]).objects.values()
+    (found,) = health.snapshot_from_objects([item]).objects.values()
     return found
 
 

@@ -137,7 +137,7 @@ def test_a_request_of_the_kubelet_loses_its_query(where, path):
 
 def scrubbed(version, spec):
     item = {"apiVersion": version, "kind": "Thing", "metadata": {"name": "a"}, "spec": spec}
-    return next(iter(health.of_objects([item]).objects.values()))["spec"]
+    return next(iter(health.snapshot_from_objects([item]).objects.values()))["spec"]
 
 
 @pytest.mark.parametrize(

@@ -8,14 +8,14 @@ from collections.abc import Callable
 
 import pytest
 
-from clusterspec.probes.browser.socks import Relay
+from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.outcomes import CannotObserve, Refused, Unresolvable
 from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.browser.places import World
 from tests.unit.probes.servers import Talk
 
 
-def connect(relay: Relay, host: str, port: int) -> tuple[socket.socket, int]:
+def connect(relay: SocksRelay, host: str, port: int) -> tuple[socket.socket, int]:
     """Ask as RFC 1928 says; the socket, and the code of the answer."""
     address, _, own = relay.server.removeprefix("socks5://").partition(":")
     sock = socket.create_connection((address, int(own)), 5)
@@ -35,7 +35,7 @@ def shouts(connection: socket.socket) -> None:
 
 def test_carries_bytes_both_ways_and_tells_the_end_of_each(talking: Callable[[Talk], int]) -> None:
     world = World({"there.example": talking(shouts)})
-    relay = Relay(world)
+    relay = SocksRelay(world)
     sock, code = connect(relay, "there.example", 443)
     assert code == 0
     sock.sendall(b"hello")
@@ -50,7 +50,7 @@ def test_carries_bytes_both_ways_and_tells_the_end_of_each(talking: Callable[[Ta
 
 def test_remembers_why_it_did_not_get_there() -> None:
     world = World({"closed.example": 9})
-    relay = Relay(world)
+    relay = SocksRelay(world)
     for host, code in (("closed.example", 5), ("nowhere.example", 4)):
         sock, said = connect(relay, host, 443)
         assert said == code
@@ -67,7 +67,7 @@ def test_says_nothing_of_a_target_that_cannot_be_looked_at() -> None:
         def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:  # noqa: ARG002
             raise CannotObserve(f"{host}:{port}", self.name, "the machine is off")
 
-    relay = Relay(Off({}))
+    relay = SocksRelay(Off({}))
     sock, code = connect(relay, "there.example", 443)
     sock.close()
     relay.close()
@@ -78,7 +78,7 @@ def test_says_nothing_of_a_target_that_cannot_be_looked_at() -> None:
 def test_ends_with_everything_that_goes_through_it(talking: Callable[[Talk], int]) -> None:
     port = talking(lambda connection: connection.recv(1))
     before = set(threading.enumerate())
-    relay = Relay(World({"there.example": port}))
+    relay = SocksRelay(World({"there.example": port}))
     talks = [connect(relay, "there.example", 443)[0] for _ in range(5)]
     own = ("127.0.0.1", int(relay.server.rpartition(":")[2]))
     silent = socket.create_connection(own, 5)
@@ -92,7 +92,7 @@ def test_ends_with_everything_that_goes_through_it(talking: Callable[[Talk], int
 
 
 def test_what_is_no_socks_is_hung_up_on(here: LocalVantage) -> None:
-    relay = Relay(here)
+    relay = SocksRelay(here)
     with socket.create_connection(("127.0.0.1", int(relay.server.rpartition(":")[2])), 5) as sock:
         sock.sendall(b"GET / HTTP/1.1\r\n\r\n")
         with contextlib.suppress(ConnectionResetError):

@@ -22,7 +22,11 @@ _NAMESPACE = "bazel-remote"
 def start(lab: Lab) -> None:
     """Create the Secrets of the client and of the server, unless they exist."""
     login = credentials.ensure_secret(
-        lab, "bazel-remote-client", "login", _NAMESPACE, make=lambda: f"builder:{credentials.password()}"
+        lab,
+        "bazel-remote-client",
+        "login",
+        _NAMESPACE,
+        make=lambda: f"builder:{credentials.generate_password()}",
     )
     user, _, password = login.reveal().partition(":")
     # A fast hash will do for a password of 256 random bits.

@@ -39,7 +39,7 @@ def start(lab: Lab) -> None:
 
 
 def _ensure_iptables_rule(lab: Lab, host: str, table: str, rule: str) -> None:
-    netns = network.namespace(lab.name, host)
+    netns = network.netns_name(lab.name, host)
     try:
         network.run_in_namespace(netns, ["iptables", "-t", table, "-C", *rule.split()])
     except OSError:

@@ -13,7 +13,7 @@ from clusterspec.probes.web import http
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, first_run, outputs
-from clusterspec.provisioning.lab.variants.backlog.programs import on_machine
+from clusterspec.provisioning.lab.variants.backlog.programs import path_on_machine
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -26,7 +26,7 @@ _PASSWORD = "/etc/drive/password.key"  # noqa: S105 - a file path
 def start(lab: Lab) -> None:
     """Start the server, and give the backup its settings."""
     password = credentials.ensure_secret(lab, "drive-account", "password", _NAMESPACE).reveal()
-    rclone = on_machine(lab, lab.artifacts.bin / "rclone")
+    rclone = path_on_machine(lab, lab.artifacts.bin / "rclone")
     serve = f"{rclone} serve webdav {_FILES} --addr={_address(lab)} --user={_USER} --config=/dev/null"
     files = {_PASSWORD: password, f"{_FILES}/letter.txt": "A file of the owner.\n"}
     lab.serve(_HOST, "drive", "/bin/sh", "-c", f"RCLONE_PASS=$(cat {_PASSWORD}) exec {serve}", files=files)

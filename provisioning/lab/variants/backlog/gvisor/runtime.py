@@ -29,7 +29,7 @@ network = "host"
 
 def start(lab: Lab) -> None:
     """Link the program, and write the shim's settings."""
-    program = programs.on_machine(lab, programs.tree(lab, "runsc") / "usr/bin/runsc")
+    program = programs.path_on_machine(lab, programs.artifact_folder(lab, "runsc") / "usr/bin/runsc")
     for host in lab.nodes:
         lab.write(host.name, "/etc/containerd/runsc.toml", SETTINGS)
         link = lab.root(host.name) / RUNSC.lstrip("/")

@@ -30,7 +30,7 @@ def add(lab: Lab, records: Iterable[servers.Record]) -> None:
 def start(lab: Lab) -> None:
     """Copy the parent zone into the database and enable the API. The other zones stay in zone files."""
     name, host = lab.dns.parent, parent_zone.HOST
-    record_fields = (line.split() for line in parent_zone.zone(lab, name))
+    record_fields = (line.split() for line in parent_zone.build_zone_records(lab, name))
     records = ((owner.rstrip("."), kind, content.rstrip(".")) for owner, _, kind, content in record_fields)
     add(lab, (*servers.apex_records(name, [parent_zone.SERVER.rstrip(".")]), *records))
     zones = (lab.root(host) / "etc/powerdns/named.conf").read_text().splitlines(keepends=True)
@@ -43,7 +43,7 @@ def start(lab: Lab) -> None:
         # Disable the zone cache, because the zone ids of the two backends collide.
         "zone-cache-refresh-interval": 0,
         "webserver-address": lab.inventory.lab.parent,
-        "webserver-allow-from": topology.GATEWAY_PUBLIC,
+        "webserver-allow-from": topology.GATEWAY_PUBLIC_IP,
     }
     servers.open_api(lab, host, "external-dns-parent", settings)
     outputs.publish(

@@ -26,7 +26,7 @@ def start(lab: Lab) -> None:
     party = RelyingParty(_NAME, f"{base}/start", f"{base}/callback", ("openid", "email", "profile"))
     secret = credentials.ensure_secret(lab, "login-client", "secret", _NAME)
     credentials.ensure_secret(lab, "login-cookie", "secret", _NAME)
-    identity_provider.administration(lab).put_client(relying_parties.client(party, secret))
+    identity_provider.connect_as_admin(lab).put_client(relying_parties.build_oidc_client(party, secret))
     issuer = identity_provider.settings(lab).issuer_of(party.client_id)
     outputs.publish(lab, UNIT.name, {"login_client_id": party.client_id, "login_issuer": issuer})
 

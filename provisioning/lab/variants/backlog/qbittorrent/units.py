@@ -16,7 +16,7 @@ from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.units import credentials, outputs
 from clusterspec.provisioning.lab.variants.backlog import launchers
-from clusterspec.provisioning.lab.variants.backlog.programs import on_machine, tree
+from clusterspec.provisioning.lab.variants.backlog.programs import artifact_folder, path_on_machine
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -28,13 +28,13 @@ _KEY_FILE, _SCRIPT = "/etc/wireguard/server.key", "/etc/wireguard/server.sh"
 def start(lab: Lab) -> None:
     """Start the WireGuard server, and give the cluster its client key and connection settings."""
     key_file = lab.root(_HOST) / _KEY_FILE.lstrip("/")
-    key = key_file.read_text() if key_file.exists() else credentials.symmetric_key()
+    key = key_file.read_text() if key_file.exists() else credentials.generate_symmetric_key()
     client_key = credentials.ensure_secret(
-        lab, "wireguard", "private-key", "media", make=credentials.symmetric_key
+        lab, "wireguard", "private-key", "media", make=credentials.generate_symmetric_key
     )
     script = lab.render(
         "vpn_provider.sh",
-        programs=on_machine(lab, tree(lab, "wireguard") / "usr/bin"),
+        programs=path_on_machine(lab, artifact_folder(lab, "wireguard") / "usr/bin"),
         port=_PORT,
         key=_KEY_FILE,
         customer=_CLIENT_ADDRESS,

@@ -27,9 +27,7 @@ def start(lab: Lab) -> None:
     name, server = require_section(lab.dns.short_refresh_zone, "dns"), powerdns_api.connect(lab)
     if server.get(f"zones/{name}.") is None:
         hosts = tuple(f"{nameserver}." for nameserver in lab.dns.nameservers)
-        soa = (
-            f"{hosts[0]} hostmaster.{name}. 1 {REFRESH} {RETRY} {powerdns_api.EXPIRE} {powerdns_api.MINIMUM}"
-        )
+        soa = f"{hosts[0]} hostmaster.{name}. 1 {REFRESH} {RETRY} {powerdns_api.SOA_EXPIRE} {powerdns_api.SOA_MINIMUM}"
         records = list(zone.record_changes(None, {(f"{name}.", "SOA"): (soa,), (f"{name}.", "NS"): hosts}))
         server.send(
             "POST", "zones", {"name": f"{name}.", "nameservers": [], "rrsets": records, **zone.SETTINGS}

@@ -23,9 +23,9 @@ ADDRESS = "127.0.0.1:8443"
 def start(lab: Lab) -> None:
     """Route Headscale's hostname through the proxy, and start the server if necessary."""
     name = lab.front.own_sites[-1]
-    servers.route(lab, name, ADDRESS)
+    servers.add_sni_route(lab, name, ADDRESS)
     if not lab.inventory.tailnet:
-        program = programs.on_machine(lab, lab.artifacts.bin / "headscale")
+        program = programs.path_on_machine(lab, lab.artifacts.bin / "headscale")
         files = {"/etc/headscale/config.yaml": lab.render("sni/headscale.yaml", name=name, address=ADDRESS)}
         command = f"mkdir -p /var/lib/headscale && exec {program} serve"
         lab.serve(HOST, "headscale", "/bin/sh", "-c", command, files=files)

@@ -46,7 +46,7 @@ SECRETS: Mapping[str, Makers] = {
 
 def try_store_secrets(lab: Lab, wanted: Mapping[str, Makers]) -> str:
     """Store the secrets that Vault does not have yet. Return Vault's error message, or "" on success."""
-    vault = vault_api.as_root(lab)
+    vault = vault_api.connect_as_root(lab)
     try:
         for path, makers in wanted.items():
             if vault.get(f"{KV}/data/{path}") is None:

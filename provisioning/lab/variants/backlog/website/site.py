@@ -30,7 +30,7 @@ def start(lab: Lab) -> None:
     if not (repository / "refs/heads" / branch).exists():
         files = {file.name: file.read_text() for file in PAGES.iterdir()}
         git_repository.push(LocalVantage("this machine"), Remote(str(repository)), branch, files)
-    servers.route(lab, name, "cluster")
+    servers.add_sni_route(lab, name, "cluster")
     provider.add(lab, [(f"_acme-challenge.{name}", "CNAME", f"_acme-website.{lab.inventory.cluster.domain}")])
 
 

@@ -67,7 +67,9 @@ def wildcard(site):
 
 def issued(site, *others):
     serves(site, certificate(), annotations={"cert-manager.io/certificate-name": "web"})
-    return health.of_objects([*site.items, *others], taken=datetime.now(UTC), complete={"Certificate": ["*"]})
+    return health.snapshot_from_objects(
+        [*site.items, *others], taken=datetime.now(UTC), complete={"Certificate": ["*"]}
+    )
 
 
 @failing(NOT_RENEWED)

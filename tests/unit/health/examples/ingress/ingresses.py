@@ -111,7 +111,7 @@ def login_server_has_an_ingress(site):
 
 def with_issuer(site):
     website(site, {"cert-manager.io/cluster-issuer": "public"})["spec"]["tls"] = [{"secretName": "tls"}]
-    return health.of_objects(
+    return health.snapshot_from_objects(
         site.items, taken=datetime.now(UTC), complete={"Certificate": ["*"], "Secret": ["*"]}
     )
 
@@ -157,13 +157,13 @@ def local_root_url(site):
 @failing(HOST_NOT_ROUTED)
 def only_a_neighbour_has_an_ingress(site):
     website(site)["spec"]["rules"][0]["host"] = "wiki.example.org"
-    return health.of_objects(site.items, taken=datetime.now(UTC), complete={"Ingress": ["*"]})
+    return health.snapshot_from_objects(site.items, taken=datetime.now(UTC), complete={"Ingress": ["*"]})
 
 
 @harmless(HOST_NOT_ROUTED)
 def the_cluster_serves_another_domain(site):
     website(site)["spec"]["rules"][0]["host"] = "wiki.example.net"
-    return health.of_objects(site.items, taken=datetime.now(UTC), complete={"Ingress": ["*"]})
+    return health.snapshot_from_objects(site.items, taken=datetime.now(UTC), complete={"Ingress": ["*"]})
 
 
 @failing(BLOCKS_TRAFFIC)

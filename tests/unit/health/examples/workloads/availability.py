@@ -162,7 +162,7 @@ LOST = {**READY, **said("Ready", "False")}
 
 def with_laptops(site):
     """The snapshot of a cluster whose owner says that the laptops may be away."""
-    snapshot = health.of_objects(site.items, site.logs, taken=datetime.now(UTC))
+    snapshot = health.snapshot_from_objects(site.items, site.logs, taken=datetime.now(UTC))
     return snapshot.with_expectations(Expectations(optional_nodes=("laptop*",)))
 
 

@@ -56,4 +56,4 @@ def job_in_git_failed_long_ago(site):
 def office_hours_in_another_zone(site):
     status = {"lastScheduleTime": "2026-01-05T15:50:00Z", "lastSuccessfulTime": "2026-01-05T15:51:00Z"}
     site.add("CronJob", "sync", status, spec={"schedule": "*/10 9-16 * * *"})
-    return health.of_objects(site.items, taken=datetime(2026, 1, 5, 18, 15, tzinfo=UTC))
+    return health.snapshot_from_objects(site.items, taken=datetime(2026, 1, 5, 18, 15, tzinfo=UTC))
