@@ -1,4 +1,4 @@
-"""Parses durations like "1h30m" from Go, Kubernetes, Prometheus and users. `text.duration` formats them."""
+"""Parses durations like "1h30m" from Go, Kubernetes, Prometheus and users. `text.format_duration` formats them."""
 
 from __future__ import annotations
 

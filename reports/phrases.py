@@ -274,7 +274,7 @@ def _format_setting(setting: str) -> str:
 
 
 def _format_seconds(seconds: float) -> str:
-    """Format seconds in the largest unit that is exact, unlike `text.duration`, which rounds."""
+    """Format seconds in the largest unit that is exact, unlike `text.format_duration`, which rounds."""
     for size, unit in ((86400, "days"), (3600, "h"), (60, "min")):
         if seconds > size and seconds % size == 0:
             return f"{seconds // size:.0f} {unit}"

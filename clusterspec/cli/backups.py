@@ -153,7 +153,8 @@ def _take_snapshot(
 ) -> tuple[str, Snapshot, Sequence[str]]:
     """Read the live cluster. Return its name, the snapshot and notes for the user.
 
-    Backups that earlier runs saw are added from a state file (`memory.recall`), so that their removal is noticed.
+    Backups that earlier runs saw are added from a state file (`memory.sync_backup_history`), so that their removal is
+    noticed.
     """
     from clusterspec import health, paths
     from clusterspec.discovery.scope import read_permitted_scope

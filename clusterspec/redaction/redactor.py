@@ -174,7 +174,7 @@ class Redactor:
         return tuple((name, value) for value, name in islice(self._values.items(), number, None))
 
     def text(self, value: str) -> str:
-        """Return the text cleaned (``text.clean``) and redacted. On any error, the whole text is withheld."""
+        """Return the text cleaned (``text.sanitize_text``) and redacted. On any error, the whole text is withheld."""
         # Most texts of a run occur again. A cached text is searched only for secrets registered since.
         since, redacted = self._cleaned.get(value, (-1, ""))
         generation = self._generation  # another thread may learn a secret meanwhile

@@ -33,7 +33,7 @@ _NO_HEADERS: Mapping[str, str] = {}
 
 @dataclass(frozen=True, slots=True)
 class _Administration:
-    """Implements `applications.application.Administration`. The credential is read only when needed.
+    """Implements `applications.application.AdminClient`. The credential is read only when needed.
 
     Attributes:
         read: Returns the administrator's username and credential.

@@ -53,7 +53,7 @@ class RebuildPlan:
         content: The cluster's name and identity, the Git commit, the fingerprints of the persistent layers, the
             expected data loss, the problems found in the checkout, and each ephemeral layer's state hash, plan hash
             and deletions. A rebuild with the user's own destroy command has no layers, and has the entries
-            described in `terms.Terms` as well.
+            described in `terms.RebuildTerms` as well.
 
     """
 

@@ -27,22 +27,30 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence, capture_argument
 
-RESTORE_STEP_PATTERN = rf"the newest backup of {capture_argument('data')}(?: by {capture_argument('plan')})? is restored(?: from {capture_argument('path')})?"
+RESTORE_STEP_PATTERN = (
+    rf"the newest backup of {capture_argument('data')}(?: by {capture_argument('plan')})?"
+    rf" is restored(?: from {capture_argument('path')})?"
+)
 """The pattern with which every restore step begins. A scenario with such a step is a restore test.
 
 `data` names the data that was backed up, `plan` optionally names the backup, and `path` selects files in the backup.
 """
 _RESTORED = parsers.re(RESTORE_STEP_PATTERN)
 _BY_COMMAND = parsers.re(
-    rf"{RESTORE_STEP_PATTERN}(?: in the image {capture_argument('image')}(?: with the Secrets? {capture_argument('secrets')})?)? by this command:?"
+    rf"{RESTORE_STEP_PATTERN}(?: in the image {capture_argument('image')}"
+    rf"(?: with the Secrets? {capture_argument('secrets')})?)? by this command:?"
 )
 _STARTED = parsers.re(
-    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {capture_argument('name')}) is started on the copy"
+    rf"(?:its application|the (?P<kind>Deployment|StatefulSet|DaemonSet) {capture_argument('name')})"
+    " is started on the copy"
     r"(?P<uninitialised> without its init containers)?"
 )
 _EXCEPT = rf"(?:,? except {capture_argument('excepted')})?"
 _SCOPE = rf"(?P<strict>, also those that its backup excludes)?{_EXCEPT}"
-_SIGNED_IN = rf"(?:,? with the (?P<scheme>password|token) {capture_argument('secret')}(?: of {capture_argument('user')})?)?"
+_SIGNED_IN = (
+    rf"(?:,? with the (?P<scheme>password|token) {capture_argument('secret')}"
+    rf"(?: of {capture_argument('user')})?)?"
+)
 
 
 @given(_RESTORED)

@@ -135,7 +135,7 @@ def checkout(folder: Path, *plugins: str) -> None:
     (folder / "conftest.py").write_text(
         "from clusterspec import plugin\n"
         "def pytest_addhooks(pluginmanager):\n"
-        "    plugin.register(pluginmanager, plugin.MACHINERY)\n"
+        "    plugin.register(pluginmanager, plugin.CORE_PLUGINS)\n"
         f"    for name in {every!r}:\n"
         "        pluginmanager.import_plugin(name)\n"
     )

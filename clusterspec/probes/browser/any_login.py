@@ -73,7 +73,7 @@ def sign_in(
         patience: How many seconds to wait for an idle page to change.
 
     Raises:
-        CannotObserve: The login could not be attempted; see `Vantage.dial` and `refusals.attempt`.
+        CannotObserve: The login could not be attempted; see `Vantage.dial` and `refusals.track_attempt`.
 
     """
     credential = refusals.Credential(account.provider, account.password, account.username)

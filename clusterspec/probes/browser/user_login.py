@@ -64,7 +64,7 @@ def sign_in(
     """Sign in. If the window `has_session` from an earlier login, only sign in again if that session has ended.
 
     Raises:
-        CannotObserve: The login could not be attempted; see `Vantage.dial` and `refusals.attempt`.
+        CannotObserve: The login could not be attempted; see `Vantage.dial` and `refusals.track_attempt`.
         ValueError: The TOTP seed is malformed.
 
     """

@@ -44,7 +44,7 @@ class Remote:
         key: The private key file, for SSH.
         known_hosts: A file with the server's SSH host keys, or None to use the user's own file.
         token: A file with a password or token, for HTTPS.
-        roots: A file with trusted CA certificates, for HTTPS (see `authorities.trusted`).
+        roots: A file with trusted CA certificates, for HTTPS (see `authorities.trusted_ca_file`).
 
     """
 

@@ -86,7 +86,7 @@ def handshake(
         host: address to connect to.
         port: port to connect to.
         server_name: sent as SNI, and verified; None for neither.
-        ca: PEM file of trusted roots; None: see `authorities.trusted`.
+        ca: PEM file of trusted roots; None: see `authorities.trusted_ca_file`.
         timeout: seconds for the connection, and again for the handshake.
 
     """

@@ -107,8 +107,8 @@ def session(
 
     Args:
         vantage: the source of the connections.
-        verify: a PEM file of the only CAs to trust. None or True selects the default CAs (`authorities.trusted`), and
-            False disables certificate verification.
+        verify: a PEM file of the only CAs to trust. None or True selects the default CAs
+            (`authorities.trusted_ca_file`), and False disables certificate verification.
         cert: PEM files of a client certificate and its key.
         timeout: seconds for each connect and each read.
         server: the name under which a refusal of a credential is remembered (`refusals`); by default the URL's host.

@@ -78,7 +78,7 @@ class Image:
     files: tuple[File, ...]
     trees: tuple[Tree, ...]
     applets: PurePosixPath | None
-    user: str = field(default="", repr=False)  # `layout.key` hashes this separately from the repr
+    user: str = field(default="", repr=False)  # `layout.cache_key` hashes this separately from the repr
 
     def reference(self, versions: Mapping[str, str]) -> str:
         """The reference in manifests, such as "clusterspec.lab/pause:0.1.7"."""
