@@ -13,29 +13,32 @@ from clusterspec.findings.ref import Ref
 
 
 def describe(value: object, limit: int = 2000) -> str:
-    """Return a value as readable text, with the `str` of each element, truncated to `limit` characters."""
-    text = _format_value(value)
+    """Return a value as readable text, truncated to `limit` characters.
+
+    A string is quoted. A collection is written without Python's brackets and quotes, and nested ones in parentheses.
+    """
+    is_text = isinstance(value, str) and not isinstance(value, Ref | Evidence)
+    text = repr(value) if is_text else _format_value(value, is_nested=False)
     return text if len(text) <= limit else f"{text[: limit - 4]} ..."
 
 
-def _format_value(value: object) -> str:
+def _format_value(value: object, *, is_nested: bool = True) -> str:
     match value:
+        case None:
+            return "none"
         case str() if not isinstance(value, Ref | Evidence):
-            return repr(value)
+            # `repr` escapes control characters.
+            return repr(str(value))[1:-1] or '""'
         case Mapping():
             pairs = cast("Mapping[object, object]", value).items()
-            return "{" + ", ".join(f"{key}: {_format_value(element)}" for key, element in pairs) + "}"
+            parts = [f"{key}: {_format_value(element)}" for key, element in pairs]
         case AbstractSet():
-            return _format_list(
-                sorted(_format_value(element) for element in cast("AbstractSet[object]", value))
-            )
+            parts = sorted(map(_format_value, cast("AbstractSet[object]", value)))
         case list() | tuple():
-            return _format_list([_format_value(element) for element in cast("list[object]", value)])
+            parts = list(map(_format_value, cast("list[object]", value)))
         case BaseHTTPResponse():
             return f"HTTP {value.status}"
         case _:
             return str(value)
-
-
-def _format_list(parts: list[str]) -> str:
-    return f"[{', '.join(parts)}]" if parts else "nothing"
+    text = ("; " if any(", " in part for part in parts) else ", ").join(parts)
+    return f"({text})" if is_nested and len(parts) > 1 else text or "nothing"
