@@ -83,7 +83,7 @@ def _send_all(
     def try_send(address: Secret) -> str:
         service = services[address]
         if service is None:
-            return f"apprise does not recognize the notification URL in {address.name}"
+            return f"apprise does not recognize the URL format of {address.name}"
         with suppress(Exception):  # the error may contain the address
             if _send(service, title, body, kind):
                 return ""

@@ -10,7 +10,7 @@ import pytest
 from clusterspec.findings import catalogue
 from tests.architecture.code import modules
 
-BLAMES = {"blaming", "blaming_last", "blame_host"}
+BLAMES = {"blaming", "blaming_last_poll", "blame_host"}
 WAITS = {"eventually", "holds"}
 BY_VIOLATIONS = {"no_violation", "nothing_is_unread", "no_waiver_is_stale"}
 """Steps about the repository. Their fixtures record each violation with its file, its line and its remedy."""

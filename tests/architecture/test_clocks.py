@@ -23,7 +23,7 @@ JUDGES = (
 )
 DATE_A_SNAPSHOT = {"health/snapshots/live.py", "health/snapshots/files.py"}
 """Where neither the server nor an object tells the time."""
-MAKE_A_SNAPSHOT = {"Snapshot", "of_objects"}
+MAKE_A_SNAPSHOT = {"Snapshot", "snapshot_from_objects"}
 IN_LOCAL_TIME = {
     "nightly/night.py",  # the fault of the owner's day
     "provisioning/lab/artifacts/cache.py",  # checks an entry once a day

@@ -23,9 +23,9 @@ MODULES = {
     login: ("_FLOW_PATH =",),
     pages: ("_FLOW_PATHS =", "base = issuer.partition"),
     products: (),
-    settings: ("def of_keycloak", "def _read_users", "def ends_in_keycloak"),
+    settings: ("def read_keycloak", "def _read_users", "def list_keycloak_expiries"),
     # The page of the setup is no part of the API.
-    strangers: ("def keycloak", "yield visitor.may(", "def _setup_page_is_open"),
+    strangers: ("def check_keycloak", "yield visitor.may(", "def _setup_page_is_open"),
 }
 RECORDED = answers("authentik")
 _SOME = "00000000-0000-4000-8000-000000000001"

@@ -19,7 +19,7 @@ MODULES = {
     dashboards: (),
     grafana: (),
     pages: (),
-    strangers: ("QUESTIONS:", "def entrances"),
+    strangers: ("QUERY_BY_PRODUCT:", "def list_exposed_addresses"),
 }
 RECORDED = answers("grafana")
 _SAME = {"/api/user": "/api/users/7", "/api/user/orgs": "/api/users/7/orgs"}

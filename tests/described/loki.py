@@ -25,7 +25,7 @@ MODULES = {
         "_PROXY_HEALTH_PATHS =",
     ),  # through Grafana: the test of that is in test_described.py
     logs: ("class VictoriaLogs",),
-    strangers: ("QUESTIONS:", "def entrances"),
+    strangers: ("QUERY_BY_PRODUCT:", "def list_exposed_addresses"),
 }
 NOW = 1_800_000_000
 _LONGEST = 721 * HOUR * 10**9

@@ -84,7 +84,7 @@ GO_FILE = 'import (\n\t"fmt"\n\t_ "cloud/a"\n\t"cloud/ab"\n)\ncase a:\ncase b:\n
         ),
         ({"unimported": {"main.go": ("cloud",)}}, "does not import cloud"),
         ({"edits": (Edit("main.go", "default", until="case"),)}, "has no 'case' after 'default'"),
-        ({"without": ("*.c",)}, "has no *.c"),
+        ({"without": ("*.c",)}, "has no file that matches *.c"),
     ],
 )
 def test_imports_and_ranges_are_cut_or_the_mistake_is_told(module, tmp_path, change, expected):
@@ -108,7 +108,9 @@ def test_a_file_that_the_product_no_longer_has_is_told(
     module: GoModule, product: Path, tmp_path: Path
 ) -> None:
     gone = replace(module, instead={"all/clouds.go": "ours.go"})
-    with pytest.raises(UserError, match=r"example\.org/product v1\.2\.3 has no all/clouds\.go"):
+    with pytest.raises(
+        UserError, match=r"example\.org/product v1\.2\.3 has no file that matches all/clouds\.go"
+    ):
         source.create_patched_copy(gone, product, tmp_path / "changed")
 
 

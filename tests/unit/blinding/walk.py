@@ -75,12 +75,12 @@ class Place:
 
 
 FROM: Mapping[str, Callable[[Place], object]] = {
-    "Administration": lambda place: Administered(HOST, lambda: ACCESS, place.vantage, place.roots),
+    "AdminClient": lambda place: Administered(HOST, lambda: ACCESS, place.vantage, place.roots),
     "Api": lambda place: place.api,
     "Host": lambda place: shell_host(place.vantage, timeout=place.timeout),
     "VaultClient": lambda place: place.client,
     "Vantage": lambda place: place.vantage,
-    "Walker": lambda place: place.walker,
+    "LoginSession": lambda place: place.walker,
 }
 """What a function looks from, by the annotation of its parameter. A function without one does not observe."""
 
@@ -130,7 +130,7 @@ ARGUMENTS: Mapping[str, object] = {
 }
 """By the name of the parameter; any other text is "name"."""
 BY_TYPE = {
-    "Iterable[Place]": (("192.0.2.1", 443),),
+    "Iterable[TcpEndpoint]": (("192.0.2.1", 443),),
     "Sequence[Mount]": (
         Mount("PersistentVolumeClaim ns/name", "Pod ns/name", "app", "0a1b", "/data", writable=True),
     ),

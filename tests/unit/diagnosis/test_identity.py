@@ -133,7 +133,7 @@ def _exchanged(monkeypatch: pytest.MonkeyPatch, endpoint: str) -> tuple[Any, lis
 
     described = Discovery(ISSUER, {"token_endpoint": endpoint})
     monkeypatch.setattr(identity.discovery, "discover", lambda *_asked, **_how: described)
-    monkeypatch.setattr(identity.tokens, "exchange", exchange)
+    monkeypatch.setattr(identity.tokens, "redeem_code", exchange)
     return _seen("exchanges", _subject()), sent
 
 

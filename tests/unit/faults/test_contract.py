@@ -399,11 +399,11 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
         declare=made.declare,
     )
     for name, value in {
-        "api": made,
-        "lab": lab,
+        "connect_api": made,
+        "require_lab": lab,
         "find_lab": lab,
-        "processes": made,
-        "power": made,
+        "find_process_controller": made,
+        "find_power_controller": made,
         "is_on": False,
     }.items():
         monkeypatch.setattr(target_access, name, lambda *_asked, value=value: value)

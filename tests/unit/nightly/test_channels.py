@@ -99,7 +99,7 @@ def test_a_service_that_is_down_is_an_error_without_its_address() -> None:
 
 def test_the_fallback_gets_what_the_first_address_refuses(watchers: Services) -> None:
     addresses = f"\ufeff# the pager\r\nnonsense://a\r\njson://127.0.0.1:{watchers.port}/hook\r\n"
-    with pytest.raises(NotDelivered, match=r"kind of address 1 in notifications$"):
+    with pytest.raises(NotDelivered, match=r"URL format of address 1 in notifications$"):
         notifications.notify(Secret("notifications", addresses), RED)
     assert [each["message"] for each in watchers.hooks] == [RED.text]
 

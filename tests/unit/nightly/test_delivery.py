@@ -172,7 +172,7 @@ def test_the_token_is_not_replaced_by_a_login_of_netrc(
 
 
 def test_a_bucket_that_cannot_exist_is_named(watchers: Services) -> None:
-    with pytest.raises(NotDelivered, match="no bucket with the name 'My Reports'"):
+    with pytest.raises(NotDelivered, match="bucket name 'My Reports' or the object key is not valid"):
         to_bucket(watchers.url, "My Reports")
     with pytest.raises(NotDelivered, match=r"bucket\.url has a path"):
         to_bucket(f"{watchers.url}/s3")

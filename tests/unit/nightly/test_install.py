@@ -79,7 +79,7 @@ def write(tmp_path, monkeypatch, capsys):
         ({}, IN_CLUSTER[:2], "add --wide-rights"),
         ({}, (*IN_CLUSTER, "--shards=-1"), "cannot have -1 shards"),
         ({}, (*IN_CLUSTER, "--profile=all", "--confirm-target=core"), "stop their own pods"),
-        ({"repository": {"path": "."}}, IN_CLUSTER, "cannot read the folder of repository.path"),
+        ({"repository": {"path": "."}}, IN_CLUSTER, "cannot read the local directory set in repository.path"),
     ],
 )
 def test_nights_that_would_be_of_no_use_are_refused(write, tmp_path, changes, options, error):

@@ -65,7 +65,7 @@ WELL = ProcessResult(0)
             ProcessResult(0, late=True, within=3600.0),
             run(*GREEN, pins=PINS),
             Outcome.UNKNOWN,
-            "after 1 h 00 min",
+            "deadline of 1 h 00 min",
         ),
     ],
 )

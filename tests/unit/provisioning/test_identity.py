@@ -140,7 +140,7 @@ def test_a_user_of_the_lab_has_a_group_even_if_none_is_needed_to_sign_in(
     it.realm_name = "it"
     identity = replace(realm.identity_provider.settings(lab), allowed_group=allowed)
     monkeypatch.setattr(realm.identity_provider, "settings", lambda _: identity)
-    monkeypatch.setattr(realm.identity_provider, "administration", lambda _: it)
+    monkeypatch.setattr(realm.identity_provider, "connect_as_admin", lambda _: it)
     monkeypatch.setattr(realm, "put_browser_flow", Mock())
     realm.start(lab)
     assert it.put_default_group.call_args_list == default

@@ -138,7 +138,7 @@ def test_redaction_fails_closed(monkeypatch: pytest.MonkeyPatch) -> None:
 
     # Undo here: the terminal's output of this test passes the same function.
     with monkeypatch.context() as patched:
-        patched.setattr(redaction.words, "clean", broken)
+        patched.setattr(redaction.words, "sanitize_text", broken)
         assert redactor.text("correct-horse") == WITHHELD
 
 

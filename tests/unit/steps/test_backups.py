@@ -27,7 +27,7 @@ def cause(monkeypatch):
     # Only the plugin knows the tags of the feature.
     monkeypatch.setattr(pytest_bdd, "scenarios", lambda *_: None)
     steps = runpy.run_path(str(paths.STEPS / "platform/backups.py"))
-    job = steps["Name"]("kube-system", "etcd-snapshot")
+    job = steps["CronJobName"]("kube-system", "etcd-snapshot")
 
     def of(*snapshots: Snapshot) -> Finding | None:
         monkeypatch.setattr(
@@ -73,7 +73,7 @@ def test_snapshots_on_network_storage_are_unsupported_and_never_pass(monkeypatch
     monkeypatch.setattr(pytest_bdd, "scenarios", lambda *_: None)
     monkeypatch.setattr(backups, "find_snapshot_dir", lambda *_: None)
     steps = runpy.run_path(str(paths.STEPS / "platform/backups.py"))
-    job = steps["Name"]("kube-system", "etcd-snapshot")
+    job = steps["CronJobName"]("kube-system", "etcd-snapshot")
 
     def raise_unsupported(reason):
         raise Unsupported(reason)

@@ -57,7 +57,7 @@ def test_a_wait_blames_the_object_of_its_last_observation(monkeypatch):
 @pytest.mark.parametrize(("namespace", "kind"), [("", "ClusterIssuer"), ("shop", "Issuer")])
 def test_an_issuer_has_its_own_kind(monkeypatch, namespace, kind):
     issuer = Issuer("acme", ready=False, reason="", directory="", solvers=(), namespace=namespace)
-    monkeypatch.setattr(issuance.cert_manager, "issuers", lambda _api: (issuer,))
+    monkeypatch.setattr(issuance.cert_manager, "list_issuers", lambda _api: (issuer,))
     assert blame(issuance.issuers_are_ready, None, record) == (kind, namespace, "acme", "IssuerNotReady")
 
 
