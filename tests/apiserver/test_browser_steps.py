@@ -92,7 +92,10 @@ CASES = {
         "fail: does not show 'Salary'",
     ),
     "incomplete": (f'{open_as_alice("/incomplete")}; she does not see "x" {SOON}', "fail: does not show 'x'"),
-    "absent-on-error": (f'{open_as_alice("/typo")}; she does not see "x" {SOON}', "fail: proves nothing"),
+    "absent-on-error": (
+        f'{open_as_alice("/typo")}; she does not see "x" {SOON}',
+        "fail: so the content cannot be checked",
+    ),
     "missing-is-no-denial": (
         f"{open_as_alice('/typo')}; she is denied access {SOON}",
         "fail: only if another user",

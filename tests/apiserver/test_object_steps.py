@@ -30,7 +30,7 @@ CASES = {
     'the field "status.phase" of the Namespace "{name}" is "Active"': "pass",
     f'the field "length(data.phrase)" of {SECRET} is {len(VALUE)}': "pass",
     f'the field "@" of {SECRET} is empty': "fail: not shown",
-    f'the field "abs(data.phrase)" of {SECRET} is 1': "fail: another type",
+    f'the field "abs(data.phrase)" of {SECRET} is 1': "fail: an unexpected type",
     'the CronJob "default/absent" runs successfully': "fail: does not exist",
     'the CronJob "default/slow" runs successfully': "fail: has not finished",
     'the command "true" succeeds in the Deployment "default/absent"': "fail: has a ready pod",

@@ -36,7 +36,7 @@ def test_a_resolved_name_is_a_leak_and_the_name_of_the_server_is_none(programs):
 
 def test_a_tunnel_that_is_up_again_proves_nothing(programs):
     programs(wget="exit 0", nslookup="exit 1", cat="echo 0x1091")
-    with pytest.raises(CannotObserve, match="tun0 was brought up again"):
+    with pytest.raises(CannotObserve, match="tun0 came back up"):
         probe_egress(HERE, "http://127.0.0.1/", "a.example", without="tun0")
 
 
