@@ -106,8 +106,8 @@ LOGIN_NOT_ASKED = Rule(
 PATH_WITHOUT_LOGIN = Rule(
     "PathWithoutLogin",
     summary=(
-        "A routing rule without authentication exposes the same Service at or below a path that requires a login. "
-        "This is a warning if the open path has its own route; `public_paths` in the inventory exempts it."
+        "A Service requires a login, but another routing rule serves some of its paths without one. "
+        "This is a warning if that rule is in a separate Ingress or route. `public_paths` exempts a path."
     ),
     remediation="Add the same authentication to this rule, or accept the finding if the path is meant to be public.",
     failing="The rule for `/` has a login filter, and the rule for `/api` of the same route has none.",

@@ -29,7 +29,7 @@ WEBHOOK_MOVED = Rule(
 SIGNAL_LOST = Rule(
     "SignalLost",
     summary="A scrape target, alerting rule, metric or log stream is gone although its source still exists. "
-    "This is a warning unless `verify` finds a change that it depends on.",
+    "This is a warning unless `verify` finds a change to an object that the lost signal depends on.",
     remediation="",
     failing="A container port was renamed, and Prometheus no longer scrapes the pods.",
     harmless="The workload, its monitor or the alerting rule was deleted.",

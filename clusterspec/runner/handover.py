@@ -16,7 +16,7 @@ from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.reports.model import Scenario
 from clusterspec.runner import scenarios
 
-_KEY = pytest.StashKey["Handover"]()
+_KEY = pytest.StashKey["SnapshotHandover"]()
 
 
 @dataclass(frozen=True, eq=False)

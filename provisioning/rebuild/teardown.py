@@ -93,7 +93,7 @@ def wait_for_shutdown(site: RebuildContext) -> None:
 def find_running_api(site: RebuildContext) -> list[str]:
     """Return evidence that the API server is still running."""
     if identity := live.query_cluster_identity(site.inventory):
-        return [f"the API of the cluster {identity} still answers"]
+        return [f"the API of the cluster {identity} still responds"]
     server = former_server(site.name)
     with suppress(CannotObserve):
         if live.connect_api(site.inventory).server == server:
@@ -101,4 +101,4 @@ def find_running_api(site: RebuildContext) -> list[str]:
     # The kubeconfig is gone, but the cluster may still exist. Probe the old URL without credentials.
     response = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
     is_reachable = isinstance(response, http.Response) and response.status in _API_STATUSES
-    return ["the old cluster's API server still answers"] * is_reachable
+    return ["the old cluster's API server still responds"] * is_reachable

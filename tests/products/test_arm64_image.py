@@ -54,7 +54,9 @@ def test_every_program_and_library_is_for_arm64(pods: Pods) -> None:
 def test_check_gives_the_same_verdicts_as_on_the_host(pods: Pods, tmp_path: Path) -> None:
     check = ("-m", "clusterspec", "check", "--snapshot", "example")
     emulated = pods.run(*check, f"--run-dir={RESULTS}/check")
-    assert (emulated.returncode, "Traceback" in emulated.stderr) == (1, False), emulated.stderr
+    # runc also exits with 1 if the container does not start.
+    assert (emulated.returncode, "scenarios passed" in emulated.stdout) == (1, True), emulated.stderr
+    assert "Traceback" not in emulated.stderr
     subprocess.run([sys.executable, *check, f"--run-dir={tmp_path}"], cwd=ROOT, check=False)
     verdicts = read_verdicts(pods.mounts[RESULTS] / "check")
     assert verdicts == read_verdicts(tmp_path)

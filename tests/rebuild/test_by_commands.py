@@ -158,7 +158,7 @@ def test_a_cluster_that_is_replaced_just_before_the_command_stays(owner: Owner) 
     ("line", "said"),
     [
         ("exit 3", "exited with status 3"),
-        ("exit 0", f"the API of the cluster {OLD} still answers"),
+        ("exit 0", f"the API of the cluster {OLD} still responds"),
         ("trap 'exit 0' INT; while :; do sleep 0.1; done", "was interrupted"),
     ],
 )
@@ -200,7 +200,7 @@ def test_a_new_consent_is_not_used_once_the_cluster_is_gone(owner: Owner) -> Non
 
 def test_a_cluster_is_not_gone_because_its_kubeconfig_is(owner: Owner) -> None:
     also(owner, "reset", "rm kubeconfig; exit 0")
-    with pytest.raises(UserError, match="API server still answers"):
+    with pytest.raises(UserError, match="API server still responds"):
         owner.rebuild(owner.planned().digest)
     assert runs(owner) == ["reset"]
 
