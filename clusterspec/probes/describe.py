@@ -31,7 +31,7 @@ def _format_value(value: object, *, is_nested: bool = True) -> str:
             return repr(str(value))[1:-1] or '""'
         case Mapping():
             pairs = cast("Mapping[object, object]", value).items()
-            parts = [f"{key}: {_format_value(element)}" for key, element in pairs]
+            parts = [f"{_format_value(key)}: {_format_value(element)}" for key, element in pairs]
         case AbstractSet():
             parts = sorted(map(_format_value, cast("AbstractSet[object]", value)))
         case list() | tuple():

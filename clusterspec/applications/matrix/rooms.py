@@ -26,6 +26,9 @@ class Room:
     id: str
     alias: str
 
+    def __str__(self) -> str:
+        return f"{self.alias} ({self.id})"
+
     @property
     def path(self) -> str:
         """The prefix of this room's API paths."""

@@ -56,6 +56,9 @@ class Message:
     reason: str
     text: str = field(default="", compare=False)
 
+    def __str__(self) -> str:
+        return f"{self.severity} {self.reason} for {self.about}" + (f": {self.text}" if self.text else "")
+
 
 def read_applied_objects(api: Api, namespace: str) -> dict[str, Applied]:
     """Return a namespace's ConfigMaps and pods by name, except those that Kubernetes creates."""

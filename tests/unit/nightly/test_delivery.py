@@ -184,5 +184,5 @@ def test_a_bucket_that_cannot_exist_is_named(watchers: Services) -> None:
             (("Content-Type", "application/xml"),),
         )
     )
-    with pytest.raises(NotDelivered, match="another region than us-east-1"):
+    with pytest.raises(NotDelivered, match="may not be in region us-east-1"):
         to_bucket(watchers.url)

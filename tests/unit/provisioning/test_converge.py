@@ -194,7 +194,7 @@ def test_a_gate_that_never_opens_says_everything_on_one_screen() -> None:
     assert text == (
         "unit 'etcd' (layer 01-infrastructure) did not become ready:\n"
         "  expected: it is so, within N\n"
-        "  last observed: ['controlplane2']\n"
+        "  last observed: controlplane2\n"
         "    (from N to N; N in all)\n"
         "log: /logs/etcd\n"
         "not started: apiserver, kubelet"
@@ -457,7 +457,7 @@ def test_the_console_tells_waits_and_ends_on_one_line_each() -> None:
     console.waiting(WaitEvent("01-infrastructure", "etcd", "3 members", ["a", "b\n"], 7.0, 60.0))
     console.finished(dataclasses.replace(EVENT, detail="first\nsecond"))
     assert stream.getvalue().splitlines() == [
-        "01-infrastructure    etcd                      7.0 s  of 60 s for: 3 members; now: ['a', 'b\\n']",
+        "01-infrastructure    etcd                      7.0 s  of 60 s for: 3 members; now: a, b\\n",
         "01-infrastructure    etcd                      1.5 s  ready (first)",
     ]
 
