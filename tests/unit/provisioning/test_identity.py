@@ -105,7 +105,7 @@ def test_who_is_not_let_in_is_told_so_in_the_provider_s_words_and_not_by_the_pas
 
 
 def test_a_provider_that_is_not_there_is_an_error_of_the_network() -> None:
-    it = Keycloak(HERE, "http://127.0.0.1:9", "it", "admin", Secret("a", "b"), None)
+    it = Keycloak(HERE, "http://127.0.0.1:9", "it", "admin", Secret("admin", "unused-admin-password"), None)
     with pytest.raises(OSError, match=r"http://127\.0\.0\.1:9 from here: "):
         it.realm()
 
