@@ -215,9 +215,7 @@ def check_page(drill: RestoreTest, path: str, text: str, port: int = 0) -> list[
         return _report_wrong_data(drill, f"the page {path} returns HTTP status {visit.response.status}")
     if intercepting_page := visit.interception.description:
         # A login shows nothing about the restored data, so the backup is not blamed.
-        raise CannotObserve(
-            f"the page {path}", "the restore test", f"the request was intercepted by {intercepting_page}"
-        )
+        raise CannotObserve(f"the page {path}", "the restore test", f"the request led to {intercepting_page}")
     return [] if visit.has(text) else _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
 
 

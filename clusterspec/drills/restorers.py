@@ -124,7 +124,7 @@ def _restore_dump_file(
         raise rules.build_failure(
             backup_ref,
             rules.RESTORE_FAILED,
-            f"the dump {file} could not be copied from the backup storage",
+            f"the dump {file} could not be copied to the new volume",
             process.stderr,
         )
     taken = datetime.fromtimestamp(mtime, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

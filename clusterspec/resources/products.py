@@ -106,7 +106,7 @@ class ProductAdminAccess:
         """Return the slugs of authentik's enrollment flows, or an empty list without an administrator token."""
         if people.CREDENTIAL not in self._inventory.credentials:
             return []
-        with self._translate_errors("the login flows of the identity provider"):
+        with self._translate_errors("the enrollment flows of the identity provider"):
             provider = self._connect_provider()
             flows = provider.listed("/flows/instances/") if isinstance(provider, Authentik) else ()
             return [flow["slug"] for flow in flows if flow["designation"] == "enrollment"]

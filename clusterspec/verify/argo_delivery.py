@@ -264,9 +264,7 @@ def _check_removals_and_hooks(
             return "held", f"only a hook differs ({join_with_and(hooks)}), which does not trigger a sync"
     return (
         "applied",
-        f"pruning is disabled, and the Application still has {_format_objects(left_over)}"
-        if left_over
-        else "",
+        f"the Application has not pruned {_format_objects(left_over)}" if left_over else "",
     )
 
 

@@ -72,7 +72,10 @@ class Attribution:
         if not (all_changes or blame.range):
             return entry
         return replace(
-            entry, cause=_with_change(cause, all_changes, blame, "no known dependency of the failing object")
+            entry,
+            cause=_with_change(
+                cause, all_changes, blame, "no known dependency of the failing object has changed"
+            ),
         )
 
     def attribute_warning(self, entry: DigestEntry) -> DigestEntry:

@@ -296,7 +296,7 @@ def kill(pids: list[int]) -> None:
             timeouts=_EXIT_TIMEOUTS,
         )
     except AssertionError as timeout:
-        raise CannotObserve("the killed processes have exited", "this machine", str(timeout)) from timeout
+        raise CannotObserve("the exit of the killed processes", "this machine", str(timeout)) from timeout
 
 
 def _is_alive(pid: int) -> bool:

@@ -121,7 +121,7 @@ def website_has_other_chain(
         eventually(
             lambda: tls.handshake(workstation, str(inventory.vips.ingress), PORT, site.host, other.roots),
             is_verified,
-            expected=f"{site.host} presents a certificate issued by {other.host}",
+            expected=f"{site.host} presents a certificate of the CA at {other.host}",
             timeouts=within_issuance,
             vantage=workstation.name,
         )

@@ -215,7 +215,7 @@ _DESCRIPTIONS = {
     "unread": "has tables that were not compared because they exceed the query limits or their primary key changed:",
     "sampled": f"is not fully compared in tables with more than {MAX_COMPARED_ROWS:,} rows and no usable primary key:",
     "excepted": "was compared without the scenario's excepted tables",
-    "passing": "was compared without the tables for caches, locks and sessions",
+    "passing": "was compared without the tables for caches, locks and sessions:",
     "cut": f"was compared using only the first {MAX_COMPARED_ROWS:,} rows of",
 }
 

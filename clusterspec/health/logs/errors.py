@@ -133,7 +133,7 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Occurrence
                 snapshot,
                 log,
                 final_error_groups,
-                "is still running after an error and blocks the next Job",
+                "is still running and blocks the next Job; its last error is",
                 JOB_HANGS,
             )
     # Skip controllers: they do not log successful retries, so their last error may be resolved.

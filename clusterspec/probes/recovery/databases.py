@@ -68,7 +68,7 @@ class Login:
     password: bytes = field(repr=False)
 
     def __str__(self) -> str:
-        return f"{self.namespace}/{self.pod} with the password in key {self.key} of {self.secret}"
+        return f"{self.namespace}/{self.pod} (password: key {self.key} of {self.secret})"
 
 
 def list_logins(api: Api) -> list[Login]:

@@ -130,7 +130,7 @@ OF_SQLITE = {
         "", IMPORTS, said="may be newer than the backup: 2 of 4 rows of notes and"
     ),
     "migrated": Case("", "alter table notes add column x; alter table tags rename to labels"),
-    "sessions": Case("delete from user_sessions", said="caches, locks and sessions user_sessions"),
+    "sessions": Case("delete from user_sessions", said="caches, locks and sessions: user_sessions"),
     "excepted": Case("delete from tags", said="excepted tables tags", scope=ComparisonScope(("tag*",))),
     "no sign of age": Case(
         "delete from settings", WRITES, said="may be newer than the backup: 1 of 1 row of"
