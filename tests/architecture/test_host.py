@@ -125,7 +125,7 @@ def test_nothing_else_is_taken_from_the_host() -> None:
         ("from units.etcd import PKI\nPath(PKI)", "/etc/kubernetes/pki"),
         ("shutil.copytree(etcd.PKI, folder)", "/etc/kubernetes/pki"),
         ('runc = ("runc", "run")\nsubprocess.run([*runc, name])', "runc"),
-        ('lab.run(["sqlite3", file])', "sqlite3"),
+        ('lab.run(["rsync", file])', "rsync"),
         ('running(folder, "docker-registry", "serve")', "docker-registry"),
     ],
 )

@@ -41,7 +41,7 @@ def test_living_code_imports_of_compat_only_the_table_and_the_finder():
             ["clusterspec.health.logs.errors.analyze"],
         ),
         ("from clusterspec.health.logs import errors\nerrors.analyze_further", []),
-        ("from clusterspec import health\nhealth.take", []),
+        ("from clusterspec import health\nhealth.capture_snapshot", []),
     ],
 )
 def test_former_names(code, former):

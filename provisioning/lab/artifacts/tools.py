@@ -20,7 +20,7 @@ PROGRAMS = (
     *("ip", "ip6tables", "iptables", "iptables-restore", "iptables-save", "nft", "openssl"),
     *("mariadb", "mariadb-admin", "mariadb-dump", "mariadbd"),
     *("pdns_control", "pdns_server", "pdnsutil", "pgrep", "prometheus-blackbox-exporter", "ps"),
-    *("s6-svc", "s6-svdt", "s6-svdt-clear", "s6-svscanctl", "s6-svstat", "skopeo", "ss"),
+    *("s6-svc", "s6-svdt", "s6-svdt-clear", "s6-svscanctl", "s6-svstat", "skopeo", "sqlite3", "ss"),
     *("ssh", "ssh-keygen", "ssh-keyscan", "sshd", "sysctl", "systemd-analyze", "tc", "tcpdump", "testssl"),
     *("umoci", "zonemaster-cli"),
 )
