@@ -262,8 +262,7 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     yield Finding.of(
         NO_INGRESS_CLASS,
         ingress,
-        f"it specifies no class, and {explanation}"
-        + (", so no controller serves it" if confirmed else ""),
+        f"it specifies no class, and {explanation}" + (", so no controller serves it" if confirmed else ""),
         *(
             Evidence(
                 f"arguments of {ref}", "no argument makes the controller watch Ingresses without a class"
