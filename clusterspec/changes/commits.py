@@ -1,7 +1,7 @@
 """Finds the commit that introduced a change, and the command that reverts it.
 
 A change is a `Difference` in one cluster object between two runs. Each commit that GitOps applied between the runs is
-rated with a `Affected` value, which says whether the commit edited the object's manifests: YES, PERHAPS or NO.
+rated with an `Affected` value, which says whether the commit edited the object's manifests: YES, PERHAPS or NO.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Estimates the disk space that a restore test needs when the backup does not record its size.
 
-The estimate comes from the source PVC, which is the live volume that was backed up. An `RestoreSource` describes that
+The estimate comes from the source PVC, which is the live volume that was backed up. A `RestoreSource` describes that
 PVC and its backup, a `RestoreNamespace` gives access to the cluster, and a `ContainerRef` identifies a container in a
 pod.
 """

@@ -7,7 +7,7 @@ Sources: vmware-tanzu/velero v1.18.3, pkg/controller/{restore,pod_volume_restore
 pkg/podvolume/restorer.go and pkg/repository/ensurer.go.
 
 A restore test restores a backup into a temporary namespace to verify that the backup is usable. A `RestoreNamespace`
-gives access to that namespace, an `RestoreSource` describes the source PVC and its backup, and a `RestoredBackup`
+gives access to that namespace, a `RestoreSource` describes the source PVC and its backup, and a `RestoredBackup`
 describes the restored data. A "run" is one Velero Backup, and the "plan" is the object that configures the runs,
 usually a Schedule.
 """

@@ -1,6 +1,6 @@
 """The `[out_of_reach]` inventory table: endpoints and programs that are unavailable on the workstation.
 
-The workstation is the machine that runs clusterspec. A `EndpointName` is the name of a network endpoint that scenarios
+The workstation is the machine that runs clusterspec. An `EndpointName` is the name of a network endpoint that scenarios
 connect to.
 """
 

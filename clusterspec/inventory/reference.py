@@ -1,4 +1,4 @@
-"""Generates the inventory reference: the key tables in `inventories/README.md`, and `build_json_schema.json`.
+"""Generates the inventory reference: the key tables in `inventories/README.md`, and `schema.json`.
 
 Both are derived from the inventory's dataclasses, each of which represents one TOML table. Run `make reference`.
 """

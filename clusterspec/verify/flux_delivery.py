@@ -5,7 +5,7 @@ change will be picked up later) or "held" (waiting will not help, as with a susp
 ``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
 
 A `SourceFiles` describes the files that an object takes from its source: ``ways`` are the chains of sources that carry
-the change, and ``reading`` holds all input files. A `EditedConfig` is an edited ConfigMap or Secret that provides
+the change, and ``reading`` holds all input files. An `EditedConfig` is an edited ConfigMap or Secret that provides
 post-build substitution variables. A lag is a (stage, reason) pair that explains a delay.
 """
 

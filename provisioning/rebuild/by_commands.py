@@ -1,6 +1,6 @@
 """Starts or resumes a two-command rebuild, which runs the user's destroy command and bootstrap command.
 
-The bootstrap command is called the procedure. Before anything runs, the user confirms an `RebuildPlan`: a saved plan
+The bootstrap command is called the procedure. Before anything runs, the user confirms a `RebuildPlan`: a saved plan
 whose content (the terms) names the cluster, the commands and the data that will be lost. The `Journal` records the
 progress on disk, so that an interrupted rebuild can resume.
 """

@@ -1,7 +1,7 @@
 """Steps that check that one command bootstraps a working platform from scratch.
 
 A unit is one provisioning task, such as installing one component. Units are grouped into layers. A phase is the
-record of one execution of a unit. A gate is a unit's readiness check. A `SsoApplication` is an OIDC relying party: an
+record of one execution of a unit. A gate is a unit's readiness check. An `SsoApplication` is an OIDC relying party: an
 application, such as Gitea, that delegates logins to the identity provider.
 
 `blaming(RULE, object)` reports a failure inside its block under that rule and object.

@@ -1,7 +1,7 @@
 """Steps that check that applications and the identity provider reject forged OIDC logins.
 
-A `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
-provider. An `LoginAttempt` is a login up to the point where the provider redirects back to the application.
+An `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
+provider. A `LoginAttempt` is a login up to the point where the provider redirects back to the application.
 `attempt.returns()` follows that redirect, and `attempt.forged(...)` does so with replaced parameters. `as_client`
 sends requests as an application's OIDC client.
 

@@ -1,6 +1,6 @@
 """Steps that check private rooms, invitations and file transfer between two Matrix users.
 
-A `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. `people` creates
+An `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. `people` creates
 temporary users. `position` marks the point in the room's timeline from which the invited user reads messages.
 """
 

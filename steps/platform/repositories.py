@@ -1,6 +1,6 @@
 """Steps that check that a private Gitea repository works for its owner and is closed to everyone else.
 
-A `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. A `LoginSession` is an
+An `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. A `LoginSession` is an
 HTTP client that keeps cookies like a browser.
 """
 

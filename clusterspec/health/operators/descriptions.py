@@ -60,7 +60,7 @@ class Entry:
         group: a glob pattern for the API group.
         source: the upstream reference on which the entry is based.
         kinds: glob patterns for the kinds.
-        when: the required value patterns by field path; likewise `get_labels` and `annotations` by key.
+        when: the required value patterns by field path; likewise `labels` and `annotations` by key.
         since: the path of the timestamp from which `after` is measured; by default the creation time.
         after: the minimum age for a match, such as "1h30m".
         means: how a matching object is classified; one of `MEANINGS`.

@@ -101,7 +101,7 @@ class CertificateResource:
     renewal: datetime | None = None
 
     def names_one_of(self, issuers: Iterable[Issuer]) -> bool:
-        """Return whether the Certificate's issuer is one of `list_issuers`.
+        """Return whether the Certificate's issuer is one of `issuers`.
 
         An Issuer must be in the Certificate's namespace. External issuer kinds are assumed to exist.
         """

@@ -18,7 +18,7 @@ replaces the part with the same name:
 A subfolder with its own `variant.toml` is an item, such as `backlog/website`. It has the same layout and is enabled
 with its variant. If an item does not become ready, the bootstrap continues and only that item's scenarios fail.
 
-A `find_standalone` variant is a different platform. It reuses only the units and images that it lists, and also has:
+A `standalone` variant is a different platform. It reuses only the units and images that it lists, and also has:
 
     inventory.toml       the inventory from which it is built
     *.py                 `topology(inventory)`: its hosts and networks
