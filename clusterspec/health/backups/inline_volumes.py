@@ -31,6 +31,10 @@ _EPHEMERAL_DRIVER = re.compile(
     r"secret|cert|spiffe|vault|identity|image|shared-?resource|ephemeral|scratch|hostpath|lvm|datadog|dynatrace"
 )
 """CSI drivers whose inline volumes hold credentials, sockets, images or scratch space."""
+_HELPER_POD_NAME = re.compile(r".+-pvc-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
+"""The pods with which local-path-provisioner and OpenEBS create or delete the directory of one PV."""
+_PROVISIONER_VARIABLES = frozenset({"PROVISIONER_NAME", "PV_DIR"})
+"""Environment variables of nfs-subdir-external-provisioner and hostpath-provisioner."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,10 +84,19 @@ def _list_pod_templates(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
                 yield workload, get_pod_template(item)
 
 
+def _is_provisioner(workload: Ref, pod: JsonObject) -> bool:
+    """Whether a pod manages the directories of PVs. Their data is already listed per PVC."""
+    return (workload.kind == "Pod" and bool(_HELPER_POD_NAME.fullmatch(workload.name))) or any(
+        variable.get("name") in _PROVISIONER_VARIABLES
+        for container in get_containers(pod)
+        for variable in filter_mappings(container.get("env"))
+    )
+
+
 def _list_data_volumes(workload: Ref, pod: JsonObject) -> Iterator[Ref]:
     for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes")):
         ref = identify_volume(workload, volume)
-        if ref is None or is_read_only(volume):
+        if ref is None or is_read_only(volume) or _is_provisioner(workload, pod):
             continue
         mounts = [mount for mount in list_mounts(pod, volume) if not mount.get("readOnly")]
         if is_host_path(ref):

@@ -9,6 +9,7 @@ from tests.apiserver.site import Site
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, HOUR, taken
 
+PV = "pvc-bdc37c83-45ec-4931-88ed-83128437b8b3"
 NFS = {"nfs": {"server": "nas.example.org", "path": "/photos"}}
 
 
@@ -79,6 +80,28 @@ def test_writable_persistent_volume_has_a_row_and_no_finding(source, options, na
 )
 def test_volume_without_application_data_has_no_row(source, options):
     assert read_states(make_site(source, **options)) == {}
+
+
+@pytest.mark.parametrize(
+    ("name", "source", "variable", "rows"),
+    [
+        (f"helper-pod-delete-{PV}", host_path("/var/lib/volumes/"), "VOL_DIR", 0),
+        (f"init-{PV}", host_path("/var/mnt/local"), "TZ", 0),
+        ("nfs-provisioner", NFS, "PROVISIONER_NAME", 0),
+        ("hostpath-provisioner", host_path("/srv/volumes"), "PV_DIR", 0),
+        ("wiki-pvc-1", host_path("/var/lib/volumes/"), "TZ", 1),
+    ],
+)
+def test_directory_of_a_provisioner_has_no_row(name, source, variable, rows):
+    site = Site("storage")
+    container = {
+        "name": "app",
+        "env": [{"name": variable}],
+        "volumeMounts": [{"name": "data", "mountPath": "/data"}],
+    }
+    spec = {"containers": [container], "volumes": [{"name": "data", **source}]}
+    site.add("Pod", name, spec=spec, status={"phase": "Running"})
+    assert len(read_states(site)) == rows
 
 
 def test_etcd_of_the_control_plane_has_no_row():
