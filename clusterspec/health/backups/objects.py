@@ -141,17 +141,17 @@ def infer_from_status(snapshot: Snapshot, plan: Ref, data: Ref, last: str, field
 
 
 def check_password_change(snapshot: Snapshot, secret: Ref, key: str, copied: Copied) -> str:
-    """Return a warning if the repository password was written after a backup finished; otherwise ""."""
+    """Return a warning if the repository password was written after a backup had read it; otherwise ""."""
     item = snapshot.get(secret)
-    written = max(
-        get_creation_time(item),
-        *(get_last_write_time(item, f"{field}.{key}") for field in ("data", "stringData")),
-    )
+    created = get_creation_time(item)
+    written = max(get_last_write_time(item, f"{field}.{key}") for field in ("data", "stringData"))
+    # A run reads the password when it starts, but waits for a Secret that does not exist yet.
+    is_changed = created > copied.ended or written > max(created, copied.started or copied.ended)
     doubt = (
-        f"{secret} was updated after {copied.run} and may no longer decrypt that backup; check again after "
-        "the next run"
+        f"{secret} was updated after {copied.run} started and may no longer decrypt that backup; "
+        "check again after the next run"
     )
-    return doubt if written > copied.ended else ""
+    return doubt if is_changed else ""
 
 
 def list_dependencies(snapshot: Snapshot, ref: Ref) -> Iterator[Needed]:
