@@ -388,6 +388,6 @@ class TestOnASmallDisk:
 
 
 def reach_the_deadline(name, namespace):
-    """Instead of waiting for an hour."""
-    assert kubectl("get", name, "-ojsonpath={.spec.activeDeadlineSeconds}", namespace=namespace) == "3600"
+    """Shorten the deadline. It is one hour, or five in a lab, whose timeouts allow for a busy host."""
+    assert kubectl("get", name, "-ojsonpath={.spec.activeDeadlineSeconds}", namespace=namespace) == "18000"
     kubectl("patch", name, """--patch={"spec": {"activeDeadlineSeconds": 1}}""", namespace=namespace)
