@@ -291,7 +291,7 @@ class RestoreNamespace:
     def remove_pod(self, name: str) -> None:
         """Delete a pod and wait until it has released its volumes."""
         self.scratch.delete("Pod", name)
-        self.wait(lambda: bool(self.pod(name)), lambda exists: not exists, f"{name} is gone", "pod_ready")
+        self.wait(lambda: not self.pod(name), bool, f"{name} is gone", "pod_ready")
 
     def log(self, place: ContainerRef, lines: int = 20) -> str:
         """Return the end of a container's log; "" if it has none."""

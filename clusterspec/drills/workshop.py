@@ -184,7 +184,7 @@ class RestorePods:
         pods.create(site, name, "restorer", spec, annotations)
         is_container_running = is_running(container["name"])
         startup_problem = site.wait_for_pod(
-            name, is_container_running, "the restoring pod runs", "volume_mounted"
+            name, is_container_running, "the restore pod is running", "volume_mounted"
         )
         # After this call, deleting the namespace also deletes the volumes, even if another process does it.
         site.scratch.discard_volumes()

@@ -26,6 +26,8 @@ def _format_value(value: object, *, is_nested: bool = True) -> str:
     match value:
         case None:
             return "none"
+        case bool():
+            return "true" if value else "false"
         case str() if not isinstance(value, Ref | Evidence):
             # `repr` escapes control characters.
             return repr(str(value))[1:-1] or '""'

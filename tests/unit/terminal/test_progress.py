@@ -11,6 +11,8 @@ from clusterspec.runner import progress
         (["authentik: Progressing", "vault: sealed\n"], "authentik: Progressing, vault: sealed"),
         ({"first.example": ["192.0.2.1"]}, "first.example: 192.0.2.1"),
         ({}, "nothing"),
+        (True, "true"),
+        ({"vault-0": False}, "vault-0: false"),
     ],
 )
 def test_an_observation_has_no_brackets_and_no_quotation_marks(observed, said):
