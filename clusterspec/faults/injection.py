@@ -165,8 +165,8 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
     )
     if fault.shows is not None:
         eventually(
-            lambda: has_symptom(fault, target),
-            lambda is_present: not is_present,
+            lambda: not has_symptom(fault, target),
+            bool,
             expected=f"the symptom has gone: {fault.shows.expected}",
             timeouts=REVERT_TIMEOUTS,
             progress=progress,
