@@ -75,14 +75,14 @@ def test_each_tested_chapter_has_its_state_and_its_share() -> None:
 
 
 def test_a_green_run_works() -> None:
-    assert "Everything works DNS works" in words(run(scenario("a")))
+    assert "Everything tested works DNS works" in words(run(scenario("a")))
     assert badge(run(scenario("a"), scenario("b"))) == "test-cluster: 2 scenarios pass"
 
 
 @pytest.mark.parametrize("other", [{"finished": ""}, {"faults": ("api_down",)}, {"selection": "-k a"}])
 def test_an_unfinished_or_partial_run_does_not_change_them(other: dict[str, object]) -> None:
     now, before = run(scenario("a", Verdict.FAIL), **other), run(scenario("a"), id=BEFORE)
-    assert "Everything works" in words(now, before)
+    assert "Everything tested works" in words(now, before)
     assert badge(now, before) == "test-cluster: 1 scenario passes"
 
 
