@@ -89,6 +89,7 @@ def _is_provisioner(workload: Ref, pod: JsonObject) -> bool:
     return (workload.kind == "Pod" and bool(_HELPER_POD_NAME.fullmatch(workload.name))) or any(
         variable.get("name") in _PROVISIONER_VARIABLES
         for container in get_containers(pod)
+        if "provisioner" in f"{workload.name} {text_at(container, 'image')}"
         for variable in filter_mappings(container.get("env"))
     )
 

@@ -89,6 +89,7 @@ def test_volume_without_application_data_has_no_row(source, options):
         (f"init-{PV}", host_path("/var/mnt/local"), "TZ", 0),
         ("nfs-provisioner", NFS, "PROVISIONER_NAME", 0),
         ("hostpath-provisioner", host_path("/srv/volumes"), "PV_DIR", 0),
+        ("solar-logger", host_path("/srv/solar"), "PV_DIR", 1),
         ("wiki-pvc-1", host_path("/var/lib/volumes/"), "TZ", 1),
     ],
 )
