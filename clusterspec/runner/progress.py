@@ -69,9 +69,7 @@ def report_wait(
     # Redact before truncating, because a partial secret may not be recognised.
     redact = get_redactor(config).text
     expected, observed_text = redact(expected), " ".join(redact(format_observation(observed)).split())
-    awaited = (
-        f"{_truncate(expected)} (at most {within:.0f} s); now: {_truncate(observed_text, _MAX_LINE_LENGTH)}"
-    )
+    awaited = f"{_truncate(expected)} (at most {within:.0f} s){_format_observed(observed_text)}"
     line = _format_wait_line(redact(what), expected, observed_text, elapsed, within)
     _send(config, Message(line, is_detail=True, what=what, awaited=awaited, elapsed=elapsed))
 
@@ -124,9 +122,17 @@ def _print(config: pytest.Config, line: str) -> None:
 
 def _format_wait_line(what: str, expected: str, observed_text: str, elapsed: float, within: float) -> str:
     return _truncate(
-        f"  … {elapsed:4.0f} s of {within:.0f} s, {_truncate(what)}: {_truncate(expected)}; now: {observed_text}",
+        f"  … {elapsed:4.0f} s of {within:.0f} s, {_truncate(what)}: {_truncate(expected)}"
+        f"{_format_observed(observed_text)}",
         _MAX_LINE_LENGTH,
     )
+
+
+def _format_observed(observed_text: str) -> str:
+    """Omit an empty observation. It usually means "no problems", but "now: nothing" reads like a failure."""
+    if observed_text == format_observation(""):
+        return ""
+    return f"; now: {_truncate(observed_text, _MAX_LINE_LENGTH)}"
 
 
 def _truncate(text: str, limit: int = _MAX_FIELD_LENGTH) -> str:

@@ -10,10 +10,14 @@ from clusterspec.runner import progress
     [
         (["authentik: Progressing", "vault: sealed\n"], "authentik: Progressing, vault: sealed"),
         ({"first.example": ["192.0.2.1"]}, "first.example: 192.0.2.1"),
-        ({}, "nothing"),
         (True, "true"),
         ({"vault-0": False}, "vault-0: false"),
     ],
 )
 def test_an_observation_has_no_brackets_and_no_quotation_marks(observed, said):
     assert progress.format_wait("A scenario", "all is ready", observed, 7, 60).endswith(f"; now: {said}")
+
+
+@pytest.mark.parametrize("observed", [{}, [], ""])
+def test_an_empty_observation_is_omitted(observed):
+    assert progress.format_wait("A scenario", "all is ready", observed, 7, 60).endswith(": all is ready")
