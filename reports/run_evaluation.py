@@ -20,6 +20,7 @@ A known failure is caused by the known issue that the pins file names, or only b
 from __future__ import annotations
 
 import difflib
+import textwrap
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -277,7 +278,8 @@ def _check_run(
             f"Injected for this run: {text.join_with_and(list(run.faults))}. The run is excluded from the history."
         )
     if run.selection and run.kind != CHECK:
-        notes.append(f"This run was narrowed ({run.selection}); other scenarios were not checked.")
+        selection = textwrap.shorten(run.selection, width=200, placeholder=" …")
+        notes.append(f"This run was narrowed ({selection}); other scenarios were not checked.")
     return reasons + pin_mismatches, notes
 
 

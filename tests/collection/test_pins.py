@@ -150,6 +150,11 @@ def test_a_selection_by_name_misses_nothing_of_what_was_collected(pots: Suite) -
     assert "This run was narrowed (-k warm)" in result.stdout.str()
 
 
+def test_a_long_selection_is_shortened(pots: Suite) -> None:
+    output = " ".join(pots.run("-k", " or ".join(["warm"] * 100)).stdout.str().split())
+    assert f"This run was narrowed (-k {' or '.join(['warm'] * 24)} or …)" in output
+
+
 def test_one_more_unsupported_is_red_and_unsupported_is_listed_by_reason(pots: Suite) -> None:
     pots.add("water/cold", OFF)
     pots.add("water/ice", OFF)
