@@ -17,8 +17,9 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from bench.blind.lab import Failed, RunningLab
-from bench.commits import cases, repositories, results
+from bench.commits import cases, repositories, results, unseen_table
 from bench.commits.trials import Options, Trials
+from bench.commits.unseen_trials import UnseenTrials
 from bench.commits.workstation import Workstation
 from clusterspec import paths
 from clusterspec.inventory.problem import UserError
@@ -43,7 +44,10 @@ def _run_cases(
     repository: repositories.Repository, selected: Sequence[cases.Case], args: argparse.Namespace
 ) -> None:
     scenarios = "none" if args.shared else args.scenarios
-    trials = Trials(repository, Options(args.results.with_suffix(".runs"), scenarios, args.shared))
+    options = Options(
+        args.results.with_suffix(".runs"), scenarios, args.shared, args.witness_only, args.against
+    )
+    trials = (UnseenTrials if args.unseen else Trials)(repository, options)
     try:
         repository.open()
         for line in trials.begin():
@@ -56,6 +60,7 @@ def _run_cases(
                     print(verdict.printed, json.dumps(verdict.answer), sep="", flush=True)
     finally:
         repository.close()
+        trials.end()
 
 
 def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
@@ -107,9 +112,9 @@ def _build_parser() -> argparse.ArgumentParser:
     add(
         "--results",
         type=lambda name: Path(name).absolute(),
-        default=paths.ROOT / "reports/out/commits.jsonl",
         metavar="FILE",
-        help="file to append results to; an existing file is renamed (default: reports/out/commits.jsonl)",
+        help="file to append results to; an existing file is renamed "
+        "(default: commits.jsonl, unseen.jsonl or unseen-witnesses.jsonl in reports/out)",
     )
     add("--resume", action="store_true", help="run only the commits that have no result yet")
     add(
@@ -126,14 +131,44 @@ def _build_parser() -> argparse.ArgumentParser:
     )
     add("--harmless", type=int, metavar="N", help="push this many harmless commits for each harmful one")
     add("-v", "--verbose", action="store_true", help="print the full output of each run")
+    add("--unseen", action="store_true", help="run the blind set, cases/unseen.yaml, in both modes")
+    add(
+        "--witness-only",
+        action="store_true",
+        help="with --unseen: validate the cases, and do not run `verify`",
+    )
+    add(
+        "--against",
+        type=lambda name: Path(name).absolute(),
+        metavar="CHECKOUT",
+        help="with --unseen: compare the time of the timed cases with this checkout of clusterspec",
+    )
     return parser
+
+
+def _parse_arguments(arguments: Sequence[str] | None) -> argparse.Namespace:
+    parser = _build_parser()
+    args = parser.parse_args(arguments)
+    if (args.witness_only or args.against) and not args.unseen:
+        parser.error("--witness-only and --against need --unseen")
+    if args.unseen and (args.shared or args.scenarios == "none"):
+        parser.error("--unseen cannot be combined with --shared or --scenarios=none")
+    if args.against and not (args.against / "clusterspec/__main__.py").is_file():
+        parser.error(f"{args.against} is not a checkout of clusterspec")
+    name = "unseen-witnesses" if args.witness_only else "unseen" if args.unseen else "commits"
+    args.results = args.results or paths.ROOT / f"reports/out/{name}.jsonl"
+    return args
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run the trials; 1 if that is not possible."""
-    args, is_complete = _build_parser().parse_args(arguments), True
+    args, is_complete = _parse_arguments(arguments), True
     try:
-        possible = [case for case in cases.load() if not (args.shared and case.repository == cases.PLATFORM)]
+        possible = [
+            case
+            for case in cases.load(unseen=args.unseen)
+            if not (args.shared and case.repository == cases.PLATFORM)
+        ]
         selected = cases.select(possible, args.only, args.harmless, args.seed)
         if args.list:
             print("\n".join(f"{case.repository:<10}{case.kind:<13}{case.name}" for case in selected))
@@ -144,11 +179,18 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print(f"error: {problem}", file=sys.stderr)
         return 1
     saved_results = results.read(args.results)
-    print("\n".join(results.table(saved_results)))
+    if args.witness_only:
+        print("\n".join(map(str, saved_results)))
+        is_complete &= not any(result.error for result in saved_results)
+    elif args.unseen:
+        print("\n".join(unseen_table.format_table(possible, saved_results)))
+    else:
+        print("\n".join(results.table(saved_results)))
     if missing := {name for case in selected for name in case.pushes} - {
         result.name for result in saved_results
     }:
         print(f"{len(missing)} pushes have no result yet: go on with --resume")
+        is_complete &= args.table
     return 0 if is_complete else 1
 
 

@@ -63,21 +63,36 @@ class Case:
     """Whether the commit is also verified with an inventory. Harmful commits always are."""
     also_told: str = ""
     """An additional GitRepository to reconcile after the push."""
+    objects: tuple[str, ...] = ()
+    """The objects that an unseen commit changes, such as "Deployment gitea/gitea"."""
+    application: str = ""
+    """The application that an unseen harmless commit changes."""
+    timed: bool = False
+    """Whether another checkout also verifies this unseen commit, to compare the times."""
+    is_unseen: bool = False
 
     @property
     def pushes(self) -> dict[str, str]:
-        """The kind of each scored push, by name. The depot is reset instead of reverted."""
+        """The kind of each scored push, by name. Depot cases and unseen cases have no scored revert."""
         return {self.name: self.kind} | (
-            {} if self.repository == DEPOT else {f"revert {self.name}": HARMLESS}
+            {} if self.repository == DEPOT or self.is_unseen else {f"revert {self.name}": HARMLESS}
         )
 
 
-def load() -> list[Case]:
-    """Return all cases."""
+def load(*, unseen: bool = False) -> list[Case]:
+    """Return the cases on which `verify` was developed, or the unseen ones."""
+    files = {PLATFORM: "unseen"} if unseen else {repository: repository for repository in REPOSITORIES}
     return [
-        Case(repository, kind, **{**entry, "edits": tuple(Edit(**edit) for edit in entry["edits"])})
-        for repository in REPOSITORIES
-        for kind, entries in yaml.safe_load((HERE / f"cases/{repository}.yaml").read_text("utf-8")).items()
+        Case(
+            repository,
+            kind,
+            edits=tuple(Edit(**edit) for edit in entry.pop("edits")),
+            objects=tuple(entry.pop("objects", ())),
+            is_unseen=unseen,
+            **entry,
+        )
+        for repository, name in files.items()
+        for kind, entries in yaml.safe_load((HERE / f"cases/{name}.yaml").read_text("utf-8")).items()
         for entry in entries
     ]
 

@@ -106,3 +106,5 @@ data() { "$KUBECTL" --namespace "$NAMESPACE" get configmap "$1" --ignore-not-fou
 stays() { data "$1" >page && { grep -q spring page && ! grep -q autumn page || fail "$1 has: $(cat page)"; }; }
 follows() { data "$1" >page && { grep -q autumn page || fail "$1 has: $(cat page)"; }; }
 absent() { data "$1" >page && { [ ! -s page ] || fail "$1 exists"; }; }
+
+. "${BASH_SOURCE[0]%/*}/unseen.sh"

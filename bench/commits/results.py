@@ -13,6 +13,7 @@ from bench.commits.cases import HARMFUL, HARMLESS, NOT_APPLIED
 
 NETWORK, INVENTORY = "--network", "with an inventory"
 MODES = (NETWORK, INVENTORY)
+REFERENCE = "the other checkout"
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,6 +36,8 @@ class Result:
     ready: bool = True
     verdicts: Mapping[str, Verdict] = field(default_factory=dict[str, Verdict])
     error: str = ""
+    harm: str = ""
+    """How the witness of an unseen harmful commit failed."""
 
     def score(self, mode: str) -> str:
         """Return the verdict; for a harmful commit that is red "right", "wrong" or "no commit"."""
@@ -60,7 +63,8 @@ class Result:
             for mode, verdict in self.verdicts.items()
         )
         mark = "error" if self.error else "miss" if any(map(self.is_miss, self.verdicts)) else "ok"
-        return f"{mark:<6}{self.kind:<12}{self.name}  ({scores}){f'  {self.error}' if self.error else ''}"
+        parts = (f"{mark:<6}{self.kind:<12}{self.name}", scores and f"({scores})", self.error or self.harm)
+        return "  ".join(filter(None, parts))
 
 
 def append(file: Path, result: Result) -> None:

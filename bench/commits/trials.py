@@ -39,6 +39,8 @@ class Options:
     runs: Path
     scenarios: str = "sample"
     shared: bool = False
+    witness_only: bool = False
+    against: Path | None = None
 
 
 class Trials:
@@ -66,6 +68,9 @@ class Trials:
         answer = self._clusterspec("check").answer
         shutil.copytree(self._runs, self._at_first)
         yield f"the {self._repository.name} at the start: {answer.get('headline') or answer}"
+
+    def end(self) -> None:
+        """Remove anything that `begin` created in the lab. Only subclasses create something."""
 
     def play(self, case: Case) -> Iterator[Result]:
         """Yield the result of each of its pushes as it comes. Raises `Failed` if the lab cannot be reached."""
@@ -160,36 +165,32 @@ class Trials:
             return "; ".join(filter(None, pool.map(failure, journeys, [namespace] * len(journeys))))
 
     def _clusterspec(self, *arguments: str) -> Verdict:
-        workstation, start_time = self._repository.workstation, time.time()
-        command = [
-            *workstation.enter,
-            sys.executable,
-            "-m",
-            "clusterspec",
-            *arguments,
-            "--network",
-            "--short",
-        ]
+        workstation = self._repository.workstation
+        command = [*arguments, "--network", "--short"]
         command += [f"--ca-file={workstation.described.public_roots}", f"--run-dir={self._runs}"]
         if not any(argument.startswith("--inventory") for argument in arguments):
             command.append(f"--kubeconfig={workstation.lab.kubeconfig}")
         if self._options.shared:
             command.append(self._repository.scope)
+        return self._execute(command, paths.ROOT, _COMMAND_TIMEOUT_SECONDS)
+
+    def _execute(self, arguments: Sequence[str], checkout: Path, timeout_seconds: int) -> Verdict:
+        workstation, start_time = self._repository.workstation, time.time()
         with subprocess.Popen(
-            command,
+            [*workstation.enter, sys.executable, "-m", "clusterspec", *arguments],
             cwd=self._repository.folder,
-            env=workstation.environment | {"PYTHONPATH": str(paths.ROOT)},
+            env=workstation.environment | {"PYTHONPATH": str(checkout)},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             text=True,
         ) as process:
             try:
-                output, printed = process.communicate(timeout=_COMMAND_TIMEOUT_SECONDS)
+                output, printed = process.communicate(timeout=timeout_seconds)
             except subprocess.TimeoutExpired:
                 # SIGINT lets the command clean up the objects that its scenarios created.
                 process.send_signal(signal.SIGINT)
-                output, printed = "", f"interrupted after {_COMMAND_TIMEOUT_SECONDS} s"
+                output, printed = "", f"interrupted after {timeout_seconds} s"
                 with suppress(subprocess.TimeoutExpired):
                     printed = process.communicate(timeout=120)[1] + printed
                 process.kill()

@@ -12,9 +12,9 @@ import pytest
 import yaml
 
 from bench.commits import __main__ as command
-from bench.commits import cases, repositories, results, trials, workstation
+from bench.commits import cases, repositories, results, trials, unseen_table, unseen_trials, workstation
 from bench.commits.cases import DEPOT, HARMFUL, HARMLESS, NOT_APPLIED, PLATFORM, SHOP, Case, Edit
-from bench.commits.results import INVENTORY, NETWORK, Result, Verdict
+from bench.commits.results import INVENTORY, NETWORK, REFERENCE, Result, Verdict
 from clusterspec import inventory, paths
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts
@@ -329,3 +329,109 @@ def test_an_open_problem_does_not_carry_over_to_the_next_case(tmp_path):
     assert state_file.load_state(file).problems == (problem,)
     trials.forget_open_problems(tmp_path)
     assert state_file.load_state(file) == state_file.VerificationState("last-run")
+
+
+UNSEEN = cases.load(unseen=True)
+
+
+def test_the_unseen_cases_have_new_reports_and_existing_witnesses():
+    assert Counter(kind for case in UNSEEN for kind in case.pushes.values()) == {HARMFUL: 20, HARMLESS: 20}
+    assert len({case.name for case in UNSEEN}) == 40
+    assert len({case.source for case in UNSEEN} - {case.source for case in CASES}) == 20
+    functions = workstation.run(["bash", "-ec", '. "$0"; compgen -A function', str(workstation.JOURNEYS)])
+    assert {part.split()[0] for case in UNSEEN for part in case.witness.split("&&")} <= set(functions.split())
+
+
+def render_by_name(tree, folder):
+    objects = {}
+    for manifest in yaml.load_all(rendered(tree, [folder]), yaml.CSafeLoader):
+        name = "/".join(filter(None, map(manifest["metadata"].get, ("namespace", "name"))))
+        objects[f"{manifest['kind']} {name}"] = manifest
+        for key, text in manifest.get("data", {}).items():
+            if key.endswith((".yaml", ".yml")):
+                yaml.load(re.sub(r"\$\{\w+\}", "value", text), yaml.CSafeLoader)
+    return objects
+
+
+@pytest.mark.parametrize("case", UNSEEN, ids=lambda case: case.name)
+def test_an_unseen_commit_applies_after_the_harmless_ones_and_changes_its_objects(case, tmp_path):
+    folder = case.edits[0].file.rpartition("/")[0]
+    tree = copied(PLATFORM, [folder], tmp_path)
+    earlier_edits = [
+        edit for other in UNSEEN if other.kind == HARMLESS and other != case for edit in other.edits
+    ]
+    for edit in (*earlier_edits, *repositories.NEIGHBOURS[PLATFORM]):
+        if edit.file.startswith(f"{folder}/"):
+            edit.apply(tree)
+    before = render_by_name(tree, folder)
+    for edit in case.edits:
+        edit.apply(tree)
+    after = render_by_name(tree, folder)
+    assert {name for name in before | after if before.get(name) != after.get(name)} == set(case.objects)
+
+
+def make_green_verdict(untested=(), warnings=(), seconds=30):
+    objects = [{"object": name, "evidence": "ready"} for name in untested]
+    coverage = {"complete": not untested, "objects": objects}
+    return Verdict({"verdict": "green", "headline": "", "warnings": warnings, "coverage": coverage}, seconds)
+
+
+def test_the_unseen_table_ignores_findings_of_neighbours_and_times_only_green_pairs():
+    green, right = make_green_verdict, verdict("red", "abc")
+    runs = [
+        (HARMFUL, green(["Service a/neighbour"], [{"commit": "def"}]), right),
+        (HARMFUL, green(["Service a/changed"]), green(warnings=[{"commit": "abc"}])),
+        (HARMLESS, verdict("unknown"), green(), green(seconds=60)),
+        (HARMLESS, green(), green(["Service a/changed"]), verdict("red")),
+    ]
+    listed = [
+        Case(PLATFORM, kind, str(number), (), objects=("Service a/changed",), application="gitea")
+        for number, (kind, *_) in enumerate(runs)
+    ]
+    saved = [
+        Result(
+            str(number),
+            kind,
+            "abc1",
+            verdicts=dict(zip((NETWORK, INVENTORY, REFERENCE), verdicts, strict=False)),
+        )
+        for number, (kind, *verdicts) in enumerate(runs)
+    ]
+    figures = [line.split(" | ")[1] for line in list(unseen_table.format_table(listed, saved))[2:9]]
+    assert figures == ["1 of 2", "0 of 2", "1 of 2", "1 of 2", "1 of 2", "1 of 2", "0.50 (1 of 2 pairs)"]
+
+
+@pytest.mark.parametrize("witness_only", [False, True])
+def test_unseen_trials_revert_only_harm_and_keep_the_modes_apart(witness_only, server, tmp_path, monkeypatch):
+    desk, commands = Desk(tmp_path / "desk", server), []
+    desk.lab.kubeconfig, desk.described = "kubeconfig", SimpleNamespace(public_roots="roots")
+    desk.lab.inventory.write_text('[cluster]\ncanaries = "automatic"')
+    (desk.folder / "lab.settings.json").touch()
+    (desk.folder / "suite").mkdir()
+    (desk.folder / "suite/inventory.settings.json").touch()
+
+    def execute(_trials, arguments, checkout, _timeout):
+        run_dir = tmp_path / re.search(r"--run-dir=(.*)", "\n".join(arguments))[1]
+        (run_dir / f"runs/{len(commands)}").mkdir(parents=True)
+        commands.append(f"{arguments[0]} {run_dir.name}")
+        assert (checkout == tmp_path) == (run_dir.name == "reference")
+        return make_green_verdict()
+
+    monkeypatch.setattr(trials.Trials, "_execute", execute)
+    monkeypatch.setattr(unseen_trials, "_BREAKAGE_TIMEOUT", Timeouts(0))
+    monkeypatch.setattr(unseen_trials, "run", lambda *_, **__: "")
+    platform = repositories.create_repository(PLATFORM, desk, server)
+    options = trials.Options(tmp_path / "runs", witness_only=witness_only, against=tmp_path)
+    playing = unseen_trials.UnseenTrials(platform, options)
+    platform.open()
+    list(playing.begin())
+    scaling = next(case for case in UNSEEN if case.timed and case.application == "website")
+    (kept,), (harm,) = playing.play(scaling), playing.play(harmful("Talos", "broken"))
+    assert (kept.error, harm.error, harm.harm) == ("", "", "website: 404")
+    assert git(f"--git-dir={server}", "diff", kept.commit, "main") == ""
+    assert "canaries" in desk.lab.inventory.read_text()
+    expected = [
+        *("run inventory", "run inventory", "check network", "check network", "check reference"),
+        *("verify network", "verify reference", "verify inventory", "verify network", "verify inventory"),
+    ]
+    assert commands == ([] if witness_only else expected)
