@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec import changes
+from clusterspec.changes.admission import affects_admission
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.provisioning.terminal import reference
 from clusterspec.reports.model import Scenario
@@ -93,10 +94,12 @@ def _select_affected(
     contacts = recall_contacts(options.get_settings(config).out, inventory.cluster.name, custom_ids)
     linked = (replace(scenario, contacted=contacts.get(scenario.id, ())) for scenario in records.values())
     dependencies = ScenarioDependencies(after, flatten_inventory(inventory), before)
-    changed = (difference.object for difference in changes.list_differences(before, after))
+    differences = changes.list_differences(before, after)
+    changed = (difference.object for difference in differences)
     affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
+        *(("next-pods-admitted",) if any(map(affects_admission, differences)) else ()),
         *(config.getoption("also_select") or ()),
     }
     return [

@@ -114,6 +114,26 @@ def test_a_changed_cron_job_runs_only_on_request(home):
     assert len(server.request("GET", JOBS)["items"]) == 2
 
 
+def test_a_pod_security_level_that_rejects_the_next_pod_is_red(home):
+    (home.folder / "plain.toml").write_text(
+        '[cluster]\nname = "home"\nprovider = "existing"\nkubeconfig = "admin"\n'
+        f'[credentials.admin]\nfile = "{home.server.kubeconfig}"\n'
+    )
+    label = "pod-security.kubernetes.io/enforce"
+
+    def verify_level(level):
+        home.server.kubectl("label", "--overwrite", "namespace/shop", f"{label}={level}")
+        return home.run("verify", "--network=websites", "--inventory=plain.toml")
+
+    rejected, admitted = verify_level("restricted"), verify_level("baseline")
+    assert [(problem["object"], problem["reason"]) for problem in rejected["problems"]] == [
+        ("Deployment shop/auth", "NextPodRefused"),
+        ("Deployment shop/wiki", "NextPodRefused"),
+    ]
+    assert all("Namespace shop" in problem["change"] for problem in rejected["problems"])
+    assert admitted["verdict"] == "green", admitted
+
+
 def test_the_journey_of_the_changed_application_tests_it_and_gets_the_commit(home):
     suite = home.folder / "suite"
     (suite / "features").mkdir(parents=True)
