@@ -28,6 +28,8 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
   @id:volume-keeps-data
   @needs:probe @needs:storage
   Scenario: A new pod reads what the previous pod wrote
+    On the roadmap's platform, both pods run as a non-root user with an fsGroup.
+
     Given a pod with a PersistentVolumeClaim
     When the pod writes a file and is replaced
     Then the new pod reads the same file

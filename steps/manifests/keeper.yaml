@@ -1,4 +1,4 @@
-{# A pod that mounts a PVC at /kept. avoids: optional, a node on which it must not run. #}
+{# A pod that mounts a PVC at /kept. avoids: optional, a node on which it must not run. non_root: optional. #}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -7,6 +7,9 @@ metadata:
 spec:
   automountServiceAccountToken: false
   terminationGracePeriodSeconds: 0
+{% if non_root | default(false) %}
+  securityContext: {runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000}
+{% endif %}
 {% if avoids | default("") %}
   affinity:
     nodeAffinity:

@@ -55,6 +55,7 @@ class ScratchPvc:
     api: Api
     image: str
     eventually: Wait
+    non_root: bool = False
 
     def read(self) -> Claim | None:
         """Return the current state of the PVC."""
@@ -72,7 +73,7 @@ class ScratchPvc:
 
     def start_pod(self, name: str) -> None:
         """Start a pod with the volume, and wait until it is Ready."""
-        self.scratch.apply("keeper.yaml", name=name, claim=PVC_NAME, image=self.image)
+        self.scratch.apply("keeper.yaml", name=name, claim=PVC_NAME, image=self.image, non_root=self.non_root)
         with blaming(VOLUME_NOT_PROVIDED, Ref("PersistentVolumeClaim", self.scratch.namespace, PVC_NAME)):
             self.eventually(
                 lambda: kubernetes.pods(self.api, self.scratch.namespace, f"app={name}"),
@@ -88,7 +89,8 @@ def own_claim(
 ) -> Iterator[ScratchPvc]:
     """Create a test PVC with the inventory's StorageClass, and make sure that its volume is deleted afterwards."""
     scratch.apply("kept_volume.yaml", name=PVC_NAME, class_name=inventory.storage.class_name)
-    pvc = ScratchPvc(scratch, api, pod_image, eventually)
+    # On other platforms, a volume that ignores fsGroup, such as an NFS export, may be intended.
+    pvc = ScratchPvc(scratch, api, pod_image, eventually, non_root=inventory.conventions)
     yield pvc
     with blaming(TEST_OBJECTS_REMAIN, Ref("PersistentVolumeClaim", scratch.namespace, PVC_NAME)):
         eventually(
