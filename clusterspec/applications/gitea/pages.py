@@ -56,10 +56,16 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Gitea."""
-    messages = [text.strip() for text in page.locator(_ERROR_SELECTOR).all_inner_texts() if text.strip()]
+    messages = [
+        text.strip()
+        for text in page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()
+        if text.strip()
+    ]
     no_session = Stuck(strip_query(page.url), page.title(), "Gitea has no session for the user")
     if not site.shows(page):
         return no_session
+    if urlsplit(page.url).path.endswith("/user/link_account"):
+        messages.insert(0, "Gitea did not create an account for the user, and asks to link an existing one.")
     page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
     if page.locator(_USERNAME_INPUT).count():
         return Greeted(page.locator(_USERNAME_INPUT).first.input_value())

@@ -55,7 +55,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     status, user = fetch_json(page, "/api/user")
     if status == OK and isinstance(user, dict):
         return Greeted(str(user.get("login", "")), str(user.get("email", "")))
-    message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).split())
+    message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()).split())
     stuck = Stuck(strip_query(page.url), page.title(), f"Grafana has no session for the user (HTTP {status})")
     return Refused("Grafana", message) if message else stuck
 

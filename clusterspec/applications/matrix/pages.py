@@ -58,7 +58,9 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
             page.locator(_CONTINUE_LINK).first.click(no_wait_after=True)
     token = parse_qs(urlsplit(page.url).query).get("loginToken", [""])[0]
     if not token or not site.shows(page):
-        message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).split())
+        message = " ".join(
+            " ".join(page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()).split()
+        )
         stuck = Stuck(strip_query(page.url), page.title(), "Synapse sent no login token to the client")
         return Refused("Synapse", message) if message else stuck
     body = json.dumps({"type": "m.login.token", "token": token})

@@ -113,7 +113,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
             timeouts=Timeouts(PAGE_TIMEOUT_SECONDS),
         )
     if not _SIGNED_IN_URL.search(page.url):
-        message = " ".join(page.locator(_ERROR_SELECTOR).all_inner_texts()).strip()
+        message = " ".join(page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()).strip()
         if message:
             return Refused("Vault", message)
         return Stuck(strip_query(page.url), page.title(), "the Vault UI did not load after the login")

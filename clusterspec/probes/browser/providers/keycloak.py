@@ -62,7 +62,11 @@ def _submit(page: Page, username: str, password: str) -> None:
 
 def _read_failure(page: Page) -> Refused | Stuck:
     """Return the error that a Keycloak page shows, or `Stuck` if it shows none."""
-    messages = [text.strip() for text in page.locator(_ERROR_MESSAGES).all_inner_texts() if text.strip()]
+    messages = [
+        text.strip()
+        for text in page.locator(_ERROR_MESSAGES).filter(visible=True).all_inner_texts()
+        if text.strip()
+    ]
     if messages:
         return Refused("the identity provider", " ".join(dict.fromkeys(messages)))
     return Stuck(

@@ -485,3 +485,21 @@ def test_a_token_that_the_window_forgot_is_presented(
         seen = vault.accepts(visitor.page, SITE, held)
     assert isinstance(seen, Stuck) if said is None else seen is said
     assert "hvs.good" not in repr(held)
+
+
+@pytest.mark.parametrize(
+    ("path", "shown", "message"),
+    [
+        ("/user/login", "<p class=flash-error>Access denied.</p>", "Access denied."),
+        (
+            "/user/link_account",
+            "",
+            "Gitea did not create an account for the user, and asks to link an existing one.",
+        ),
+    ],
+)
+def test_a_hidden_error_template_is_not_the_reason_for_a_refusal(window, path, shown, message):
+    hidden = '<div hidden class="ui negative message">Could not read your security key.</div>'
+    with app(window, {path: page(200, hidden + shown)}) as visitor:
+        visitor.page.goto(f"{SITE.url}{path}")
+        assert gitea.landed(visitor.page, SITE) == Refused("Gitea", message)
