@@ -91,3 +91,8 @@ def mapping_or_empty(value: object, *keys: str) -> JsonObject:
     for key in keys:
         value = cast("JsonObject", value).get(key) if isinstance(value, dict) else None
     return cast("JsonObject", value) if isinstance(value, dict) else {}
+
+
+def format_json_excerpt(document: object) -> str:
+    """Return the start of a parsed response body for an error message."""
+    return "no JSON body" if document is None else json.dumps(document, ensure_ascii=False)[:200]

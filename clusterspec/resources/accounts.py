@@ -14,7 +14,7 @@ from typing import Any
 from clusterspec.applications.application import AdminClient, Application
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.inventory import Inventory, LeftOut, RelyingParty
-from clusterspec.jsonobjects import ANY_SHAPE, JsonShape, require_shape
+from clusterspec.jsonobjects import ANY_SHAPE, JsonShape, format_json_excerpt, require_shape
 from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve
@@ -66,7 +66,7 @@ class _Administration:
         )
         # An application's own 404 response is JSON; any other 404 comes from a proxy.
         if status not in expected or (status == NOT_FOUND and document is None):
-            raise OSError(f"HTTP {status}: {str(document)[:200]}")
+            raise OSError(f"HTTP {status}: {format_json_excerpt(document)}")
         try:
             return status, require_shape(document, shape)
         except ValueError as error:

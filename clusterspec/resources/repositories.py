@@ -18,6 +18,7 @@ from typing import Any
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.jsonobjects import format_json_excerpt
 from clusterspec.probes import deadlines, memory
 from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.gitops import git
@@ -182,7 +183,9 @@ class Repositories(NamedResourceFactory[Repository]):
             visitor.vantage, token, "POST", f"https://{host}/api/v1/user/repos", payload
         )
         if status != HTTPStatus.CREATED:
-            raise Found([Finding.of(REPOSITORY_REFUSED, _GITEA, f"HTTP {status}: {str(response)[:200]}")])
+            raise Found(
+                [Finding.of(REPOSITORY_REFUSED, _GITEA, f"HTTP {status}: {format_json_excerpt(response)}")]
+            )
         path = response["full_name"]
         repository = Repository(
             f"https://{host}/{path}.git", token, visitor.vantage, self._roots, self._folder

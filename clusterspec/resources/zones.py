@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from clusterspec.inventory import Planned
+from clusterspec.jsonobjects import format_json_excerpt
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers.powerdns import API_PORT
@@ -100,7 +101,7 @@ class Zones(NamedResourceFactory[ScratchZone]):
             self._vantage, method, self._base + path, body, key, timeout=_TIMEOUT_SECONDS
         )
         if status not in {*_OK, *allowed_statuses}:
-            reason = f"HTTP {status}: {str(response)[:200]}"
+            reason = f"HTTP {status}: {format_json_excerpt(response)}"
             raise CannotObserve(f"a scenario's zone ({method} {path})", self._vantage.name, reason)
         return response
 

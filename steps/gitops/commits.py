@@ -172,10 +172,11 @@ def push(flux: Flux, inventory: Planned, unsupported: StopAsUnsupported, git_bra
 @then("Flux fetches the platform's source at once")
 def is_asked(flux: Flux, eventually: Wait, asked: str) -> None:
     """Wait until the GitRepository has handled a different reconcile request than `asked`, the one before the push."""
+    unchanged = "no reconcile request since the push"
     with blaming(PUSH_NOT_REPORTED, Ref("GitRepository", flux.planned.namespace, flux.planned.source)):
         eventually(
-            lambda: flux.source().asked,
-            lambda last_request: last_request != asked,
+            lambda: unchanged if flux.source().asked == asked else "a new reconcile request",
+            lambda observed: observed != unchanged,
             expected="the Flux source has handled a new reconcile request",
             timeouts="record_written",
         )

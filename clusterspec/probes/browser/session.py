@@ -178,7 +178,7 @@ class Visitor:
                         yield f"the token {name}", token
 
     def _scale_timeout(self) -> None:
-        self.context.set_default_timeout(deadlines.scale_timeout(PAGE_TIMEOUT_SECONDS) * 1000)
+        self.context.set_default_timeout(round(deadlines.scale_timeout(PAGE_TIMEOUT_SECONDS) * 1000))
 
     def _verify_certificate(self, host: str) -> NetworkFailure | None:
         if self._roots is None or host in self._verified_hosts or host == LOOPBACK:

@@ -20,7 +20,7 @@ from urllib.parse import urlencode
 
 import urllib3
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.jsonobjects import JsonObject, format_json_excerpt, get_list, get_mapping, parse_json_object
 from clusterspec.probes import deadlines, sent
 from clusterspec.probes.cluster import kubeauth, kubeclient, labs, request_timeout, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
@@ -223,7 +223,9 @@ class Api:
                 continue
             page = self._parse_object(what, reply) or {}
             if "items" not in page:
-                raise CannotObserve(what, self.vantage.name, f"the response has no items: {str(page)[:200]}")
+                raise CannotObserve(
+                    what, self.vantage.name, f"the response has no items: {format_json_excerpt(page)}"
+                )
             items += get_list(page, "items")
             continue_token = str(get_mapping(page, "metadata").get("continue") or "")
             if not continue_token:

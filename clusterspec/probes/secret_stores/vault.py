@@ -19,7 +19,7 @@ import hvac
 import hvac.exceptions
 import requests
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.jsonobjects import JsonObject, format_json_excerpt, get_list, get_mapping, parse_json_object
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.network.pools import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
@@ -195,7 +195,7 @@ def read_server_state(client: VaultClient, name: str) -> Member | NetworkFailure
     if isinstance(health, NetworkFailure):
         return health
     if "sealed" not in health:
-        return Malformed(f"not a Vault health response: {str(health)[:200]}")
+        return Malformed(f"not a Vault health response: {format_json_excerpt(health)}")
     state, version = _parse_state(health), str(health.get("version", ""))
     if state is not State.ACTIVE:
         return Member(name, state, version)
