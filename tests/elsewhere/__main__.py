@@ -40,12 +40,16 @@ def main() -> int:
     given, for_pytest = parser.parse_known_args()
     if not any(word.startswith("tests") for word in for_pytest):
         for_pytest.append(f"@{HERE / 'quick.txt'}")
-    with tempfile.TemporaryDirectory(prefix=".clusterspec-", dir=Path.home()) as folder:
+    with (
+        tempfile.TemporaryDirectory(prefix=".clusterspec-", dir=Path.home()) as folder,
+        # The machine's real user 1000 may own the per-user folders in /tmp, such as pytest's.
+        tempfile.TemporaryDirectory() as temporary_folder,
+    ):
         checkout = Path(folder, "my code", "clusterspec")
         copy_checkout(checkout)
         command = [*other_user(), python_in(checkout / ".venv"), "-m", "pytest", *for_pytest]
         search = os.pathsep.join((launchers(Path(folder, "bin")), os.environ["PATH"]))
-        variables = {**environment(given.day), "PATH": search}
+        variables = {**environment(given.day), "PATH": search, "TMPDIR": temporary_folder}
         print(f"in {checkout}, on {given.day}, with TZ={ZONE} and LANG=C", flush=True)
         return subprocess.run(command, cwd=checkout, env=variables, check=False).returncode
 
