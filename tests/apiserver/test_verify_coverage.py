@@ -126,10 +126,9 @@ def test_a_pod_security_level_that_rejects_the_next_pod_is_red(home):
         return home.run("verify", "--network=websites", "--inventory=plain.toml")
 
     rejected, admitted = verify_level("restricted"), verify_level("baseline")
-    assert [(problem["object"], problem["reason"]) for problem in rejected["problems"]] == [
-        ("Deployment shop/auth", "NextPodRefused"),
-        ("Deployment shop/wiki", "NextPodRefused"),
-    ]
+    reasons = {problem["object"]: problem["reason"] for problem in rejected["problems"]}
+    reasons.pop("CronJob shop/report", None)  # another test may have created it
+    assert reasons == {"Deployment shop/auth": "NextPodRefused", "Deployment shop/wiki": "NextPodRefused"}
     assert all("Namespace shop" in problem["change"] for problem in rejected["problems"])
     assert admitted["verdict"] == "green", admitted
 
