@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.artifacts import conda
@@ -82,11 +83,11 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
 @pytest.fixture(scope="module")
 def nights(cluster: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Cluster:
     """The cluster with the CronJob, in a namespace with the strictest rules for pods."""
+    objects = example.built(tmp_path_factory.mktemp("manifests"))
     # Roles permit to read Secrets in the namespaces of their applications.
-    for name in ("gitea", "identity", "matrix", "vault", NAMESPACE):
+    for name in {item["metadata"].get("namespace", NAMESPACE) for item in yaml.safe_load_all(objects)}:
         cluster.ask("create", "namespace", name)
     cluster.ask("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted")
-    objects = example.built(tmp_path_factory.mktemp("manifests"))
     cluster.ask("apply", "--server-side", "--filename=-", given=objects)
     return cluster
 
