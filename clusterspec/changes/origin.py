@@ -10,8 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from clusterspec.changes import commits, diff, fields, paths
-from clusterspec.changes.admission import find_admission_settings
+from clusterspec.changes import admission, commits, diff, fields, paths
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
 from clusterspec.changes.key import HmacKey
@@ -43,8 +42,11 @@ def find_changes(before: Fingerprint, after: Fingerprint, cause: Cause) -> list[
         return []
     subject = parse_finding_object(cause.object)
     changes = [*paths.list_changes_on_path(before, after, [subject])]
-    settings = find_admission_settings(subject, cause.message)
-    changes += filter(None, (diff.diff_object(before, after, ref) for ref in settings))
+    workloads = (subject, *map(Ref.read, cause.effects))
+    settings = {
+        ref for workload in workloads for ref in admission.find_admission_settings(workload, cause.message)
+    }
+    changes += filter(None, (diff.diff_object(before, after, ref) for ref in sorted(settings)))
     rule = findings_catalogue.find_rule(cause.reason)
     if rule and rule.check == "references":
         referrers = (ref for ref, state in after.objects.items() if subject in state.uses)

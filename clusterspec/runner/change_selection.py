@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec import changes
-from clusterspec.changes.admission import affects_admission
+from clusterspec.changes.admission import DRY_RUN_SCENARIO, affects_admission
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.provisioning.terminal import reference
 from clusterspec.reports.model import Scenario
@@ -99,7 +99,7 @@ def _select_affected(
     affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
-        *(("next-pods-admitted",) if any(map(affects_admission, differences)) else ()),
+        *((DRY_RUN_SCENARIO,) if any(map(affects_admission, differences)) else ()),
         *(config.getoption("also_select") or ()),
     }
     return [

@@ -8,12 +8,13 @@ the objects that it depends on. A snapshot check is a scenario that only evaluat
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from datetime import timedelta
 from functools import cached_property
 from typing import Literal
 
 from clusterspec import changes, text
-from clusterspec.changes import Difference, Fingerprint
+from clusterspec.changes import Difference, Fingerprint, admission
 from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports import findings
@@ -152,17 +153,21 @@ class Comparison:
         if not findings.get_finding_keys(cause).isdisjoint(self._baseline_causes) or (
             scenario not in _SNAPSHOT_SCENARIOS and self.earlier.had_finding(scenario, cause)
         ):
-            return "new" if self._has_spread(cause) else "still there"
+            has_spread = self._has_spread(cause) or self._rejects_more_pods(scenario, cause)
+            return "new" if has_spread else "still there"
         is_on_a_changed_path = self._is_on_a_changed_path(cause)
         # An alert fires minutes after its cause.
         if scenario == promises.URGENT_ALERTS:
             return "new" if is_on_a_changed_path and not self._began_before_the_change(cause) else "older"
         if is_on_a_changed_path:
             return "new"
+        # The dry run covers the whole cluster, so it also finds old rejections far from the change.
+        is_out_of_reach = scenario == admission.DRY_RUN_SCENARIO and not self._may_have_caused_rejection(
+            cause
+        )
         # An object that was already failing may report a different reason now, as a crashing pod does.
-        if scenario in _SNAPSHOT_SCENARIOS and cause.object in self._already_failing:
-            return "older"
-        return "older" if self._began_before_the_change(cause) else "new"
+        was_failing = scenario in _SNAPSHOT_SCENARIOS and cause.object in self._already_failing
+        return "older" if is_out_of_reach or was_failing or self._began_before_the_change(cause) else "new"
 
     @staticmethod
     def has_snapshot_check(scenarios: Iterable[str]) -> bool:
@@ -183,6 +188,24 @@ class Comparison:
         }
         return any(
             effect in changed_objects and effect not in self._already_failing for effect in cause.effects
+        )
+
+    def _may_have_caused_rejection(self, cause: Cause) -> bool:
+        # Without a difference, the change is to something that no fingerprint records, such as a policy.
+        return not self.differences or any(
+            admission.may_cause_rejection(difference, cause) for difference in self.differences
+        )
+
+    def _rejects_more_pods(self, scenario: str, cause: Cause) -> bool:
+        """Whether the change made a quota or webhook reject the pods of further workloads."""
+        is_dry_run = scenario == admission.DRY_RUN_SCENARIO
+        last = self.earlier.last_result(scenario) if self.earlier and is_dry_run else None
+        old_causes = (old for old in (last.diagnosis if last else ()) if old.object == cause.object)
+        # A run of an earlier release may not list the workloads.
+        rejected_before = {workload for old in old_causes for workload in old.effects}
+        further = tuple(workload for workload in cause.effects if workload not in rejected_before)
+        return bool(rejected_before and further) and self._may_have_caused_rejection(
+            replace(cause, effects=further)
         )
 
     def _is_on_a_changed_path(self, cause: Cause) -> bool:

@@ -6,9 +6,11 @@ Running pods can hide that admission control would now reject such a pod.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 from functools import cache, partial
 
+from clusterspec import text
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
@@ -27,6 +29,7 @@ NEXT_POD_REFUSED = Rule(
     harmless="The webhook exempts the namespace of the workload.",
 )
 _WEBHOOK_KINDS = ("MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+_WORKLOADS_SHOWN = 3
 
 
 def list_webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
@@ -40,31 +43,40 @@ def list_webhooks(objects: Objects) -> list[tuple[JsonObject, JsonObject]]:
 
 
 def report_rejected_pods(api: Api, next_pods: Iterable[NextPod]) -> Iterator[Finding]:
-    """Yield a finding for each rejected pod, on the responsible quota or webhook if known, else on the workload."""
+    """Yield a finding for each quota or webhook that rejects pods, and for each workload that is rejected otherwise.
+
+    The `effects` of a quota or webhook are all the workloads that it rejects.
+    """
     # Webhooks are listed only after a rejection, but the RBAC role must always allow it.
     rights.record_permissions(*snapshots.get_list_permissions(*_WEBHOOK_KINDS))
     configurations = cache(partial(snapshots.take_snapshot, api, *_WEBHOOK_KINDS))
+    workloads_by_finding: dict[Finding, list[str]] = {}
     for pod in (pod for pod in next_pods if pod.refused):
-        workload = Ref.read(pod.workload)
-        message = f"the API server would reject a new pod for the {workload}: {pod.refused}"
-        if pod.quota:
-            quota = Ref("ResourceQuota", workload.namespace, pod.quota)
-            advice = "Raise the quota, or lower the workload's resource requests."
-            yield Finding.of(QUOTA_EXCEEDED, quota, message, remediation=advice)
-        elif pod.webhook:
-            rejecting_configurations = (
-                item for item, webhook in list_webhooks(configurations()) if webhook["name"] == pod.webhook
-            )
-            advice = (
-                f"Bring back the server of the webhook {pod.webhook}."
-                if "failed calling webhook" in pod.refused
-                else f"Change the pod template as the webhook {pod.webhook} demands, or exempt the workload."
-            )
-            yield Finding.of(
-                NEXT_POD_REFUSED,
-                next(map(ref_of, rejecting_configurations), workload),
-                message,
-                remediation=advice,
-            )
-        else:
-            yield Finding.of(NEXT_POD_REFUSED, workload, message)
+        workloads_by_finding.setdefault(_explain_rejection(pod, configurations), []).append(pod.workload)
+    for finding, workloads in workloads_by_finding.items():
+        names = text.join_with_and(workloads, _WORKLOADS_SHOWN)
+        yield replace(
+            finding,
+            message=f"the API server would reject a new pod for the {names}: {finding.message}",
+            effects=tuple(workload for workload in workloads if workload != str(finding.object)),
+        )
+
+
+def _explain_rejection(pod: NextPod, configurations: Callable[[], Objects]) -> Finding:
+    workload = Ref.read(pod.workload)
+    if pod.quota:
+        quota = Ref("ResourceQuota", workload.namespace, pod.quota)
+        advice = "Raise the quota, or lower the workload's resource requests."
+        return Finding.of(QUOTA_EXCEEDED, quota, pod.refused, remediation=advice)
+    if pod.webhook:
+        rejecting_configurations = (
+            item for item, webhook in list_webhooks(configurations()) if webhook["name"] == pod.webhook
+        )
+        advice = (
+            f"Bring back the server of the webhook {pod.webhook}."
+            if "failed calling webhook" in pod.refused
+            else f"Change the pod template as the webhook {pod.webhook} demands, or exempt the workload."
+        )
+        subject = next(map(ref_of, rejecting_configurations), workload)
+        return Finding.of(NEXT_POD_REFUSED, subject, pod.refused, remediation=advice)
+    return Finding.of(NEXT_POD_REFUSED, workload, pod.refused)

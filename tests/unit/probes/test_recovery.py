@@ -458,6 +458,16 @@ def test_what_refuses_a_next_pod_is_named():
     ]
 
 
+def test_a_webhook_that_rejects_several_workloads_names_them_all():
+    hooks = api_of(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
+    workloads = ("Deployment shop/wiki", "CronJob mail/digest")
+    (finding,) = admission.report_rejected_pods(
+        hooks, (NextPod(name, "no", webhook="h") for name in workloads)
+    )
+    assert finding.effects == workloads
+    assert finding.message.endswith("for the Deployment shop/wiki and CronJob mail/digest: no")
+
+
 @pytest.mark.parametrize(
     ("refusal", "advice"),
     [

@@ -1,0 +1,36 @@
+"""Which changes can be the reason why the API server rejects a workload's next pod."""
+
+import pytest
+
+from clusterspec.changes.admission import may_cause_rejection
+from clusterspec.changes.model import Difference
+from clusterspec.findings.ref import Ref
+from clusterspec.reports.model import Cause
+
+WIKI = ("Deployment shop/wiki",)
+REJECTIONS = {
+    "quota": Cause("ResourceQuota shop/pods", "QuotaExceeded", effects=WIKI),
+    "webhook": Cause("ValidatingWebhookConfiguration policy", "NextPodRefused", effects=WIKI),
+    "other": Cause(*WIKI, "NextPodRefused"),
+}
+
+
+@pytest.mark.parametrize(
+    ("changed", "expected"),
+    [
+        ("Namespace shop", {*REJECTIONS}),
+        ("LimitRange shop/defaults", {*REJECTIONS}),
+        ("Deployment shop/neighbour", {*REJECTIONS}),
+        ("MutatingWebhookConfiguration sidecars", {*REJECTIONS}),
+        ("PriorityClass high", {*REJECTIONS}),
+        ("ValidatingWebhookConfiguration policy", {"webhook"}),
+        ("Deployment policy/server", {"webhook"}),
+        ("Namespace mail", set()),
+        ("LimitRange mail/defaults", set()),
+        ("ResourceQuota mail/pods", set()),
+        ("ValidatingWebhookConfiguration another", set()),
+    ],
+)
+def test_a_change_explains_only_the_rejections_that_it_can_reach(changed, expected):
+    change = Difference(Ref.read(changed), "changed")
+    assert {name for name, cause in REJECTIONS.items() if may_cause_rejection(change, cause)} == expected
