@@ -13,6 +13,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
 from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
@@ -56,20 +57,17 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Gitea."""
-    messages = [
-        text.strip()
-        for text in page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()
-        if text.strip()
-    ]
+    message = read_visible_text(page, _ERROR_SELECTOR)
     no_session = Stuck(strip_query(page.url), page.title(), "Gitea has no session for the user")
     if not site.shows(page):
         return no_session
     if urlsplit(page.url).path.endswith("/user/link_account"):
-        messages.insert(0, "Gitea did not create an account for the user, and asks to link an existing one.")
+        reason = "Gitea did not create an account for the user, and asks to link an existing one."
+        message = f"{reason} {message}".strip()
     page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
     if page.locator(_USERNAME_INPUT).count():
         return Greeted(page.locator(_USERNAME_INPUT).first.input_value())
-    return Refused("Gitea", " ".join(messages)) if messages else no_session
+    return Refused("Gitea", message) if message else no_session
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
 from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
@@ -55,7 +56,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     status, user = fetch_json(page, "/api/user")
     if status == OK and isinstance(user, dict):
         return Greeted(str(user.get("login", "")), str(user.get("email", "")))
-    message = " ".join(" ".join(page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()).split())
+    message = read_visible_text(page, _ERROR_SELECTOR)
     stuck = Stuck(strip_query(page.url), page.title(), f"Grafana has no session for the user (HTTP {status})")
     return Refused("Grafana", message) if message else stuck
 

@@ -18,6 +18,8 @@ from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlencode, urlsplit
 
 from clusterspec.applications.matrix.api import retry_after
+from clusterspec.jsonobjects import format_json_excerpt
+from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
 from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
@@ -58,19 +60,13 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
             page.locator(_CONTINUE_LINK).first.click(no_wait_after=True)
     token = parse_qs(urlsplit(page.url).query).get("loginToken", [""])[0]
     if not token or not site.shows(page):
-        message = " ".join(
-            " ".join(page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()).split()
-        )
+        message = read_visible_text(page, _ERROR_SELECTOR)
         stuck = Stuck(strip_query(page.url), page.title(), "Synapse sent no login token to the client")
         return Refused("Synapse", message) if message else stuck
     body = json.dumps({"type": "m.login.token", "token": token})
     status, response = fetch_json(page, f"{_API}/login", method="POST", body=body)
     if status != OK or not isinstance(response, dict):
-        return Refused(
-            "Synapse",
-            f"HTTP {status}: {json.dumps(response) if response is not None else 'no JSON body'}",
-            retry_after(response),
-        )
+        return Refused("Synapse", f"HTTP {status}: {format_json_excerpt(response)}", retry_after(response))
     page.evaluate(_STORE_TOKEN, response["access_token"])
     return Greeted(str(response["user_id"]).removeprefix("@").partition(":")[0])
 

@@ -16,6 +16,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, cast
 
 from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
 from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, BrowserTimedOut, strip_query
 from clusterspec.probes.browser.site import (
@@ -113,7 +114,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
             timeouts=Timeouts(PAGE_TIMEOUT_SECONDS),
         )
     if not _SIGNED_IN_URL.search(page.url):
-        message = " ".join(page.locator(_ERROR_SELECTOR).filter(visible=True).all_inner_texts()).strip()
+        message = read_visible_text(page, _ERROR_SELECTOR)
         if message:
             return Refused("Vault", message)
         return Stuck(strip_query(page.url), page.title(), "the Vault UI did not load after the login")

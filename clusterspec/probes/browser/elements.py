@@ -111,6 +111,15 @@ def shows_text(page: Page, text: str) -> bool:
     )
 
 
+def read_visible_text(page: Page, selector: str) -> str:
+    """Return the distinct texts of the visible elements that match a selector, on one line.
+
+    Pages often contain hidden error templates, which must not be quoted as the reason for a failure.
+    """
+    texts = page.locator(selector).filter(visible=True).all_inner_texts()
+    return " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
+
+
 def _get_character_class(character: str) -> str:
     """Return the characters that would continue a word or a number. A counter may directly follow its label."""
     return r"\d" if character.isdigit() else "[a-z]" if character.isalpha() else r"\x00"

@@ -10,6 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
+from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
 from clusterspec.probes.browser.session import BrowserError, host_of, strip_query
 
@@ -62,13 +63,8 @@ def _submit(page: Page, username: str, password: str) -> None:
 
 def _read_failure(page: Page) -> Refused | Stuck:
     """Return the error that a Keycloak page shows, or `Stuck` if it shows none."""
-    messages = [
-        text.strip()
-        for text in page.locator(_ERROR_MESSAGES).filter(visible=True).all_inner_texts()
-        if text.strip()
-    ]
-    if messages:
-        return Refused("the identity provider", " ".join(dict.fromkeys(messages)))
+    if message := read_visible_text(page, _ERROR_MESSAGES):
+        return Refused("the identity provider", message)
     return Stuck(
         strip_query(page.url), page.title(), "Keycloak shows neither a login form nor an error message"
     )
