@@ -130,7 +130,7 @@ def _format_wait_line(what: str, expected: str, observed_text: str, elapsed: flo
 
 def _format_observed(observed_text: str) -> str:
     """Omit an empty observation. It usually means "no problems", but "now: nothing" reads like a failure."""
-    if observed_text == format_observation(""):
+    if observed_text in {format_observation(""), format_observation(None)}:
         return ""
     return f"; now: {_truncate(observed_text, _MAX_LINE_LENGTH)}"
 

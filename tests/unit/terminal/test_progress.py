@@ -18,6 +18,6 @@ def test_an_observation_has_no_brackets_and_no_quotation_marks(observed, said):
     assert progress.format_wait("A scenario", "all is ready", observed, 7, 60).endswith(f"; now: {said}")
 
 
-@pytest.mark.parametrize("observed", [{}, [], ""])
+@pytest.mark.parametrize("observed", [{}, [], "", None])
 def test_an_empty_observation_is_omitted(observed):
     assert progress.format_wait("A scenario", "all is ready", observed, 7, 60).endswith(": all is ready")
