@@ -9,8 +9,6 @@ from clusterspec.changes.model import Difference
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Cause
 
-DRY_RUN_SCENARIO = "next-pods-admitted"
-"""The scenario that dry-runs the next pod of every workload in the cluster."""
 _NAMESPACED_KINDS = frozenset({"LimitRange", "ResourceQuota"})
 _WEBHOOK_KINDS = frozenset({"MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"})
 _REJECTIONS_BY_LABEL = ("violates PodSecurity", "ValidatingAdmissionPolicy", 'webhook "')

@@ -16,12 +16,13 @@ from pathlib import Path
 import pytest
 
 from clusterspec import changes
-from clusterspec.changes.admission import DRY_RUN_SCENARIO, affects_admission
+from clusterspec.changes.admission import affects_admission
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.provisioning.terminal import reference
 from clusterspec.reports.model import Scenario
 from clusterspec.runner import durations, options, scenarios
 from clusterspec.runner.scenario_dependencies import ScenarioDependencies, is_journey, is_restore_test
+from clusterspec.runner.scenario_ids import POD_DRY_RUN
 from clusterspec.runner.scenario_links import make_linked_record, recall_contacts
 from clusterspec.state import atomic
 from clusterspec.websites.promises import CERTIFICATES, HOSTS_RESOLVE, HOSTS_RESPOND, LOGINS
@@ -99,7 +100,7 @@ def _select_affected(
     affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
-        *((DRY_RUN_SCENARIO,) if any(map(affects_admission, differences)) else ()),
+        *((POD_DRY_RUN,) if any(map(affects_admission, differences)) else ()),
         *(config.getoption("also_select") or ()),
     }
     return [

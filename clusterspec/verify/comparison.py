@@ -21,6 +21,7 @@ from clusterspec.reports import findings
 from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
+from clusterspec.runner.scenario_ids import POD_DRY_RUN
 from clusterspec.verify import unresolved
 from clusterspec.verify.earlier import BaselineRun
 from clusterspec.verify.state_file import VerificationState
@@ -162,9 +163,7 @@ class Comparison:
         if is_on_a_changed_path:
             return "new"
         # The dry run covers the whole cluster, so it also finds old rejections far from the change.
-        is_out_of_reach = scenario == admission.DRY_RUN_SCENARIO and not self._may_have_caused_rejection(
-            cause
-        )
+        is_out_of_reach = scenario == POD_DRY_RUN and not self._may_have_caused_rejection(cause)
         # An object that was already failing may report a different reason now, as a crashing pod does.
         was_failing = scenario in _SNAPSHOT_SCENARIOS and cause.object in self._already_failing
         return "older" if is_out_of_reach or was_failing or self._began_before_the_change(cause) else "new"
@@ -198,7 +197,7 @@ class Comparison:
 
     def _rejects_more_pods(self, scenario: str, cause: Cause) -> bool:
         """Whether the change made a quota or webhook reject the pods of further workloads."""
-        is_dry_run = scenario == admission.DRY_RUN_SCENARIO
+        is_dry_run = scenario == POD_DRY_RUN
         last = self.earlier.last_result(scenario) if self.earlier and is_dry_run else None
         old_causes = (old for old in (last.diagnosis if last else ()) if old.object == cause.object)
         # A run of an earlier release may not list the workloads.
