@@ -11,6 +11,7 @@ from clusterspec.reports.model import Cause
 
 _NAMESPACED_KINDS = frozenset({"LimitRange", "ResourceQuota"})
 _WEBHOOK_KINDS = frozenset({"MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"})
+_POLICY_KINDS = frozenset({"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"})
 _REJECTIONS_BY_LABEL = ("violates PodSecurity", "ValidatingAdmissionPolicy", 'webhook "')
 """The API server's words for the rejections that a label of the Namespace can enable."""
 
@@ -20,7 +21,7 @@ def affects_admission(change: Difference) -> bool:
     if change.object.kind == "Namespace":
         # Labels set the Pod Security level, and policies and webhooks select namespaces by them.
         return any(field.path.startswith("metadata.labels") for field in change.fields)
-    return change.object.kind in _NAMESPACED_KINDS | _WEBHOOK_KINDS
+    return change.object.kind in _NAMESPACED_KINDS | _WEBHOOK_KINDS | _POLICY_KINDS
 
 
 def find_admission_settings(workload: Ref, message: str) -> list[Ref]:
@@ -37,6 +38,8 @@ def may_cause_rejection(change: Difference, cause: Cause) -> bool:
         return changed.name in namespaces
     if changed.kind == "ValidatingWebhookConfiguration":
         return changed == subject
+    if changed.kind in _POLICY_KINDS:
+        return "ValidatingAdmissionPolicy" in cause.message
     if subject.kind in _WEBHOOK_KINDS and changed.kind not in _NAMESPACED_KINDS:
         return True  # A webhook's server and policies can be in any namespace.
     return not changed.namespace or changed.namespace in namespaces

@@ -190,7 +190,7 @@ class Comparison:
         )
 
     def _may_have_caused_rejection(self, cause: Cause) -> bool:
-        # Without a difference, the change is to something that no fingerprint records, such as a policy.
+        # Without a difference, the change is to something that no fingerprint records, so it cannot be ruled out.
         return not self.differences or any(
             admission.may_cause_rejection(difference, cause) for difference in self.differences
         )

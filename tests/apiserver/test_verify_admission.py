@@ -5,8 +5,10 @@ import contextlib
 import pytest
 
 from clusterspec.changes import key
+from clusterspec.probes.waiting import eventually
 from tests.apiserver import site
 from tests.apiserver.objects import READY
+from tests.apiserver.server import SOON
 from tests.apiserver.test_verify_network import Home
 from tests.unit.probes.servers import Authority
 from tests.unit.websites.shop import Shop
@@ -17,6 +19,7 @@ REJECTED_BEFORE = {
     "Deployment strict/app: NextPodRefused",
     "ValidatingWebhookConfiguration policy: NextPodRefused",
 }
+POD_CREATION = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
 
 
 def create_rejected_workloads(server):
@@ -37,9 +40,7 @@ def create_rejected_workloads(server):
         "sideEffects": "None",
         "clientConfig": {"url": "https://127.0.0.1:1/"},
         "namespaceSelector": {"matchLabels": {"policy": "on"}},
-        "rules": [
-            {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
-        ],
+        "rules": [POD_CREATION],
     }
     server.request(
         "POST",
@@ -48,34 +49,73 @@ def create_rejected_workloads(server):
     )
 
 
+def deny_pods(server, namespace):
+    """Create a ValidatingAdmissionPolicy that denies a namespace's pods, and wait until it is enforced."""
+    api = "/apis/admissionregistration.k8s.io/v1"
+    policy = {
+        "matchConstraints": {"resourceRules": [POD_CREATION]},
+        "validations": [{"expression": f"request.namespace != '{namespace}'"}],
+    }
+    binding = {"policyName": "no-pods", "validationActions": ["Deny"]}
+    for resource, spec in (("policies", policy), ("policybindings", binding)):
+        server.request(
+            "POST", f"{api}/validatingadmission{resource}", {"metadata": {"name": "no-pods"}, "spec": spec}
+        )
+
+    def read_rejection():
+        try:
+            server.kubectl("-n", namespace, "run", "probe", "--image=probe", "--dry-run=server")
+        except AssertionError as error:
+            return str(error)
+        return ""
+
+    eventually(
+        read_rejection, lambda error: "no-pods" in error, expected="the policy denies pods", timeouts=SOON
+    )
+
+
 @pytest.fixture
-def home(apiserver, tmp_path, monkeypatch):
+def home(empty_apiserver, tmp_path, monkeypatch):
     monkeypatch.setenv(key.KEY_ENV_VAR, "k" * key.MIN_KEY_LENGTH)
     (tmp_path / "plain.toml").write_text(
         '[cluster]\nname = "home"\nprovider = "existing"\nkubeconfig = "admin"\n'
-        f'[credentials.admin]\nfile = "{apiserver.kubeconfig}"\n'
+        f'[credentials.admin]\nfile = "{empty_apiserver.kubeconfig}"\n'
     )
     with contextlib.ExitStack() as stack:
-        home = Home(apiserver, tmp_path, World(Authority.made(tmp_path, "own"), stack))
+        home = Home(empty_apiserver, tmp_path, World(Authority.made(tmp_path, "own"), stack))
         home.push(Shop(), "create the shop")
-        create_rejected_workloads(apiserver)
+        create_rejected_workloads(empty_apiserver)
         yield home
 
 
-def test_only_the_pods_that_a_label_makes_the_api_server_reject_are_new_problems(home):
-    def verify_label(label):
-        home.server.kubectl("label", "namespace/shop", label)
-        return home.run("verify", "--network=websites", "--inventory=plain.toml")
+def verify_label(home, label):
+    home.server.kubectl("label", "namespace/shop", label)
+    return home.run("verify", "--network=websites", "--inventory=plain.toml")
 
+
+def test_only_the_pods_that_a_label_makes_the_api_server_reject_are_new_problems(home):
     # A check does not dry-run pods, so this baseline has none of the old rejections.
     home.run("check", "--network=websites")
-    harmless = verify_label("team=web")
+    harmless = verify_label(home, "team=web")
     assert (harmless["verdict"], set(harmless["unrelated"])) == ("green", REJECTED_BEFORE), harmless
 
-    (problem,) = verify_label("policy=on")["problems"]
+    (problem,) = verify_label(home, "policy=on")["problems"]
     assert (problem["object"], problem["reason"]) == (
         "ValidatingWebhookConfiguration policy",
         "NextPodRefused",
     )
     assert "Deployment shop/wiki" in problem["message"]
     assert problem["change"].startswith("Namespace shop")
+
+
+def test_only_the_pods_that_a_new_policy_denies_are_new_problems(home):
+    objects = site.Site("governed")
+    objects.workload("app", READY, status={"observedGeneration": 1, "updatedReplicas": 1})
+    objects.create(home.server)
+    home.run("check", "--network=websites")
+
+    deny_pods(home.server, "governed")
+    result = home.run("verify", "--network=websites", "--inventory=plain.toml")
+    problems = {f"{problem['object']}: {problem['reason']}" for problem in result["problems"]}
+    assert problems == {"Deployment governed/app: NextPodRefused"}, result
+    assert set(result["unrelated"]) == REJECTED_BEFORE

@@ -11,6 +11,7 @@ WIKI = ("Deployment shop/wiki",)
 REJECTIONS = {
     "quota": Cause("ResourceQuota shop/pods", "QuotaExceeded", effects=WIKI),
     "webhook": Cause("ValidatingWebhookConfiguration policy", "NextPodRefused", effects=WIKI),
+    "policy": Cause(*WIKI, "NextPodRefused", message="ValidatingAdmissionPolicy 'signed' denied request"),
     "other": Cause(*WIKI, "NextPodRefused"),
 }
 
@@ -25,6 +26,8 @@ REJECTIONS = {
         ("PriorityClass high", {*REJECTIONS}),
         ("ValidatingWebhookConfiguration policy", {"webhook"}),
         ("Deployment policy/server", {"webhook"}),
+        ("ValidatingAdmissionPolicy signed", {"policy"}),
+        ("ValidatingAdmissionPolicyBinding signed", {"policy"}),
         ("Namespace mail", set()),
         ("LimitRange mail/defaults", set()),
         ("ResourceQuota mail/pods", set()),
