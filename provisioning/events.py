@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Protocol, TextIO
 
 from clusterspec.inventory.problem import reject_unreadable_files
-from clusterspec.probes.describe import describe
+from clusterspec.probes.describe import describe_current
 from clusterspec.state.formats import Format
 
 FORMAT = Format("event of a build")
@@ -174,9 +174,9 @@ class Console(NullListener):
 
     def waiting(self, wait: WaitEvent) -> None:
         """Print the expected and the current state."""
-        seen = " ".join(describe(wait.observed, 120).split())
+        seen = " ".join(describe_current(wait.observed, 120).split())
         limit = "" if wait.is_for_artifacts else f"of {wait.within:g} s "
-        self._print(wait.layer, wait.unit, wait.elapsed, f"{limit}for: {wait.expected}; now: {seen}")
+        self._print(wait.layer, wait.unit, wait.elapsed, f"{limit}for: {wait.expected}{seen}")
 
     def finished(self, event: PhaseEvent) -> None:
         """Print the outcome."""

@@ -77,8 +77,8 @@ def revert(args: argparse.Namespace) -> CommandResult:
 
 def _print_progress(expected: str, observed: object, elapsed: float, within: float) -> None:
     """Print the awaited state and the observed state. `elapsed` and the timeout `within` are in seconds."""
-    from clusterspec.probes.describe import describe
+    from clusterspec.probes.describe import describe_current
 
     print(
-        f"  … {elapsed:.0f} s of {within:.0f} s: {expected}; now: {describe(observed, 120)}", file=sys.stderr
+        f"  … {elapsed:.0f} s of {within:.0f} s: {expected}{describe_current(observed, 120)}", file=sys.stderr
     )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from collections.abc import Set as AbstractSet
 from typing import cast
 
@@ -20,6 +20,15 @@ def describe(value: object, limit: int = 2000) -> str:
     is_text = isinstance(value, str) and not isinstance(value, Ref | Evidence)
     text = repr(value) if is_text else _format_value(value, is_nested=False)
     return text if len(text) <= limit else f"{text[: limit - 4]} ..."
+
+
+def describe_current(observed: object, limit: int = 2000) -> str:
+    """Return the end of a progress line: "; now: " and the observation.
+
+    An empty observation is omitted. It usually means "no problems", but "now: nothing" reads like a failure.
+    """
+    is_empty = observed is None or (isinstance(observed, Collection) and not observed)
+    return "" if is_empty else f"; now: {describe(cast('object', observed), limit)}"
 
 
 def _format_value(value: object, *, is_nested: bool = True) -> str:

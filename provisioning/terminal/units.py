@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 
-from clusterspec.probes.describe import describe
+from clusterspec.probes.describe import describe_current
 from clusterspec.provisioning.events import Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.display import ProgressDisplay
@@ -41,7 +41,7 @@ def format_outcome(event: PhaseEvent) -> str:
 def describe_wait(expected: str, observed: object, within: float) -> str:
     """Describe a wait: the expected condition, the time limit and the last observation."""
     limit = f" (at most {within:.0f} s)" if math.isfinite(within) else ""
-    return f"{expected}{limit}; now: {describe(observed)}"
+    return f"{expected}{limit}{describe_current(observed)}"
 
 
 class BuildProgressListener:

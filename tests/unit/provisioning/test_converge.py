@@ -455,9 +455,11 @@ def test_the_console_tells_waits_and_ends_on_one_line_each() -> None:
     stream = io.StringIO()
     console = ListenerGroup((NullListener(), Console(stream)))
     console.waiting(WaitEvent("01-infrastructure", "etcd", "3 members", ["a", "b\n"], 7.0, 60.0))
+    console.waiting(WaitEvent("01-infrastructure", "etcd", "3 members", [], 8.0, 60.0))
     console.finished(dataclasses.replace(EVENT, detail="first\nsecond"))
     assert stream.getvalue().splitlines() == [
         "01-infrastructure    etcd                      7.0 s  of 60 s for: 3 members; now: a, b\\n",
+        "01-infrastructure    etcd                      8.0 s  of 60 s for: 3 members",
         "01-infrastructure    etcd                      1.5 s  ready (first)",
     ]
 

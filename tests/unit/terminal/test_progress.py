@@ -2,6 +2,7 @@
 
 import pytest
 
+from clusterspec.provisioning.terminal import units
 from clusterspec.runner import progress
 
 
@@ -21,3 +22,9 @@ def test_an_observation_has_no_brackets_and_no_quotation_marks(observed, said):
 @pytest.mark.parametrize("observed", [{}, [], "", None])
 def test_an_empty_observation_is_omitted(observed):
     assert progress.format_wait("A scenario", "all is ready", observed, 7, 60).endswith(": all is ready")
+    assert units.describe_wait("all is ready", observed, 60) == "all is ready (at most 60 s)"
+
+
+@pytest.mark.parametrize(("observed", "said"), [(0, "0"), (False, "false"), ([None], "none")])
+def test_a_build_shows_a_false_observation(observed, said):
+    assert units.describe_wait("all is ready", observed, 60).endswith(f"; now: {said}")
