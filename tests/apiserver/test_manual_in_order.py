@@ -62,15 +62,19 @@ class ContinuingReader(tutorial.Reader):
             elif block["name"]:
                 self.save_file(block)
             for command, printed in tutorial.commands(block["session"] or ""):
-                self.expect_status(command, int("\nred: " in printed or command in red))
+                output = self.expect_status(command, int("\nred: " in printed or command in red))
+                # That page's own test is too slow for CI.
+                if page == "docs/nightly.md" and command.startswith("clusterspec "):
+                    assert tutorial.is_as_printed(output, printed.replace("home is", "… is")), output
 
     def expect_status(self, command, expected):
         if command.startswith("pip "):  # tests/products/first_night.py installs the package
-            return
+            return ""
         if command.startswith("sudo "):
             command = shlex.join(["clusterspec", *shlex.split(command)[2:], "--write-to=units"])
         status, output, errors = self.run(command)
         assert status == expected, f"$ {command}\n{output}{errors}"
+        return output
 
 
 def follow_nightly(operator, tmp_path):
