@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _NETNS = Path("/run/netns")
+_READ_ATTEMPTS = 3
 _LOGIN_ENVIRONMENT = (
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "HOME=/root",
@@ -42,7 +43,7 @@ class Completed:
 
     def __str__(self) -> str:
         output = self.stderr.strip() or self.stdout.strip()
-        return f"`{' '.join(self.argv)}` exited with status {self.returncode}" + (
+        return f"{relay.format_command(self.argv)} exited with status {self.returncode}" + (
             f": {output}" if output else ""
         )
 
@@ -130,7 +131,7 @@ class NamespaceVantage:
         command = (*proxy_variables.build_direct_prefix(), *self._prefix(argv), *argv)
         completed = run(self.name, command, timeout=timeout, stdin=stdin, called=argv)
         if completed.returncode and completed.stderr.startswith(("nsenter: ", "env: ")):
-            raise CannotObserve(f"`{' '.join(argv)}`", self.name, completed.stderr.strip())
+            raise CannotObserve(relay.format_command(argv), self.name, completed.stderr.strip())
         return completed
 
     def _prefix(self, argv: Sequence[str]) -> tuple[str, ...]:
@@ -139,7 +140,7 @@ class NamespaceVantage:
             return ("nsenter", f"--net={namespace_path}", "--")
         pid = namespaces.find_init_pid(namespace_path)
         if pid is None:
-            raise CannotObserve(f"`{' '.join(argv)}`", self.name, "the machine is off")
+            raise CannotObserve(relay.format_command(argv), self.name, "the machine is off")
         return ("nsenter", "--target", str(pid), "--all", "--", "env", *_LOGIN_ENVIRONMENT)
 
     def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
@@ -212,6 +213,21 @@ class Limited:
         return self.place.dial(host, port, timeout=timeout)
 
 
+def run_read_only(vantage: Vantage, argv: Sequence[str], *, timeout: float = 30.0) -> Completed:
+    """Run a program that changes nothing, and run it again if its output was lost.
+
+    On a busy node, `kubectl exec` can succeed without delivering any output. `Vantage.run` does not repeat the
+    program, because it may have had an effect.
+    """
+    for _ in range(_READ_ATTEMPTS - 1):
+        try:
+            return vantage.run(argv, timeout=timeout)
+        except CannotObserve as error:
+            if error.because != relay.OUTPUT_LOST:
+                raise
+    return vantage.run(argv, timeout=timeout)
+
+
 def run(
     vantage: str,
     argv: Sequence[str],
@@ -233,7 +249,7 @@ def _run(
     vantage: str, argv: Sequence[str], timeout: float, stdin: bytes | None, display_argv: tuple[str, ...]
 ) -> Completed:
     started_at = time.monotonic()
-    what = f"`{' '.join(display_argv)}`"
+    what = relay.format_command(display_argv)
     try:
         process = subprocess.Popen(
             argv,

@@ -40,6 +40,7 @@ fi && echo >&2 --connected-- && exec nc "$1" "$2"
 # The last line proves that the program ran; without it, the prefix failed.
 _RUN_SCRIPT = '"$@"; code=$?; echo >&2; echo >&2 --ended-- $code; exit $code'
 _EXIT_MARKER = re.compile(r"\n--ended-- (\d+)\n")
+OUTPUT_LOST = "the command exited with code 0, but its output was lost on the way"
 _NOT_RUN = {126, 127}  # exit codes of the shell: not executable, not found
 # OpenSSH reports an open connection only in its debug log; LogVerbose (since 8.5) selects this one message. A shared
 # connection (ControlPath) would hide why a connection failed.
@@ -102,6 +103,11 @@ def wrap_command(prefix: Sequence[str], argv: Sequence[str], *, joined: bool) ->
     return (*prefix, shlex.join(command)) if joined else (*prefix, *command)
 
 
+def format_command(argv: Sequence[str]) -> str:
+    """Format a command on one line, because summaries show only the first line of an error."""
+    return f"`{' '.join(' '.join(argv).split())}`"
+
+
 def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> str:
     """Return the standard error of a wrapped program itself.
 
@@ -111,12 +117,11 @@ def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> 
     """
     marker = _EXIT_MARKER.search(stderr)
     if marker is None:
-        raise CannotObserve(
-            f"`{' '.join(argv)}`", vantage, stderr.strip() or f"exit code {code}, without output"
-        )
+        silence = f"exit code {code}, without output" if code else OUTPUT_LOST
+        raise CannotObserve(format_command(argv), vantage, stderr.strip() or silence)
     program_stderr = stderr[: marker.start()]
     if int(marker[1]) in _NOT_RUN:
-        raise CannotObserve(f"`{' '.join(argv)}`", vantage, program_stderr.strip())
+        raise CannotObserve(format_command(argv), vantage, program_stderr.strip())
     return program_stderr
 
 
