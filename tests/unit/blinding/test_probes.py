@@ -86,6 +86,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "test_vault.py",
     ),
     "probes.sessions.open_session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
+    "probes.vantage.run_read_only": ("returns the raw output, for its caller to read", "test_vantage.py"),
 }
 """Functions without an outcome of their own: why, and their test in `tests/{unit,integration}/probes`."""
 LEGITIMATE: Mapping[tuple[str, str], str] = {
