@@ -21,8 +21,8 @@ KIND = "browsers"
 class Browsers(ResourceFactory[Browser]):
     """Keeps one browser running, and restarts it when different root CAs must be trusted."""
 
-    def __init__(self, run: RunIdentity) -> None:
-        self._run = run
+    def __init__(self, run: RunIdentity, *, headed: bool = False, slowmo_ms: float = 0) -> None:
+        self._run, self._headed, self._slowmo_ms = run, headed, slowmo_ms
         self._stack = ExitStack()
         self._browser: Browser | None = None
         self._roots_digest = ""
@@ -33,7 +33,8 @@ class Browsers(ResourceFactory[Browser]):
         if self._browser is None or roots_digest != self._roots_digest:
             self.remove()
             folder = self._stack.enter_context(process_locks.create_locked_folder(KIND, self._run.nonce))
-            self._browser = self._stack.enter_context(Browser(folder, roots))
+            browser = Browser(folder, roots, headed=self._headed, slowmo_ms=self._slowmo_ms)
+            self._browser = self._stack.enter_context(browser)
             self._roots_digest = roots_digest
         return self._browser
 

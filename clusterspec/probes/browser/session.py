@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Self
@@ -17,7 +16,7 @@ from urllib.parse import urlsplit
 
 from clusterspec import extras
 from clusterspec.probes import deadlines
-from clusterspec.probes.browser import priority, stored_secrets, trust
+from clusterspec.probes.browser import _launch, priority, stored_secrets, trust
 from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
 from clusterspec.probes.browser.socks import LOOPBACK, SocksRelay
 from clusterspec.probes.outcomes import (
@@ -197,12 +196,16 @@ class Visitor:
 class Browser:
     """A Chromium process that starts with the first visitor. `close` stops it and all its relays."""
 
-    def __init__(self, folder: Path, roots: Path | None) -> None:
+    def __init__(
+        self, folder: Path, roots: Path | None, *, headed: bool = False, slowmo_ms: float = 0
+    ) -> None:
         """Prepare a browser that keeps its files in the empty directory `folder`.
 
-        `roots` is a PEM file of the CAs to trust, or None to trust the system's CAs.
+        `roots` is a PEM file of the CAs to trust, or None to trust the system's CAs. A `headed` browser shows its
+        windows, and `slowmo_ms` delays each action.
         """
         self.folder, self.roots = folder, roots
+        self._headed, self._slowmo_ms = headed, slowmo_ms
         self._playwright: Playwright | None = None
         self._chromium: Chromium | None = None
         self._relays: list[tuple[Vantage, SocksRelay]] = []
@@ -265,29 +268,29 @@ class Browser:
             raise CannotObserve("anything in a browser", "this machine", missing_extra_message)
         from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
 
-        # Prefer the headless shell: it has the same engine, but does not load the browser UI for each window.
-        program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
-        if program is None:
-            raise CannotObserve("anything in a browser", "this machine", "chromium is not installed")
+        if problem := _launch.describe_obstacle(headed=self._headed):
+            raise CannotObserve("anything in a browser", "this machine", problem)
         if self._playwright is None:
             trust.create_trust_store(self.folder, self.roots or trust.export_private_cas(self.folder))
             with _override_tmpdir(self.folder), priority.raise_priority():
                 self._playwright = sync_playwright().start()
         try:
             self._chromium = self._playwright.chromium.launch(
-                executable_path=program,
+                executable_path=_launch.find_program(headed=self._headed),
+                headless=not self._headed,
+                slow_mo=self._slowmo_ms,
                 chromium_sandbox=False,
-                args=list(CHROMIUM_FLAGS),
+                args=[*CHROMIUM_FLAGS, *_launch.list_display_flags(headed=self._headed)],
                 proxy={"server": _DISCARD_PROXY},
                 timeout=deadlines.scale_timeout(_LAUNCH_SECONDS) * 1000,
-                env={**os.environ, "HOME": str(self.folder), "TMPDIR": str(self.folder)},
+                env={**_launch.build_environment(self.folder, headed=self._headed)},
                 traces_dir=self.folder / "traces",
             )
         except BrowserError as error:
             if isinstance(error, BrowserTimedOut):
                 deadlines.record_expiry(_LAUNCH_SECONDS)
-            reason = error.message.splitlines()[0]
-            raise CannotObserve("anything in a browser", "this machine", f"Chromium: {reason}") from error
+            reason = _launch.describe_failure(error.message)
+            raise CannotObserve("anything in a browser", "this machine", reason) from error
         priority.raise_autogroup_priority(self._chromium)
         return self._chromium
 
