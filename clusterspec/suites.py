@@ -12,9 +12,9 @@ import re
 import sys
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Protocol
+from typing import Any, Protocol
 
-from clusterspec import paths
+from clusterspec import paths, userfiles
 from clusterspec.compat.scenarios import successors
 
 FEATURES, STEPS = "features", "steps"
@@ -104,6 +104,14 @@ def find_suites(explicit_suite: Path | None, inventory: Path | None) -> tuple[Su
         or next(filter(is_own, [Path.cwd()]), None)
     )
     return (Suite(paths.ROOT), *([Suite(user_suite.resolve(), own=True)] if user_suite else []))
+
+
+def _lacks_cluster(inventory: Path) -> bool:
+    """Whether an inventory has the provider "none". Loading the inventory reports its errors."""
+    with contextlib.suppress(OSError, userfiles.Unreadable, LookupError, TypeError):
+        document: dict[str, Any] = userfiles.read_toml(inventory)
+        return bool(document["cluster"]["provider"] == "none")
+    return False
 
 
 def list_files(folder: Path, pattern: str = "*.feature") -> list[Path]:

@@ -88,9 +88,9 @@ def read_cluster_record(api: Api, scenario: str) -> CanaryRecord | None:
 
 @dataclass(frozen=True, slots=True)
 class CanaryStore:
-    """Both copies of one canary's record. Methods raise CannotObserve if the API request fails."""
+    """Both copies of one canary's record, or only the file if `api` is None. A failed request raises CannotObserve."""
 
-    api: Api
+    api: Api | None
     state_folder: Path
     cluster_identity: str
     scenario: str
@@ -109,10 +109,12 @@ class CanaryStore:
 
         None means that neither copy exists. Raises Unreadable if no copy is intact, or Newer.
         """
+        if (api := self.api) is None:
+            return self._read_local_record()
         rights.record_permissions(*rights.list_request_permissions("POST", _CONFIG_MAPS, {}))
         rights.record_permissions(*rights.list_request_permissions("PATCH", f"{_CONFIG_MAPS}/record", {}))
         copies: list[CanaryRecord | Unreadable | None] = []
-        for read_copy in (lambda: read_cluster_record(self.api, self.scenario), self._read_local_record):
+        for read_copy in (lambda: read_cluster_record(api, self.scenario), self._read_local_record):
             try:
                 copies.append(read_copy())
             except Newer:
@@ -143,7 +145,7 @@ class CanaryStore:
     def save(self, record: CanaryRecord) -> CanaryRecord:
         """Store a new record. Return it, or the record of another machine that finished first. Raises OSError."""
         try:
-            if not self._write_config_map(record, overwrite=record.is_reset):
+            if self.api and not self._write_config_map(record, overwrite=record.is_reset):
                 record = read_cluster_record(self.api, self.scenario) or record
         finally:
             FORMAT.write(self._file, asdict(record))
@@ -162,6 +164,8 @@ class CanaryStore:
 
     def _write_config_map(self, record: CanaryRecord, *, overwrite: bool, query: str = "") -> bool:
         """Return False if the ConfigMap exists and was left unchanged."""
+        if self.api is None:
+            return True
         name, what = _format_record_name(self.scenario), f"the record of the canary {self.scenario}"
         body = {
             "metadata": {"name": name, "labels": _LABELS},

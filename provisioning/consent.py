@@ -75,6 +75,8 @@ def require_consent(
             f"{OPTION} names {confirmed_name}, but the inventory describes {name}",
             f"correct {OPTION} or the inventory",
         )
+    if target.inventory.cluster.provider == "none":
+        return
     if pinned is None:
         raise Refusal(
             f"the inventory does not pin the identity of {name}",

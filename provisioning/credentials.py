@@ -23,7 +23,7 @@ from clusterspec.probes.cluster import labs
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import printed
-from clusterspec.provisioning import vantages
+from clusterspec.provisioning import _no_cluster, vantages
 from clusterspec.provisioning.kubeconfig import VARIABLE, Kubeconfig, find, find_files, register_secrets
 from clusterspec.provisioning.secret import Secret
 
@@ -131,6 +131,8 @@ def _with_name(inventory: Inventory) -> Inventory:
 
 def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
     name = inventory.cluster.kubeconfig
+    if inventory.cluster.provider == "none":
+        raise UserError(_no_cluster.NO_CLUSTER, _no_cluster.ADVICE)
     if name is None:
         if inventory.cluster.context or inventory.cluster.provider != "lab":
             return find_files()

@@ -91,6 +91,7 @@ class Provider(Protocol):
 _PROVIDERS: Mapping[str, str] = {
     "existing": "clusterspec.provisioning.existing:ExistingProvider",
     "lab": "clusterspec.provisioning.lab.provider:LabProvider",
+    "none": "clusterspec.provisioning._no_cluster:NoClusterProvider",
     "terraform": "clusterspec.provisioning.rebuild.provider:RebuildProvider",
 }
 

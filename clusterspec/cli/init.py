@@ -26,6 +26,9 @@ if TYPE_CHECKING:
 
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
 _GITIGNORE = ".gitignore"
+_CLUSTER_OPTIONS = ("kubeconfig", "context", "repository", "talosconfig", "ssh")
+_HOST_AND_PORT = re.compile(r"[\w.-]+:\d+(/.*)?")
+_OTHER_FOLDER = "choose another folder: clusterspec init FOLDER"
 SCAFFOLD_FILES = {
     "conftest.py": "conftest.py.txt",
     "features/example.feature": "example.feature.txt",
@@ -40,18 +43,25 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.add_command(
         commands,
         "init",
-        "generate an inventory from the running cluster, and draft a feature for each published application",
+        "generate an inventory and first features from the running cluster, or for one application's URL",
         _run_init,
         *("--kubeconfig", "--context"),
         more="Changes nothing in the cluster, reads no Secret values, and overwrites no file.\n"
         "If the inventory already exists, missing keys are added; its values and comments are kept.\n"
-        "With --repository, it also drafts [throwaway], for which no cluster is needed.",
+        "With --repository, it also drafts [throwaway], for which no cluster is needed.\n"
+        "With a URL, it needs no kubeconfig: clusterspec init https://wiki.example.org",
+    )
+    parser.add_argument(
+        "url",
+        nargs="?",
+        default="",
+        metavar="URL",
+        help="create a suite for this application, without a cluster",
     )
     parser.add_argument(
         "folder",
         nargs="?",
         type=parsing.parse_path,
-        default=Path(),
         metavar="FOLDER",
         help="the output folder (default: .)",
     )
@@ -59,6 +69,13 @@ def add(commands: parsing.Commands) -> None:
         parser, "--inventory", help=f"the inventory to write (default: FOLDER/{suites.INVENTORY})"
     )
     parser.add_argument("--print", action="store_true", help="only print the inventory")
+    parser.add_argument("--user", metavar="NAME", help="with a URL: the login name of a test account")
+    parser.add_argument(
+        "--ca-file",
+        type=parsing.parse_path,
+        metavar="FILE",
+        help="with a URL: the certificate of a private CA",
+    )
     add_sources(parser)
 
 
@@ -160,9 +177,63 @@ def _suggest_addition(draft: Draft, file: Path) -> list[str]:
     return [f"the most useful addition would enable up to {text.pluralize(number, 'scenario')}: {reason}"]
 
 
+def _separate_url_and_folder(args: argparse.Namespace) -> None:
+    """Treat a single argument without a scheme as the folder, and reject options of the other form."""
+    if args.url and "://" not in args.url:
+        if args.folder or (_HOST_AND_PORT.fullmatch(args.url) and not Path(args.url).is_dir()):
+            raise Failure("the URL must begin with http:// or https://")
+        try:
+            args.url, args.folder = "", parsing.parse_path(args.url)
+        except argparse.ArgumentTypeError as error:
+            raise Failure(str(error)) from None
+    args.folder = args.folder or Path()
+    for name in _CLUSTER_OPTIONS if args.url else ("user", "ca_file"):
+        if getattr(args, name):
+            raise Failure(
+                f"--{name.replace('_', '-')} {'cannot be used with' if args.url else 'needs'} a URL"
+            )
+
+
+def _init_application(args: argparse.Namespace, file: Path) -> CommandResult:
+    from clusterspec.cli import _application_suite
+
+    folder: Path = args.folder
+    contents = {} if args.print else _load_suite_templates(folder)
+    feature = folder / _application_suite.FEATURE
+    if not args.print and (existing := next(filter(_exists, (file, feature)), None)):
+        raise Failure(
+            f"{existing} already exists\n  to do: choose another folder: clusterspec init URL FOLDER"
+        )
+    draft = _application_suite.draft_application(args.url, file, args.user, args.ca_file)
+    if args.print:
+        print("\n".join(draft.notes), file=sys.stderr)
+        return CommandResult(draft.inventory, {"inventory": draft.inventory, "missing": ()})
+    scaffold = {path: text for path, text in contents.items() if path.stem != "example"}
+    contents = {file: draft.inventory, feature: draft.feature, **scaffold}
+    written = [path for path, text in contents.items() if _create_file(path, text)]
+    lines = [f"{'wrote' if path in written else 'kept '}  {path}" for path in contents] + draft.notes
+    if not suites.is_own(folder):
+        lines.append(f'to do: add pytest_plugins = ["{suites.PLUGIN}"] to {folder / "conftest.py"}')
+    lines.append(f"next: {shlex.join(['clusterspec', 'run', *_list_run_options(folder, file)])}")
+    kept = [path for path in contents if path not in written]
+    return CommandResult("\n".join(lines), {"written": written, "kept": kept, "feature_notes": draft.notes})
+
+
+def _list_run_options(folder: Path, file: Path) -> list[str]:
+    return [
+        *([] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]),
+        *([] if suites.find_inventory_suite(file) == folder.absolute() else [f"--suite={folder}"]),
+    ]
+
+
 def _run_init(args: argparse.Namespace) -> CommandResult:
+    _separate_url_and_folder(args)
     folder: Path = args.folder
     file: Path = args.inventory or folder / suites.INVENTORY
+    if args.url:
+        return _init_application(args, file)
+    if suites._lacks_cluster(file) and not args.print:  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
+        raise Failure(f"{file} describes an application without a cluster\n  to do: {_OTHER_FOLDER}")
     if args.print:
         draft, text, notes = _draft_new_inventory(args, file)
         notes += [*list_draft_notes(draft), *_suggest_addition(draft, file)] if draft else []
@@ -190,8 +261,7 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
     lines = [f"{verbs.get(path, 'kept ')}  {path}" for path in contents]
     lines += [*notes, *features.notes]
     lines += [*list_draft_notes(draft), *_suggest_addition(draft, file)] if draft else []
-    run_options = [] if file == Path(suites.INVENTORY) else [f"--inventory={file}"]
-    run_options += [] if suites.find_inventory_suite(file) == folder.absolute() else [f"--suite={folder}"]
+    run_options = _list_run_options(folder, file)
     if not suites.is_own(folder):
         lines.append(f'to do: add pytest_plugins = ["{suites.PLUGIN}"] to {folder / "conftest.py"}')
     if errors:
@@ -350,13 +420,9 @@ def _get_exit_status(draft: Draft | None) -> Status:
 
 def _load_suite_templates(folder: Path) -> dict[Path, str]:
     """Return the contents of a new suite's files by path. Raises ``Failure`` before anything is written."""
-    from clusterspec.discovery.feature_drafts import FOLDER
-
     if suites.is_checkout(folder):
-        raise Failure(
-            "this is the checkout of clusterspec itself\n  to do: choose another folder: clusterspec init FOLDER"
-        )
-    for path in (folder, folder / suites.FEATURES, folder / suites.FEATURES / FOLDER, folder / suites.STEPS):
+        raise Failure(f"this is the checkout of clusterspec itself\n  to do: {_OTHER_FOLDER}")
+    for path in (folder, folder / suites.FEATURES, folder / suites.FEATURES / "apps", folder / suites.STEPS):
         if _exists(path) and not path.is_dir():
             raise Failure(f"{path} is not a folder")
     # Do not recreate an example that the user deleted.

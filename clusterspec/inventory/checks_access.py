@@ -227,6 +227,9 @@ def _check_unused_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credent
     has_access = cluster.kubeconfig is not None or cluster.context is not None
     # The default kubeconfig must not silently replace one that the user forgot to refer to.
     is_forgotten = "kubeconfig" in credentials and cluster.name != UNNAMED
+    for key in ("kubeconfig", "context", "identity", "roadmap") if cluster.provider == "none" else ():
+        if getattr(cluster, key) is not None:
+            yield Mistake(f"cluster.{key}", "a value", 'nothing: the provider "none" has no cluster')
     if cluster.provider == "existing" and not has_access and is_forgotten:
         yield Mistake(
             "cluster.kubeconfig", "nothing", 'a name from [credentials], which the provider "existing" needs'

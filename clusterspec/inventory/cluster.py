@@ -52,10 +52,11 @@ class Cluster(Table):
     """The cluster as a whole."""
 
     name: kinds.Label
-    """the cluster's name, which `--confirm-target` must repeat before anything is disrupted. Only the lab and
-    `[rebuild]` require it; default: the name in the kubeconfig"""
-    provider: Literal["lab", "existing"] = "existing"
-    """`"lab"` builds the lab, `"existing"` attaches to a running cluster"""
+    """the cluster's name, which `--confirm-target` must repeat before anything is disrupted. Only the providers
+    `"lab"` and `"none"` and `[rebuild]` require it; default: the name in the kubeconfig"""
+    provider: Literal["lab", "existing", "none"] = "existing"
+    """`"lab"` builds the lab, `"existing"` attaches to a running cluster, and `"none"` runs only your own scenarios,
+    [without a cluster](../docs/your-scenarios.md#test-without-a-cluster)"""
     domain: kinds.Domain | None = None
     """the DNS zone of the cluster's hostnames; required by `[dns]`"""
     kubernetes_version: kinds.Version | None = None

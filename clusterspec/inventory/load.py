@@ -69,10 +69,10 @@ def validate_document(document: dict[str, object], path: Path, *, destroyed: boo
 
 
 def _add_default_name(document: dict[str, object]) -> dict[str, object]:
-    """Add a default cluster name, unless clusterspec builds or destroys the cluster and needs a real one."""
+    """Add a default cluster name, unless the cluster is built or destroyed, or no kubeconfig can supply the name."""
     cluster = document.get("cluster", {})
-    is_built = "rebuild" in document or _get_table(document, "cluster").get("provider") == "lab"
-    if is_built or not isinstance(cluster, dict):
+    needs_name = "rebuild" in document or _get_table(document, "cluster").get("provider") in ("lab", "none")
+    if needs_name or not isinstance(cluster, dict):
         return document
     return {**document, "cluster": {"name": UNNAMED, **cluster}}
 

@@ -212,7 +212,9 @@ class Inventory(Table):
     def names_cluster(self) -> bool:
         """Whether the user chose the cluster. If not, the current context is used, and only for reading."""
         cluster = self.cluster
-        return cluster.provider == "lab" or bool(cluster.kubeconfig or cluster.context or cluster.identity)
+        return cluster.provider != "existing" or bool(
+            cluster.kubeconfig or cluster.context or cluster.identity
+        )
 
     @property
     def controlplanes(self) -> ControlPlane:

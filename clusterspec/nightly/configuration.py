@@ -185,7 +185,7 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
     the user has a kubeconfig.
     """
     cluster = inventory.cluster
-    if context or cluster.context or cluster.provider == "lab":
+    if context or cluster.context or cluster.provider != "existing":
         return apply_kubeconfig_overrides(inventory, context=context)
     if cluster.kubeconfig is None:
         context = load_kube_context(inventory).context

@@ -107,10 +107,12 @@ class StepDefinitions:
                 if definition.context.target_fixture:
                     provided.add(definition.context.target_fixture)
 
-    def uses(self, item: pytest.Item, step: Step, fixture: str) -> bool:
-        """Whether a definition of this step uses the fixture, directly or through another one."""
+    def uses(
+        self, item: pytest.Item, step: Step, fixture: str, ignored: frozenset[str] = frozenset()
+    ) -> bool:
+        """Whether a definition of this step uses the fixture, directly or through one that is not `ignored`."""
         return any(
-            self._depends_on(item, name, fixture, frozenset())
+            self._depends_on(item, name, fixture, ignored)
             for definition in self.find_matching(item, step)
             for name in inspect.signature(definition.function).parameters
         )

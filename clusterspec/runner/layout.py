@@ -29,6 +29,7 @@ from clusterspec import paths, suites
 from clusterspec.suites import Suite
 
 SUITES = pytest.StashKey[tuple[Suite, ...]]()
+_ACTIVE_SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_limit_chars": 0}
 """The pyproject.toml settings that affect verdicts and their messages."""
 
@@ -43,6 +44,20 @@ def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
             *([Suite(user_suite.resolve(), own=True)] if user_suite else []),
         )
     return config.stash[SUITES]
+
+
+def _list_active_suites(config: pytest.Config) -> tuple[Suite, ...]:
+    """Return the suites that a full run collects. Without a cluster or a repository, that is only the user's."""
+    if _ACTIVE_SUITES not in config.stash:
+        all_suites = get_suites(config)
+        inventory = config.getoption("inventory") or get_default_inventory(config)
+        is_own_only = (
+            all_suites[-1].own
+            and not (config.getoption("target") or config.getoption("repository"))
+            and suites._lacks_cluster(inventory)
+        )
+        config.stash[_ACTIVE_SUITES] = all_suites[-1:] if is_own_only else all_suites
+    return config.stash[_ACTIVE_SUITES]
 
 
 def find_suite(config: pytest.Config, path: Path) -> Suite | None:
@@ -102,7 +117,9 @@ def pytest_configure(config: pytest.Config) -> None:
             for collect_path in _resolve_argument(config, str(feature))
         ]
     elif all_suites[-1].own or not _is_in_checkout(config):
-        config.args = [str(collect_path) for suite in all_suites for collect_path in suite.folders]
+        config.args = [
+            str(collect_path) for suite in _list_active_suites(config) for collect_path in suite.folders
+        ]
     if all_suites[-1].own:
         _load_conftest(config, all_suites[-1].root)
 
@@ -114,7 +131,7 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
     """
     selectors: list[str] = config.getoption("scenario") or []
     files_per_name = [
-        [file for suite in get_suites(config) for file in suites.find_feature_files(selector, suite)]
+        [file for suite in _list_active_suites(config) for file in suites.find_feature_files(selector, suite)]
         for selector in selectors
     ]
     return (

@@ -26,6 +26,8 @@ _EXTERNAL_CLIENT_NAME = "internet"
 def describe_provider_limits(provider: str, root: Path | None = None) -> tuple[str, ...]:
     """Return the caveats for a provider type, such as "lab" or "existing". ``root`` is ignored."""
     del root
+    if provider == "none":
+        return ()
     tested = tomllib.loads(TESTED_VERSIONS_FILE.read_text(encoding="utf-8"))
     products_by_sentence = {
         "The scenarios were validated by fault injection in the lab with {}. Other versions may behave "

@@ -418,7 +418,7 @@ def is_full_collection(config: pytest.Config) -> bool:
 
 
 def _list_suite_folders(config: pytest.Config) -> list[Path]:
-    return [folder.resolve() for suite in layout.get_suites(config) for folder in suite.folders]
+    return [folder.resolve() for suite in layout._list_active_suites(config) for folder in suite.folders]
 
 
 def list_requested_paths(config: pytest.Config) -> list[Path]:
