@@ -58,6 +58,24 @@ def add(commands: parsing.Commands) -> None:
         metavar="SCENARIO",
         help="replace this scenario's data canary with a new one (repeatable)",
     )
+    _add_authoring_options(parser)
+
+
+def _add_authoring_options(parser: parsing.Parser) -> None:
+    group = parser.add_argument_group("writing scenarios")
+    group.add_argument("--headed", action="store_true", help="show the browser's windows")
+    group.add_argument(
+        "--slowmo", type=int, metavar="MS", help="delay each browser action by this many milliseconds"
+    )
+    group.add_argument(
+        "--watch", action="store_true", help="rerun your own scenarios whenever they are saved, until Ctrl-C"
+    )
+    group.add_argument(
+        "--watch-timeout",
+        type=parsing.parse_seconds,
+        metavar="TIME",
+        help="with --watch: how long a step waits for a page or a response (default: 5s)",
+    )
 
 
 def add_suite(parser: parsing.Parser) -> None:
@@ -166,7 +184,9 @@ def locate_inventory(args: argparse.Namespace) -> None:
 
 def _run_scenarios(args: argparse.Namespace) -> CommandResult:
     locate_inventory(args)
-    if args.preflight:
+    if args.watch_timeout is not None and not args.watch:
+        raise Failure("--watch-timeout needs --watch")
+    if args.preflight and not args.watch:
         from clusterspec.cli import preflight
 
         return preflight.run_preflight(args)
@@ -180,7 +200,14 @@ def _run_scenarios(args: argparse.Namespace) -> CommandResult:
         *([f"--repository={args.repository}"] if args.repository else []),
         *(["--create-canaries"] if args.create_canaries else []),
         *(f"--reset-canary={selector}" for selector in args.reset_canary),
+        *(["--browser-headed"] if args.headed else []),
+        *([f"--browser-slowmo={args.slowmo}"] if args.slowmo else []),
     ]
+    if args.watch:
+        from clusterspec.cli._watch import loop
+
+        args.scenarios = args.scenarios or [str(loop.find_suite(args).features)]
+        return loop.watch_scenarios(args, [*arguments, *build_selection_options(args)])
     args.scenarios = args.scenarios or args.reset_canary
     session_result = session.run(
         [*arguments, *build_selection_options(args)], cache=None if args.no_report else cache

@@ -33,10 +33,12 @@ class Browsers(ResourceFactory[Browser]):
         if self._browser is None or roots_digest != self._roots_digest:
             self.remove()
             folder = self._stack.enter_context(process_locks.create_locked_folder(KIND, self._run.nonce))
-            browser = Browser(folder, roots, headed=self._headed, slowmo_ms=self._slowmo_ms)
-            self._browser = self._stack.enter_context(browser)
+            self._browser = self._stack.enter_context(self._create_browser(folder, roots))
             self._roots_digest = roots_digest
         return self._browser
+
+    def _create_browser(self, folder: Path, roots: Path | None) -> Browser:
+        return Browser(folder, roots, headed=self._headed, slowmo_ms=self._slowmo_ms)
 
     def remove(self, progress: Progress = NO_PROGRESS) -> None:
         """Close the browser and remove its files."""

@@ -197,6 +197,11 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         choices=("github",),
         help="print the findings of repository checks as annotations for this CI service",
     )
+    # pytest-playwright declares --headed and --slowmo, and may be installed too.
+    group.addoption("--browser-headed", action="store_true", help="show the browser's windows")
+    group.addoption(
+        "--browser-slowmo", type=int, metavar="MS", help="delay each browser action by this many milliseconds"
+    )
     group.addoption(
         "--report",
         action=argparse.BooleanOptionalAction,
@@ -214,6 +219,7 @@ def pytest_configure(config: pytest.Config) -> None:
     if name := config.getoption("lab_name"):
         os.environ["CLUSTERSPEC_LAB_NAME"] = name
     add_tools_to_path()
+    _check_browser_options(config)
     if worker_input:
         die_with_the_parent()
     inventory_file = _choose_inventory(config)
@@ -283,6 +289,16 @@ def _reject_unsafe_options(config: pytest.Config) -> None:
         raise pytest.UsageError(
             f"clusterspec requires the plugin {', '.join(blocked)}: leave out -p no:{blocked[0]}"
         )
+
+
+def _check_browser_options(config: pytest.Config) -> None:
+    if (delay := config.getoption("browser_slowmo") or 0) < 0:
+        raise pytest.UsageError(f"the delay of browser actions is {delay} ms; it must be at least 0")
+    if config.getoption("browser_headed"):
+        from clusterspec.probes.browser import _launch  # noqa: PLC0415 - only this option needs it
+
+        if obstacle := _launch.describe_obstacle(headed=True):
+            raise pytest.UsageError(obstacle)
 
 
 @pytest.hookimpl(trylast=True)

@@ -196,6 +196,8 @@ class Visitor:
 class Browser:
     """A Chromium process that starts with the first visitor. `close` stops it and all its relays."""
 
+    _stops_on_interrupt = True
+
     def __init__(
         self, folder: Path, roots: Path | None, *, headed: bool = False, slowmo_ms: float = 0
     ) -> None:
@@ -226,17 +228,9 @@ class Browser:
             CannotObserve: there is no Chromium, or it does not start.
 
         """
-        chromium = self._ensure_started()
-        relay = self._get_relay(vantage)
-        context = chromium.new_context(
-            proxy={"server": relay.server, "bypass": "<-loopback>"},
-            viewport=_VIEWPORT,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
-            locale="en-US",
-            service_workers="block",
-            storage_state=state,
-        )
+        context = self._create_context(vantage, state)
         try:
-            yield Visitor(context, relay, vantage, self.roots)
+            yield self._create_visitor(context, vantage)
         finally:
             with suppress(BrowserError):
                 context.close()
@@ -252,6 +246,18 @@ class Browser:
             relay.close()
         self._chromium = self._playwright = None
         self._relays.clear()
+
+    def _create_context(self, vantage: Vantage, state: StorageState | None) -> BrowserContext:
+        return self._ensure_started().new_context(
+            proxy={"server": self._get_relay(vantage).server, "bypass": "<-loopback>"},
+            viewport=_VIEWPORT,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
+            locale="en-US",
+            service_workers="block",
+            storage_state=state,
+        )
+
+    def _create_visitor(self, context: BrowserContext, vantage: Vantage) -> Visitor:
+        return Visitor(context, self._get_relay(vantage), vantage, self.roots)
 
     def _get_relay(self, vantage: Vantage) -> SocksRelay:
         # Compare objects, because a rebuilt target has new vantage points with the same names.
@@ -279,6 +285,7 @@ class Browser:
                 executable_path=_launch.find_program(headed=self._headed),
                 headless=not self._headed,
                 slow_mo=self._slowmo_ms,
+                handle_sigint=self._stops_on_interrupt,
                 chromium_sandbox=False,
                 args=[*CHROMIUM_FLAGS, *_launch.list_display_flags(headed=self._headed)],
                 proxy={"server": _DISCARD_PROXY},

@@ -1,0 +1,1 @@
+"""``clusterspec run --watch``: reruns the user's scenarios in one process whenever they are saved."""

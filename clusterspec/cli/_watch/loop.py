@@ -1,0 +1,120 @@
+"""Starts one pytest session after another, and reloads the files that a save has changed."""
+
+from __future__ import annotations
+
+import argparse
+import gc
+import os
+import shutil
+import signal
+import sys
+from collections.abc import Sequence
+from contextlib import ExitStack, suppress
+
+from clusterspec import suites
+from clusterspec.cli import session
+from clusterspec.cli._watch.browsers import KeptBrowsers
+from clusterspec.cli._watch.files import FEATURE_SUFFIX, WatchedFiles
+from clusterspec.cli._watch.output import Printer
+from clusterspec.cli._watch.rerun import Rerun, WatchState
+from clusterspec.cli._watch.triggers import Triggers
+from clusterspec.cli.output import CommandResult, Failure, Status
+from clusterspec.reports import store
+from clusterspec.resources import process_locks
+from clusterspec.resources.run import RunIdentity
+
+_DEFAULT_TIMEOUT_SECONDS = 5.0
+_FOLDER_KIND = "watch"
+_PROMPT = "Watching for changes. Press Enter to rerun, or Ctrl-C to stop."
+
+
+def find_suite(args: argparse.Namespace) -> suites.Suite:
+    """Return the user's suite. Raises Failure if there is none."""
+    root = args.suite or suites.find_inventory_suite(args.inventory)
+    if root is None or not (root / suites.FEATURES).is_dir():
+        raise Failure(
+            f"--watch reruns your own scenarios, but {root or args.inventory.absolute().parent} has none\n"
+            "  to do: create a suite with `clusterspec init`, or name yours with --suite"
+        )
+    return suites.Suite(root.resolve(), own=True)
+
+
+def watch_scenarios(args: argparse.Namespace, pytest_arguments: Sequence[str]) -> CommandResult:
+    """Run the selected scenarios, and rerun them until the user stops. Raises Failure if the first run cannot start."""
+    _reject_options(args)
+    # Python would trust the bytecode of a file that is saved twice within one second.
+    sys.dont_write_bytecode = True
+    with ExitStack() as stack:
+        state = _create_state(args, stack)
+        state.triggers.has_enter, is_first = True, True
+        while not state.triggers.is_stopping:
+            _reload_files(state)
+            rerun = Rerun(state)
+            try:
+                session.run([*pytest_arguments, "--no-report"], plugins=[rerun])
+            except Failure as failure:
+                if is_first:
+                    raise
+                state.printer.print_lines(f"error: {failure}".splitlines(), "red")
+            if is_first:
+                gc.freeze()  # keeps pytest's garbage collections from scanning the imported modules
+            is_first = False
+            if rerun.is_outdated or state.triggers.is_stopping:
+                continue
+            if rerun.started_at is None:  # the session could not start, and would fail again
+                state.triggers.clear()
+            if not state.triggers.poll():
+                state.printer.print_lines([_PROMPT], "dim")
+            if rerun.started_at is None:
+                state.triggers.wait()
+    return CommandResult(status=Status.INTERRUPTED)
+
+
+def _reject_options(args: argparse.Namespace) -> None:
+    given = {
+        "-n": args.workers,
+        "--fault": args.fault,
+        "--preflight": args.preflight,
+        "--reset-canary": args.reset_canary,
+        "--repository": args.repository,
+        "--output json": args.output == "json",
+        "--short": args.short,
+    }
+    if option := next((option for option, value in given.items() if value), ""):
+        raise Failure(f"--watch cannot be combined with {option}")
+    if args.watch_timeout == 0:
+        raise Failure("--watch-timeout is 0 s; a step needs time to wait")
+
+
+def _create_state(args: argparse.Namespace, stack: ExitStack) -> WatchState:
+    run, timeout = RunIdentity(store.new_run_id(), ""), args.watch_timeout or _DEFAULT_TIMEOUT_SECONDS
+    files = WatchedFiles(find_suite(args), args.inventory.absolute())
+    browsers = KeptBrowsers(run, headed=args.headed, slowmo_ms=args.slowmo or 0, timeout_seconds=timeout)
+    # pytest redirects the original descriptors during a session.
+    stream = stack.enter_context(
+        os.fdopen(os.dup(sys.stdout.fileno()), "w", encoding=sys.stdout.encoding, errors="backslashreplace")
+    )
+    keyboard = None
+    with suppress(OSError):  # the standard input is closed
+        keyboard = os.dup(0)
+        stack.callback(os.close, keyboard)
+    triggers = Triggers(files, keyboard, browsers.process_events)
+    for number in (signal.SIGINT, signal.SIGTERM):
+        stack.callback(signal.signal, number, signal.signal(number, triggers.handle_signal))
+    for orphan in process_locks.find_orphaned_folders(_FOLDER_KIND):
+        shutil.rmtree(orphan, ignore_errors=True)
+    evidence = stack.enter_context(process_locks.create_locked_folder(_FOLDER_KIND, run.nonce))
+    stack.callback(browsers.remove)
+    return WatchState(files, triggers, browsers, Printer(stream), evidence, timeout)
+
+
+def _reload_files(state: WatchState) -> None:
+    """Prepare for a session that reads every file again. Code and settings can change any scenario."""
+    triggers = state.triggers
+    if others := {file for file in triggers.saved if file.suffix != FEATURE_SUFFIX}:
+        state.texts.clear()
+        triggers.saved, triggers.has_enter = triggers.saved - others, True
+    # A name in [users] may now stand for another account or password.
+    if others & state.files.settings and state.browsers.current:
+        state.browsers.current.forget_sessions()
+    state.files.unload()
