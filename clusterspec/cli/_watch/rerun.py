@@ -11,7 +11,6 @@ import shutil
 import signal
 import time
 from collections.abc import Generator, Iterable
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -25,6 +24,7 @@ from clusterspec.cli._watch.browsers import TESTS_LOGIN, KeptBrowsers, KeptWindo
 from clusterspec.cli._watch.files import FEATURE_SUFFIX, WatchedFiles
 from clusterspec.cli._watch.triggers import Triggers
 from clusterspec.fixtures import controller, evidence, target
+from clusterspec.fixtures.ordering import get_shared_state
 from clusterspec.reports.attachments import AttachmentWriter
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.run_evaluation import evaluate_scenario
@@ -47,7 +47,6 @@ class WatchState:
         evidence: The temporary folder for the attachments of the latest rerun.
         texts: The text of each scenario when it last ran, by id.
         latest: The ids of the scenarios that the latest rerun selected.
-        uses_cluster: Whether the latest rerun attached to the cluster.
 
     """
 
@@ -59,7 +58,6 @@ class WatchState:
     timeout_seconds: float
     texts: dict[str, object] = field(default_factory=dict[str, object])
     latest: set[str] = field(default_factory=set[str])
-    uses_cluster: bool = False
 
 
 class Rerun:
@@ -99,11 +97,10 @@ class Rerun:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection(self, session: pytest.Session) -> bool | None:
-        """Wait for a trigger. Collect nothing if this session cannot serve it."""
+        """Attach to the cluster and wait for a trigger. Collect nothing if this session cannot serve it."""
         triggers = self._triggers
-        if self._state.uses_cluster:
-            with suppress(NotRun):  # the scenario reports it
-                target.get_target(session.config)
+        if not target.is_lab(session.config) and (failure := target.check(session.config, ())):
+            get_shared_state(session.config).break_target(failure)
         triggers.wait()
         self.is_outdated = self._state.files.features != self._known_features or any(
             file.suffix != FEATURE_SUFFIX for file in triggers.saved
@@ -141,7 +138,6 @@ class Rerun:
         is_green = bool(self._results) and not any(result.red for result in self._results)
         summary = output.summarize_results(self._results, time.monotonic() - self.started_at)
         self._print(config, [summary], "green" if is_green else "red")
-        state.uses_cluster = target.CACHED_TARGET in config.stash
         state.files.add_inputs(())
         if items and state.browsers.current and not self._triggers.is_stopping:
             state.browsers.current.finish_rerun()
