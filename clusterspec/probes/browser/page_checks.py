@@ -39,7 +39,7 @@ class PageCheck:
 
 def describe_text(screen: Screen) -> str:
     """Quote the beginning of a page."""
-    return f"the page reads {format_excerpt(screen.lines)!r}"
+    return f"the page reads {format_excerpt(screen.content or screen.lines)!r}"
 
 
 def describe_controls(screen: Screen, *, buttons: bool) -> str:

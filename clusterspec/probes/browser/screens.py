@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, cast
 
+from clusterspec.probes.browser._activity import PageActivity
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.session import host_of, strip_query
 
@@ -43,6 +44,12 @@ _READ_PAGE_SCRIPT = """() => {
     const TYPED = ["text", "email", "password", "tel", "number"];
     const tidy = text => (text ?? "").replace(/\\s+/g, " ").trim();
     const found = [];
+    const regions = [
+        "dialog, [role=dialog], [role=alertdialog]",
+        "main, [role=main]",
+        "nav, [role=navigation], [role=menubar], [role=menu], [role=toolbar]",
+        "header, footer, aside, [role=banner], [role=contentinfo], [role=complementary]",
+    ].map(selector => ({selector, texts: []}));
     let left = 20000;
     const read = node => {
         if (node.nodeType === Node.TEXT_NODE) return node.data.replace(/\\s+/g, " ");
@@ -55,6 +62,7 @@ _READ_PAGE_SCRIPT = """() => {
         if (control) found.push(control);
         const text = [...children(node)].map(read).join("");
         if (control) control.text = text;
+        for (const {selector, texts} of regions) if (node.matches(selector) && shown(node)) texts.push(text);
         return /^(inline|contents)$/.test(style.display) ? text : `\\n${text}\\n`;
     };
     const text = document.body ? read(document.body) : "";
@@ -72,6 +80,11 @@ _READ_PAGE_SCRIPT = """() => {
     }));
     const lines = text.split("\\n").map(tidy).filter(Boolean).slice(0, 200);
     const facts = {url: location.href, title: document.title, lines, controls, passkey: !!window.clusterspecPasskey};
+    const split = text => text.split("\\n").map(tidy).filter(Boolean);
+    const [inDialog, inMain, inMenu, inMargin] = regions.map(({texts}) => new Set(texts.flatMap(split)));
+    const rank = line =>
+        inDialog.has(line) ? 0 : inMenu.has(line) ? 4 : inMain.has(line) ? 1 : inMargin.has(line) ? 3 : 2;
+    facts.content = split(text).sort((left, right) => rank(left) - rank(right)).slice(0, 60);
     facts.signOut = [...document.querySelectorAll(BUTTON)]
         .some(button => /^(sign|log) ?(out|off)$/i.test(tidy(button.textContent)));
     return {facts, elements: found.map(control => control.node)};
@@ -119,6 +132,7 @@ class Screen:
         controls: The visible fields, links and buttons.
         passkey: Whether the page has requested a passkey.
         has_sign_out: Whether the page has a sign-out control, even inside a closed menu.
+        content: The first lines for a quotation: dialogs and the main content come before the navigation.
 
     """
 
@@ -128,6 +142,7 @@ class Screen:
     controls: tuple[Control, ...] = ()
     passkey: bool = False
     has_sign_out: bool = False
+    content: tuple[str, ...] = field(default=(), compare=False)
 
     @property
     def host(self) -> str:
@@ -156,6 +171,7 @@ class Window:
         was_redirected: Whether a redirect led to the latest page.
         failed_script_request: The URL of a request by the latest page's scripts that got a server error, or "".
         error_responses: The latest requests of any kind that got a status of 400 or higher.
+        activity: The alerts, toasts and failed requests so far.
 
     """
 
@@ -171,6 +187,7 @@ class Window:
         self._read_count = 0
         self._request_counts = Counter[str]()
         context = visitor.context
+        self.activity = PageActivity(context)
         context.add_init_script(_WEBAUTHN_DETECTION_SCRIPT)
         context.on("request", self._on_request)
         context.on("response", self._on_response)
@@ -237,6 +254,7 @@ class Window:
             controls,
             page_data["passkey"],
             page_data["signOut"],
+            content=tuple(page_data["content"]),
         )
 
     def element(self, control: Control) -> ElementHandle:

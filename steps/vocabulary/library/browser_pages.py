@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import mimetypes
 import unicodedata
-from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -12,34 +11,28 @@ from typing import TYPE_CHECKING
 import pytest
 
 from clusterspec import suites
-from clusterspec.probes.browser import elements, page_checks
+from clusterspec.probes.browser import _interactions, elements, page_checks
 from clusterspec.probes.browser._page_text import may_have_words, read_page_texts
-from clusterspec.probes.browser.request_guard import RequestGuard
 from clusterspec.probes.browser.screens import Screen
-from clusterspec.probes.web._readings import fold
-from clusterspec.steps.vocabulary.library import placeholders
+from clusterspec.steps.vocabulary.library._browser_elements import (
+    ELEMENT,
+    expand_input,
+    reject_blank,
+    use_match,
+)
 from clusterspec.steps.vocabulary.library.browser_access import ACTOR_OR_VISITOR, HOLD_SECONDS
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSessions
 from clusterspec.steps.vocabulary.library.declaration import (
     ACTOR,
-    Arguments,
     Effect,
     capture_quoted,
     library_step,
 )
-from clusterspec.steps.vocabulary.library.journey import Journey, SecretWithheld
+from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 
 if TYPE_CHECKING:
     from playwright.sync_api import FilePayload
-
-_ELEMENT = rf"{capture_quoted('name')}(?: next to {capture_quoted('near')})?"
-
-
-def _reject_blank(arguments: Arguments) -> None:
-    for group in ("name", "text", "file"):
-        if group in arguments and not fold(arguments[group]).strip():
-            raise ValueError(f"the {group} is empty; the step needs a value")
 
 
 @library_step(
@@ -61,26 +54,38 @@ def open_page(
 
 
 @library_step(
-    rf"{ACTOR} clicks? {_ELEMENT}",
+    rf"{ACTOR} clicks? {ELEMENT}",
     area="Browser",
     effect=Effect.WRITES,
-    validate=_reject_blank,
-    examples=['When she clicks "Create Issue"', 'When she clicks "Delete" next to "Test {unique}"'],
+    validate=reject_blank,
+    examples=[
+        'When she clicks "Create Issue"',
+        'When she clicks "Delete" next to "Test {unique}"',
+        'When she clicks the element "#toolbar .trash"',
+    ],
 )
-def click_element(browser_sessions: BrowserSessions, user: str | None, name: str, near: str | None) -> None:
+def click_element(
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    name: str,
+    near: str | None,
+    by_selector: str | None = None,
+) -> None:
     """Click the button, link or text with this whole name, and accept a JavaScript confirmation.
 
-    An ambiguous name fails. In every step that names an element, `next to` selects the row or section with a text.
+    An ambiguous name fails. In every step that names an element, `next to` selects the row or section with a text,
+    and `the element "CSS"` can replace the name as a last resort.
+    A click on plain text fails if the page does not react.
     """
-    with browser_sessions.use_element(user, "button or link", name, near) as element:
-        elements.click_and_confirm(element)
+    with use_match(browser_sessions, user, "button or link", name, near, by_selector) as (window, match):
+        _interactions.click(window, match)
 
 
 @library_step(
-    rf"{ACTOR} fills? in {_ELEMENT} with {capture_quoted('value')}(?P<submit> and press(?:es)? Enter)?",
+    rf"{ACTOR} fills? in {ELEMENT} with {capture_quoted('value')}(?P<submit> and press(?:es)? Enter)?",
     area="Browser",
     effect=Effect.WRITES,
-    validate=_reject_blank,
+    validate=reject_blank,
     examples=[
         'When she fills in "Title" with "Test {unique}"',
         'When she fills in "Search" with "etcd" and presses Enter',
@@ -94,35 +99,22 @@ def fill_field(
     near: str | None,
     value: str,
     submit: str | None,
+    by_selector: str | None = None,
 ) -> None:
-    """Replace the text of the field with this label, placeholder or `name` attribute."""
-    with browser_sessions.use_element(user, "field", name, near) as locator:
+    """Replace the text of the field with this label, placeholder or `name` attribute. The field must take the text."""
+    with use_match(browser_sessions, user, "field", name, near, by_selector) as (window, match):
         # Unlike a locator, a handle cannot follow a navigation to another host.
-        field = locator.element_handle()
-        url = frame.url if (frame := field.owner_frame()) else ""
-        text = journey.expand_text(value, destination=url)
-        for secret_name in filter(journey.is_secret, placeholders.list_names(value)):
-            field.evaluate("field => field.dataset.clusterspecSecret = ''")  # masks the field in screenshots
-            secret = placeholders.format_value(journey.get_value(secret_name, url))
-            RequestGuard(locator.page, secret, partial(_may_send, journey, secret_name))
-        field.fill(text)
+        field = match.locator.element_handle()
+        _interactions.fill(window, field, expand_input(journey, window.page, field, value), match.value)
         if submit:
-            field.press("Enter")
-
-
-def _may_send(journey: Journey, placeholder: str, url: str) -> bool:
-    try:
-        journey.get_value(placeholder, url)
-    except SecretWithheld:
-        return False
-    return True
+            _interactions.press_keys(window.page, "Enter", field)
 
 
 @library_step(
-    rf"{ACTOR} selects? {capture_quoted('text')} (?:in|from) {_ELEMENT}",
+    rf"{ACTOR} selects? {capture_quoted('text')} (?:in|from) {ELEMENT}",
     area="Browser",
     effect=Effect.WRITES,
-    validate=_reject_blank,
+    validate=reject_blank,
     examples=['When she selects "High" in "Priority"'],
 )
 def select_option(
@@ -132,9 +124,10 @@ def select_option(
     text: str,
     name: str,
     near: str | None,
+    by_selector: str | None = None,
 ) -> None:
     """Choose an option of a `<select>` element or of a scripted drop-down list."""
-    with browser_sessions.use_element(user, "list", name, near) as element:
+    with browser_sessions.use_element(user, "list", name, near, is_selector=bool(by_selector)) as element:
         if element.evaluate("element => element.localName") == "select":
             element.select_option(journey.expand_text(text))
             return
@@ -144,26 +137,31 @@ def select_option(
 
 
 @library_step(
-    rf"{ACTOR} (?P<clear>un)?checks? {_ELEMENT}",
+    rf"{ACTOR} (?P<clear>un)?checks? {ELEMENT}",
     area="Browser",
     effect=Effect.WRITES,
-    validate=_reject_blank,
+    validate=reject_blank,
     examples=['When she checks "Private"', 'When she unchecks "Notify me"'],
 )
 def set_checkbox(
-    browser_sessions: BrowserSessions, user: str | None, clear: str | None, name: str, near: str | None
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    clear: str | None,
+    name: str,
+    near: str | None,
+    by_selector: str | None = None,
 ) -> None:
     """Set a checkbox, a radio button or a switch."""
-    with browser_sessions.use_element(user, "checkbox", name, near) as element:
+    with browser_sessions.use_element(user, "checkbox", name, near, is_selector=bool(by_selector)) as element:
         # A styled label often covers the input. Playwright still verifies the resulting state.
         element.set_checked(not clear, force=True)
 
 
 @library_step(
-    rf"{ACTOR} uploads? {capture_quoted('file')}(?: containing {capture_quoted('content')})? to {_ELEMENT}",
+    rf"{ACTOR} uploads? {capture_quoted('file')}(?: containing {capture_quoted('content')})? to {ELEMENT}",
     area="Browser",
     effect=Effect.WRITES,
-    validate=_reject_blank,
+    validate=reject_blank,
     examples=[
         'When she uploads "files/photo.jpg" to "Avatar"',
         'When she uploads "{unique}.txt" containing "Hello" to "Attachment"',
@@ -178,13 +176,16 @@ def upload_file(
     content: str | None,
     name: str,
     near: str | None,
+    by_selector: str | None = None,
 ) -> None:
     """Give a file from the suite's folder, or a generated one, to a file field or to a button that asks for one."""
     path = Path(journey.expand_text(file))
     data = _read_suite_file(request, path) if content is None else journey.expand_text(content).encode()
     media_type = mimetypes.guess_type(path)[0] or "application/octet-stream"
     payload: FilePayload = {"name": path.name, "mimeType": media_type, "buffer": data}
-    with browser_sessions.use_element(user, "file field", name, near) as element:
+    with browser_sessions.use_element(
+        user, "file field", name, near, is_selector=bool(by_selector)
+    ) as element:
         elements.choose_file(element, payload)
 
 
@@ -200,7 +201,7 @@ def _read_suite_file(request: pytest.FixtureRequest, path: Path) -> bytes:
     rf"{ACTOR} sees? {capture_quoted('text')}{WITHIN_SUFFIX}",
     area="Browser",
     effect=Effect.READS,
-    validate=_reject_blank,
+    validate=reject_blank,
     examples=['Then she sees "Test {unique}"', 'Then "bob" sees "Completed" within 2 minutes'],
 )
 def check_text_shown(
@@ -209,20 +210,24 @@ def check_text_shown(
     """Wait until the page shows a text as whole words, in any case. Text in input fields does not count."""
     session, text = browser_sessions.get_session(user), _expand_nonblank(journey, text)
 
-    def explain_problem(screen: Screen) -> str:
-        is_shown = session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR and elements.shows_text(
-            session.window.page, text
+    def is_shown() -> bool:
+        # The status is read last, because Playwright delivers the response event during its calls.
+        return (
+            elements.shows_text(session.window.page, text)
+            and session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR
         )
-        return "" if is_shown else page_checks.describe_text(screen)
 
-    browser_sessions.wait_until(session, f"the page shows {text!r}", explain_problem, within)
+    def explain_problem(screen: Screen) -> str:
+        return "" if is_shown() else page_checks.describe_text(screen)
+
+    browser_sessions.wait_until(session, f"the page shows {text!r}", explain_problem, within, is_met=is_shown)
 
 
 @library_step(
     rf"{ACTOR} do(?:es)? not see {capture_quoted('text')}{WITHIN_SUFFIX}",
     area="Browser",
     effect=Effect.READS,
-    validate=_reject_blank,
+    validate=reject_blank,
     examples=['Then she does not see "Site Administration"'],
 )
 def check_text_absent(
@@ -249,5 +254,5 @@ def check_text_absent(
 
 def _expand_nonblank(journey: Journey, written: str) -> str:
     text = journey.expand_text(unicodedata.normalize("NFC", written)).strip()
-    _reject_blank({"text": text})
+    reject_blank({"text": text})
     return text

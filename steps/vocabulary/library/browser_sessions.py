@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import time
 import unicodedata
 from collections.abc import Callable, Generator
 from contextlib import contextmanager
@@ -19,7 +20,11 @@ from pytest_bdd.parser import Scenario
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.probes import deadlines
 from clusterspec.probes.browser import elements, page_checks, user_login
+from clusterspec.probes.browser._interactions import ElementSearch, perform
+from clusterspec.probes.browser._matches import Match
+from clusterspec.probes.browser._urls import format_url
 from clusterspec.probes.browser.any_login import Outcome
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson
@@ -29,7 +34,7 @@ from clusterspec.probes.browser.session import host_and_port_of, host_of, strip_
 from clusterspec.probes.browser.user_login import LoginRequest
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.waiting import Timeouts
+from clusterspec.probes.waiting import NeverHappened, Timeouts, never_give_up
 from clusterspec.steps.vocabulary.library.journey import Journey, get_item
 from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.people import UserWindows
@@ -46,6 +51,8 @@ UNEXPECTED_PAGE = Rule(
 )
 _TIMEOUT = "website_answers"
 _POLL_SECONDS = 0.1
+_CLEANUP_QUIET_SECONDS = 5.0
+"""How long the clean-up of a failed scenario waits on a page that has stopped loading."""
 _NO_WAIT = Timeouts(within=0)
 _SIGN_OUT_WORDS = re.compile(r"(?:sign|log)(?:s|g?ed)?[ _-]?(?:out|off)", re.IGNORECASE)
 _MAY_SIGN_OUT = pytest.StashKey[bool]()
@@ -63,6 +70,7 @@ class BrowserSession:
     Attributes:
         start_url: The URL at which the user signed in, or first opened a page.
         opened_url: The URL that the user last opened.
+        match: The element that `use_element` found last.
 
     """
 
@@ -70,6 +78,7 @@ class BrowserSession:
     start_url: str
     opened_url: str
     is_signed_in: bool = False
+    match: Match | None = None
 
 
 class BrowserSessions:
@@ -200,9 +209,10 @@ class BrowserSessions:
         """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects."""
         window, session.opened_url = session.window, url
         actual: PageCheck | NetworkFailure
+        window.activity.begin_action()
         try:
             window.page.goto(url, wait_until="domcontentloaded")
-            actual = PageCheck(strip_query(window.page.url), window.status)
+            actual = PageCheck(format_url(window.page.url), window.status)
         except BrowserError as error:
             # Chromium reports an error status without a body as a failed navigation.
             has_status = "ERR_HTTP_RESPONSE_CODE_FAILURE" in str(error) or "ERR_INVALID_AUTH" in str(error)
@@ -210,7 +220,8 @@ class BrowserSessions:
                 PageCheck(strip_query(url), window.status) if has_status else window.visitor.failure(error)
             )
         has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
-        self.require(window, UNEXPECTED_PAGE, url, f"{strip_query(url)} loads", actual, holds=has_loaded)
+        self.require(window, UNEXPECTED_PAGE, url, f"{format_url(url)} loads", actual, holds=has_loaded)
+        window.activity.end_action(window.page, "")
         if window.status < HTTPStatus.BAD_REQUEST:
             self._users_by_opened_url.setdefault(window.page.url, set()).add(self._journey.current.name)
 
@@ -225,75 +236,98 @@ class BrowserSessions:
         explain_problem: Callable[[Screen], str],
         within: str | None = None,
         hold: float = 0.0,
+        *,
+        is_met: Callable[[], bool] | None = None,
     ) -> None:
-        """Poll the page until `explain_problem` has returned "" for `hold` seconds."""
-        window = session.window
+        """Poll the page until `explain_problem` has returned "" for `hold` seconds.
+
+        `is_met` is a faster check of the same condition, which saves reading the whole page when it holds.
+        """
+        window, loading_at = session.window, time.monotonic()
 
         def check_page() -> PageCheck:
-            screen = window.read_screen()
             try:
-                problem = explain_problem(screen) if screen else page_checks.STILL_LOADING
+                if is_met and is_met():
+                    problem = ""
+                else:
+                    screen = window.read_screen()
+                    problem = explain_problem(screen) if screen else page_checks.STILL_LOADING
             except BrowserError:
+                if window.visitor.page.is_closed():
+                    raise
                 problem = page_checks.STILL_LOADING
             if problem:
                 self._windows.register_secrets()
             return PageCheck(
-                strip_query(window.page.url), window.status, problem and (window.failure or problem)
+                format_url(window.page.url), window.status, problem and (window.failure or problem)
             )
 
+        def explain_missing_data(_check: PageCheck) -> str | None:
+            nonlocal loading_at
+            if window.is_awaiting_content:
+                loading_at = time.monotonic()
+            is_quiet = time.monotonic() - loading_at >= deadlines.scale_timeout(_CLEANUP_QUIET_SECONDS)
+            return "the scenario has failed, so the data may never have been created" if is_quiet else None
+
         limit = self._journey.sentence.timeouts(within, _TIMEOUT)
+        may_lack_data = self._journey.is_cleaning_up and self._journey.has_failed and not within
         with blaming(UNEXPECTED_PAGE, Ref("Host", "", host_of(session.opened_url))):
-            self._eventually(
-                check_page,
-                lambda check: not check.problem,
-                expected=f"{expected} at {urljoin(session.opened_url, '/')}",
-                timeouts=replace(
-                    self._timeouts[limit] if isinstance(limit, str) else limit, every=_POLL_SECONDS, hold=hold
-                ),
-                vantage=window.visitor.vantage.name,
-            )
+            try:
+                self._eventually(
+                    check_page,
+                    lambda check: not check.problem,
+                    expected=f"{expected} at {_format_location(session)}",
+                    timeouts=replace(
+                        self._timeouts[limit] if isinstance(limit, str) else limit,
+                        every=_POLL_SECONDS,
+                        hold=hold,
+                    ),
+                    vantage=window.visitor.vantage.name,
+                    abort_if=explain_missing_data if may_lack_data else never_give_up,
+                )
+            except NeverHappened as error:  # the page may have changed during the wait
+                error.expected = f"{expected} at {_format_location(session)}"
+                error.story = replace(error.story, expected=error.expected)
+                error.args = (error.story,)
+                raise
+        window.activity.capture_result()
 
     @contextmanager
     def use_element(
-        self, user: str | None, kind: elements.Kind, name: str, near: str | None = None
+        self,
+        user: str | None,
+        kind: elements.Kind,
+        name: str,
+        near: str | None = None,
+        *,
+        is_selector: bool = False,
+        may_be_covered: bool = False,
     ) -> Generator[Locator]:
-        """Wait for exactly one element with this name. A browser error inside the block fails the step."""
+        """Wait for exactly one usable element with this name. A browser error inside the block fails the step."""
         session = self.get_session(user)
         name, row_text = (
             self._journey.expand_text(unicodedata.normalize("NFC", text)) for text in (name, near or "")
         )
-        matches: list[Locator] = []
-
-        def explain_problem(screen: Screen) -> str:
-            session.window.page.wait_for_load_state("domcontentloaded")
-            matches[:] = elements.find_elements(session.window.page, kind, name, row_text)
-            if len(matches) > 1:
-                return f'{len(matches)} elements have that name; choose one with `next to "TEXT"`'
-            return (
-                ""
-                if matches
-                else f"no such element was found; {page_checks.describe_controls(screen, buttons=kind != 'field')}"
-            )
-
-        self.wait_until(session, f"the page has one {kind} {name!r}", explain_problem)
-        try:
-            yield matches[0]
-            session.window.wait_for_writes()
-        except BrowserError as error:
-            # Later lines of the message quote the typed text.
-            actual = PageCheck(
-                strip_query(session.window.page.url), session.window.status, str(error).partition("\n")[0]
-            )
-        else:
-            return
-        self.require(
-            session.window,
-            UNEXPECTED_PAGE,
-            session.opened_url,
-            f"the {kind} {name!r} can be used",
-            actual,
-            holds=False,
+        search = ElementSearch(
+            session.window, kind, name, row_text, is_selector=is_selector, may_be_covered=may_be_covered
         )
+        subject = f"{'element' if is_selector else kind} {name!r}"
+        self.wait_until(
+            session, f"the page has one usable {subject}", search.explain_problem, is_met=search.is_complete
+        )
+        session.match = search.match
+        expected = f"the {subject} can be used"
+        fail = partial(
+            self.require, session.window, UNEXPECTED_PAGE, session.opened_url, expected, holds=False
+        )
+        with perform(session.window, search.match.tag, fail):
+            yield search.match.locator
+
+
+def _format_location(session: BrowserSession) -> str:
+    """Return the URL of the current page, or of the application if the browser shows an error page of its own."""
+    url = session.window.page.url
+    return format_url(url if url.startswith("http") else session.opened_url)
 
 
 class SignedInPage(Protocol):

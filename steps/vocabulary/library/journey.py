@@ -105,6 +105,7 @@ class Journey:
         self.current = Actor("")
         self.cleanups: list[tuple[str, Callable[[], object]]] = []
         self.is_cleaning_up = False
+        self.has_failed = False
         self.is_csrf_scenario = False
         self.headers: dict[tuple[str, str], str] = {}
         """The request headers as written, by user ("" for all users) and lower-case name."""

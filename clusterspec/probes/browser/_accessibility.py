@@ -1,0 +1,106 @@
+"""Read a page's accessibility tree, and suggest the controls in it that resemble a name."""
+
+from __future__ import annotations
+
+import difflib
+import json
+import re
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from clusterspec.probes import deadlines
+from clusterspec.probes.browser._dom import SECRET_FIELDS, build_script
+from clusterspec.probes.browser._page_text import list_loaded_frames
+from clusterspec.probes.browser._urls import format_url
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.redaction import _excerpts
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Frame, Page
+
+    from clusterspec.probes.browser._matches import Kind
+
+_CLICKABLE = ("button", "link", "tab", "menuitem", "option", "checkbox", "radio", "switch", "treeitem")
+_ROLES: dict[Kind, tuple[str, ...]] = {
+    "button or link": _CLICKABLE,
+    "element": (*_CLICKABLE, "heading", "img", "list", "region"),
+    "field": ("textbox", "searchbox", "spinbutton", "combobox"),
+    "list": ("combobox", "listbox"),
+    "option": ("option",),
+    "checkbox": ("checkbox", "radio", "switch"),
+    "file field": ("button",),
+}
+_NODE = re.compile(r"""^ *- ('?)([a-z]+)(?: ("(?:[^"\\\n]|\\.)*"))?""", re.MULTILINE)
+_LINK_TARGET = re.compile(r"^( *- /url: )(.*)", re.MULTILINE)
+_READ_SECRETS_SCRIPT = build_script("""selector => listRoots()
+    .flatMap(root => [...root.querySelectorAll(selector)])
+    .filter(field => field.type !== "hidden" && field.matches("input, textarea, [contenteditable]"))
+    .filter(field => !/^(checkbox|radio|submit|button)$/.test(field.type))
+    .map(field => tidy(readValue(field)))""")
+_UNLABELLED_FIELDS_SCRIPT = """fields => fields
+    .filter(field => !field.labels.length && !field.ariaLabel && !field.placeholder).map(field => field.name)"""
+_TEXT_FIELDS = "textarea[name], input[name]:read-write"
+_TIMEOUT_MS = 5000
+_MAX_SUGGESTIONS, _MAX_NAME_LENGTH = 6, 60
+
+
+def read_tree(page: Page) -> str:
+    """Return the tree of each frame as YAML, without the values of secret fields and the tokens in links."""
+    trees: list[str] = []
+    for frame in list_loaded_frames(page):
+        with suppress(BrowserError):  # the frame is navigating
+            trees.append(f"# {format_url(frame.url)}\n{_read_frame_tree(frame)}\n")
+    return "".join(trees)
+
+
+def _read_frame_tree(frame: Frame) -> str:
+    tree = frame.locator(":root").aria_snapshot(timeout=deadlines.scale_timeout(_TIMEOUT_MS))
+    # A field's value is also a part of the names of its row and its cell.
+    for value in sorted(
+        filter(None, frame.evaluate(_READ_SECRETS_SCRIPT, SECRET_FIELDS)), key=len, reverse=True
+    ):
+        escaped = json.dumps(value, ensure_ascii=False)[1:-1]
+        for spelling in (escaped.replace("'", "''"), escaped, value):
+            tree = re.sub(rf"(?<!\w){re.escape(spelling)}(?!\w)", "(not shown)", tree)
+    return _LINK_TARGET.sub(lambda match: match[1] + format_url(match[2].strip('"')), tree)
+
+
+def suggest_controls(page: Page, kind: Kind, wanted: str) -> str:
+    """Name the controls of a kind, the most similar first. Return "" if the page has none and no namesake."""
+    nodes = [(role, _parse_name(name, quote)) for quote, role, name in _NODE.findall(read_tree(page))]
+    names = [name for role, name in nodes if role in _ROLES[kind]]
+    unnamed_count = names.count("")
+    if kind == "field":
+        for frame in list_loaded_frames(page):
+            by_attribute = (
+                frame.locator(_TEXT_FIELDS).filter(visible=True).evaluate_all(_UNLABELLED_FIELDS_SCRIPT)
+            )
+            names, unnamed_count = [*names, *by_attribute], unnamed_count - len(by_attribute)
+    ranked = sorted(dict.fromkeys(filter(None, names)), key=lambda name: -measure_similarity(name, wanted))
+    quoted = [
+        repr(_excerpts.redact_and_truncate(name, _MAX_NAME_LENGTH)) for name in ranked[:_MAX_SUGGESTIONS]
+    ]
+    other_roles = {role for roles in _ROLES.values() for role in roles} - set(_ROLES[kind])
+    namesakes = [role for role, name in nodes if role in other_roles and name.casefold() == wanted.casefold()]
+    hints = (
+        namesakes and f"that name belongs to an element with the role {namesakes[0]}",
+        quoted and f"the most similar are {', '.join(quoted)}",
+        unnamed_count > 0 and f'{unnamed_count} without a name can be used as `the element "CSS"`',
+    )
+    return "; ".join(hint for hint in hints if hint)
+
+
+def measure_similarity(name: str, wanted: str) -> float:
+    """Return a score in which a shared word counts more than any similarity of spelling."""
+    name, wanted = name.casefold()[:200], wanted.casefold()
+    words, wanted_words = (set(re.findall(r"[^\W_]+", text)) for text in (name, wanted))
+    shared = len(words & wanted_words) / max(len(wanted_words), 1)
+    ratio = difflib.SequenceMatcher(None, name, wanted).ratio()
+    return max(shared, float(wanted in name), ratio**2) + ratio / 2
+
+
+def _parse_name(literal: str, yaml_quote: str) -> str:
+    with suppress(ValueError):
+        name = json.loads(literal.replace("''", "'") if yaml_quote else literal)
+        return re.sub(r"[\ue000-\uf8ff]", "", name).strip()
+    return ""

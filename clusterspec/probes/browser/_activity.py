@@ -1,0 +1,332 @@
+"""Record a window's alerts, toasts and failed requests as they appear. Most are gone when a later step times out."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections import deque
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Protocol
+
+from clusterspec.probes.browser._dom import build_script
+from clusterspec.probes.browser._page_text import list_loaded_frames
+from clusterspec.probes.browser._urls import format_url
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.web._error_text import extract_error_text, is_error_document
+from clusterspec.redaction import _excerpts
+
+if TYPE_CHECKING:
+    from playwright.sync_api import (
+        BrowserContext,
+        ConsoleMessage,
+        Page,
+        Request,
+        Response,
+        WebError,
+        WebSocket,
+    )
+
+# Runs in every frame before the page's own scripts. It reports through the console, which needs no round trip.
+_OBSERVER_SCRIPT = build_script(r"""() => {
+    if (window[STATE]) return;
+    const log = console.debug.bind(console), setTimer = setTimeout.bind(window), now = Date.now;
+    const report = (kind, text) => log(`clusterspec:${kind}:${text.slice(0, 5000)}`);
+    const ERROR_CLASSES = ["error", "danger", "negative", "invalid", "fail"];
+    const NOTICE_CLASSES = ["toast", "snack", "alert", "flash", "notif", "notice", "noty", "growl", "warning"];
+    const LIVE = "[role=alert], [role=alertdialog], [role=status], [aria-live=assertive], [aria-live=polite]";
+    const NOTICE = [LIVE, ...[...ERROR_CLASSES, ...NOTICE_CLASSES].map(word => `[class*=${word} i]`)].join();
+    const NOTICE_TAG = /-(toast|snackbar|alert|notification)\b/;
+    const NO_NOTICE = "a, button, [role=button], nav, [role=navigation], [role=menu], [contenteditable], textarea";
+    const ERROR_CLASS = new RegExp(ERROR_CLASSES.join("|"), "i");
+    const ERROR_TEXT = /error|fail|could ?n.t|can ?n.t|can.t|unable|denied|invalid|went wrong|not allowed|refused/i;
+    const texts = new Map(), changedRoots = new Set();
+    let isScheduled = false, hasInput = false, lateScan;
+    const add = element => texts.has(element) || texts.size > 300 || texts.set(element, "");
+    const scan = () => {
+        isScheduled = false;
+        for (const root of changedRoots) for (const element of root.querySelectorAll(NOTICE)) add(element);
+        changedRoots.clear();
+        for (const [element, previous] of texts) {
+            if (!element.isConnected || element.matches("html, body, h1, h2, h3, h4") || element.closest(NO_NOTICE)) {
+                texts.delete(element);
+                continue;
+            }
+            const isDrawn = element.checkVisibility({opacityProperty: true}) || NOTICE_TAG.test(element.localName);
+            const isShort = isDrawn && element.textContent.length < 20000;
+            const text = isShort ? tidy(readText(element, "button, textarea, select, [contenteditable]")) : "";
+            texts.set(element, text);
+            if (text === previous || !/\p{L}{2}/u.test(text)) continue;
+            if (text.length > 400 && element.role !== "alert") continue;
+            const style = ["class", "variant", "alert-type", "data-type"].map(name => element.getAttribute(name));
+            report(ERROR_CLASS.test(style.join()) || ERROR_TEXT.test(text) ? "error" : "notice", text);
+        }
+    };
+    const state = {changedAt: 0, restructuredAt: 0, scan};
+    Object.defineProperty(window, STATE, {value: state});
+    const schedule = () => {
+        if (!isScheduled) setTimer(scan, 80);
+        isScheduled = true;
+        // A toast that fades in becomes visible without another mutation.
+        clearTimeout(lateScan);
+        lateScan = setTimer(scan, 500);
+    };
+    const observer = new MutationObserver(records => {
+        state.changedAt = now();
+        for (const {type, target, addedNodes} of records) {
+            changedRoots.add(target.getRootNode());
+            if (type !== "attributes") state.restructuredAt = state.changedAt;
+            // Without a role or a class, only the words of new text tell an error.
+            for (const node of !hasInput ? [] : type === "characterData" ? [target] : addedNodes) {
+                const element = node.nodeType === 1 ? node : node.parentElement, text = node.textContent;
+                if (element && text.length < 400 && ERROR_TEXT.test(text)) add(element);
+            }
+        }
+        for (const root of changedRoots) if (!root.querySelectorAll) changedRoots.delete(root);
+        schedule();
+    });
+    const observe = root => {
+        observer.observe(root, {subtree: true, childList: true, attributes: true, characterData: true});
+        changedRoots.add(root);
+        if (NOTICE_TAG.test(root.host?.localName)) add(root.host);
+        return root;
+    };
+    observe(document);
+    const attachShadow = Element.prototype.attachShadow;
+    Element.prototype.attachShadow = function (options) { return observe(attachShadow.call(this, options)); };
+    addEventListener("DOMContentLoaded", () => { listRoots().forEach(observe); scan(); });
+    addEventListener("pagehide", scan);
+    for (const type of ["pointerdown", "keydown", "input"]) addEventListener(type, () => { hasInput = true; }, true);
+    for (const type of ["input", "copy", "scroll", "toggle", "play", "pause", "hashchange", "focusin"])
+        addEventListener(type, () => {
+            if (type !== "focusin" || isEditable(getFocused())) state.changedAt = now();
+        }, true);
+    addEventListener("invalid", ({target}) => {
+        const label = tidy(target.labels?.[0]?.innerText || target.ariaLabel || target.name);
+        if (hasInput && target.type !== "password" && navigator.userActivation.isActive)
+            setTimer(() => getFocused() === target && report("error", `${label}: ${target.validationMessage}`));
+    }, true);
+    // A listener for Playwright's "dialog" event would have to answer the dialog.
+    for (const name of ["alert", "confirm", "prompt"]) {
+        const open = window[name].bind(window);
+        window[name] = (...args) => {
+            state.changedAt = state.restructuredAt = now();
+            report(name, String(args[0] ?? ""));
+            return open(...args);
+        };
+    }
+}""")
+_HAS_CHANGED_SCRIPT = """([key, since]) => (window[Symbol.for("clusterspec")]?.[key] ?? since) >= since"""
+_REPORT = re.compile(r"clusterspec:(error|notice|alert|confirm|prompt):(.+)", re.DOTALL)
+_POSSIBLE_TOKEN = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}")
+_MAX_EVENTS, _MAX_QUOTED_EVENTS, _MAX_REMEMBERED_WRITES = 100, 3, 5
+_MAX_BODY_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 200
+_ERROR, _NOTICE, _MINOR = range(3)
+
+
+class ActionObserver(Protocol):
+    """Keeps a record of the actions in a scenario's windows."""
+
+    def record_action(self, page: Page, description: str) -> None:
+        """Note that the current step has acted on a page."""
+        ...
+
+    def capture_result(self) -> None:
+        """Capture the result of the last action, now that the page has settled or is about to change."""
+        ...
+
+
+@dataclass(slots=True)
+class PageEvent:
+    """A message of a page, or a failed request. `text` is unredacted, and `time` is from `time.time`."""
+
+    rank: int
+    subject: str
+    text: str = field(default="", repr=False)
+    is_body: bool = False
+    time: float = field(default_factory=time.time)
+
+    def quote_text(self, limit: int = _MAX_QUOTE_LENGTH) -> str:
+        """Return the message on one line, without secrets."""
+        text = _excerpts.hide_known_secrets(self.text)
+        text = _POSSIBLE_TOKEN.sub("(not shown)", extract_error_text(text) if self.is_body else text)
+        text = " ".join(text.split())
+        return text if len(text) <= limit else f"{_excerpts.redact_and_truncate(text, limit)} …"
+
+    def describe(self, limit: int = _MAX_QUOTE_LENGTH) -> str:
+        """Return the subject with the quoted message."""
+        return f"{self.subject} “{text}”" if (text := self.quote_text(limit)) else self.subject
+
+
+class PageActivity:
+    """The events of all pages and frames of one browser context.
+
+    Attributes:
+        observer: Is told about each action, if set.
+        action_started_at: When the last action began, from `time.time`.
+
+    """
+
+    def __init__(self, context: BrowserContext) -> None:
+        self.observer: ActionObserver | None = None
+        self.action_started_at = 0.0
+        self._context = context
+        self._events: deque[PageEvent] = deque(maxlen=_MAX_EVENTS)
+        self._writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
+        self._traffic_at = 0.0
+        context.add_init_script(f"({_OBSERVER_SCRIPT})()")
+        context.on("console", self._on_console_message)
+        context.on("request", self._on_traffic)
+        context.on("response", self._on_response)
+        context.on("requestfinished", self._on_request_finished)
+        context.on("requestfailed", self._on_request_failed)
+        context.on("weberror", self._on_script_error)
+        context.on("page", self._follow_page)
+        for page in context.pages:
+            self._follow_page(page)
+
+    def capture_result(self) -> None:
+        """Let the observer capture the result of the last action."""
+        if self.observer:
+            self.observer.capture_result()
+
+    def begin_action(self) -> None:
+        """Start the period in which `has_reacted` looks for an effect."""
+        self.capture_result()
+        self.action_started_at = time.time()
+
+    def end_action(self, page: Page, description: str) -> None:
+        """Tell the observer about an action."""
+        if self.observer:
+            self.observer.record_action(page, description)
+
+    def has_reacted(self, page: Page, *, ignore_attributes: bool = False) -> bool:
+        """Return whether there was a request, a navigation or a DOM change since the action began."""
+        arguments = [
+            "restructuredAt" if ignore_attributes else "changedAt",
+            int(self.action_started_at * 1000),
+        ]
+        try:
+            return self._traffic_at >= self.action_started_at or any(
+                frame.evaluate(_HAS_CHANGED_SCRIPT, arguments) for frame in list_loaded_frames(page)
+            )
+        except BrowserError:  # the page is navigating
+            return True
+
+    def collect_events(self) -> list[PageEvent]:
+        """Return all events, oldest first. Reads the last writes' responses, which passing scenarios never need."""
+        for page in self._context.pages:
+            for frame in list_loaded_frames(page):
+                with suppress(BrowserError):
+                    frame.evaluate("""() => window[Symbol.for("clusterspec")]?.scan()""")
+        while self._writes:
+            request, finished_at = self._writes.popleft()
+            response = None
+            with suppress(BrowserError):
+                response = request.response()
+            is_json = response and response.ok and "json" in response.headers.get("content-type", "")
+            if response and is_json and is_error_document(body := _read_body(response)):
+                self._events.append(
+                    PageEvent(_ERROR, _describe_response(response), body, is_body=True, time=finished_at)
+                )
+        return sorted(self._events, key=lambda event: event.time)
+
+    def select_relevant(self, events: Sequence[PageEvent]) -> list[PageEvent]:
+        """Leave out minor events from before the last action, such as the 401 that precedes a login."""
+        return [event for event in events if event.rank < _MINOR or event.time >= self.action_started_at > 0]
+
+    def _add_event(self, event: PageEvent) -> None:
+        if len(self._events) == _MAX_EVENTS:  # a ticking status line must not displace an error
+            self._events.remove(max(self._events, key=lambda stored: stored.rank))
+        self._events.append(event)
+
+    def _on_traffic(self, _subject: object) -> None:
+        self._traffic_at = time.time()
+
+    def _follow_page(self, page: Page) -> None:
+        self._on_traffic(page)
+        page.on("framenavigated", self._on_traffic)
+        page.on("download", self._on_traffic)
+        page.on("websocket", self._follow_websocket)
+
+    def _follow_websocket(self, websocket: WebSocket) -> None:
+        def on_message(payload: str | bytes) -> None:
+            is_candidate = (
+                isinstance(payload, str) and len(payload) < _MAX_BODY_LENGTH and '"error' in payload
+            )
+            if is_candidate and is_error_document(str(payload)):
+                self._add_event(PageEvent(_NOTICE, "the WebSocket error", str(payload), is_body=True))
+
+        websocket.on("framesent", self._on_traffic)
+        websocket.on("framereceived", on_message)
+
+    def _on_console_message(self, message: ConsoleMessage) -> None:
+        if message.type == "debug" and (match := _REPORT.fullmatch(message.text)):
+            rank, subject = {
+                "error": (_ERROR, "the alert"),
+                "notice": (_NOTICE, "the message"),
+                "alert": (_ERROR, "the JavaScript alert"),
+            }.get(match[1], (_MINOR, "the JavaScript dialog"))
+            self._add_event(PageEvent(rank, subject, match[2]))
+
+    def _on_script_error(self, error: WebError) -> None:
+        self._add_event(PageEvent(_MINOR, "the script error", error.error.message))
+
+    def _on_response(self, response: Response) -> None:
+        request, status = response.request, response.status
+        if status >= HTTPStatus.BAD_REQUEST and request.resource_type in {
+            "document",
+            "xhr",
+            "fetch",
+            "script",
+        }:
+            is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
+            rank = _ERROR if is_refused_write or status >= HTTPStatus.INTERNAL_SERVER_ERROR else _MINOR
+            self._add_event(event := PageEvent(rank, _describe_response(response), is_body=True))
+            event.text = _read_body(response)  # the browser discards it at the next navigation
+
+    def _on_request_finished(self, request: Request) -> None:
+        if request.method != "GET" and request.resource_type in {"xhr", "fetch"}:
+            self._writes.append((request, time.time()))
+
+    def _on_request_failed(self, request: Request) -> None:
+        failure = (request.failure or "").removeprefix("net::")
+        if request.resource_type in {"xhr", "fetch"} and "ERR_ABORTED" not in failure:
+            rank = _MINOR if request.method == "GET" else _NOTICE
+            self._add_event(PageEvent(rank, f"{request.method} {format_url(request.url)}: {failure}"))
+
+
+def summarize_events(events: Sequence[PageEvent]) -> str:
+    """Quote the most telling events: errors before other messages, and the latest first."""
+    descriptions: list[str] = []
+    for event in sorted(events, key=lambda event: (event.rank, -event.time)):
+        # Nested elements report parts of one message, and a toast often repeats a response.
+        text = event.quote_text() or event.subject
+        is_part = not event.is_body and any(
+            event.text != other.text
+            and event.text in other.text
+            and not other.is_body
+            and other.rank <= event.rank
+            for other in events
+            if event.text
+        )
+        if not is_part and event.describe() not in descriptions:
+            is_repeated = any(text in description for description in descriptions)
+            if event.is_body or not is_repeated:
+                descriptions.append(event.subject if is_repeated else event.describe())
+        if len(descriptions) == _MAX_QUOTED_EVENTS:
+            break
+    return ", ".join(dict.fromkeys(descriptions))
+
+
+def _describe_response(response: Response) -> str:
+    return f"HTTP {response.status} for {response.request.method} {format_url(response.url)}"
+
+
+def _read_body(response: Response) -> str:
+    if re.search(r"json|text|xml", response.headers.get("content-type", "text")):
+        with suppress(BrowserError):
+            return response.body()[:_MAX_BODY_LENGTH].decode("utf-8", "replace")
+    return ""

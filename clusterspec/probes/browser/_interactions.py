@@ -1,0 +1,311 @@
+"""Act on a page, and tell when a dialog blocks an action or the action has no effect.
+
+A check fails only on certain evidence, because a working journey must pass. It waits only if that evidence exists.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Generator
+from contextlib import contextmanager, suppress
+from typing import TYPE_CHECKING, Literal, cast
+
+from clusterspec.probes import deadlines
+from clusterspec.probes.browser import _accessibility, page_checks
+from clusterspec.probes.browser._dom import build_script
+from clusterspec.probes.browser._matches import Match, accept_dialogs, find_matches
+from clusterspec.probes.browser._page_text import has_words, list_loaded_frames
+from clusterspec.probes.browser._urls import format_url
+from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
+from clusterspec.probes.browser.page_checks import PageCheck
+from clusterspec.redaction import _excerpts
+
+if TYPE_CHECKING:
+    from playwright.sync_api import ElementHandle, Locator, Page
+
+    from clusterspec.probes.browser._matches import Kind
+    from clusterspec.probes.browser.screens import Screen, Window
+
+QUIET_SECONDS = 2.0
+"""How long a loaded page gets to show something optional, or to react to an action."""
+_MAX_LOADING_SECONDS = 15.0
+_POLL_MILLISECONDS = 50
+_TRIAL_MILLISECONDS = 2000
+_SUGGESTION_SECONDS = 1.0
+"""The delay before the first suggestions, and between two. Reading the accessibility tree is slow."""
+_MAX_NAME_LENGTH = 80
+_TAKES_FOCUS_SCRIPT = build_script("field => { field.focus(); return contains(field, getFocused()); }")
+_HAS_TAKEN_SCRIPT = build_script(r"""(field, [text, previous]) => {
+    const simplify = value => value.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
+    const value = readValue(field), focused = getFocused();
+    if (!field.isConnected || simplify(value) === simplify(text)) return true;
+    // A mask may rewrite the text, and a search box may hand the focus to another field.
+    return value.trim() !== "" && (value !== previous || contains(field, focused))
+        || isEditable(focused) && simplify(readValue(focused)).includes(simplify(text));
+}""")
+_IS_PLAIN_TEXT_SCRIPT = build_script("""element => getComputedStyle(element).cursor !== "pointer"
+    && !element.isContentEditable && !listAncestors(element).some((each, depth) => each.matches(
+        "a, button, input, select, textarea, label, summary, canvas, video, audio, [onclick], [draggable=true],"
+        + "[tabindex]:not([tabindex='-1']), [aria-selected], [aria-current], [role=button], [role=link], [role=tab],"
+        + "[role^=menuitem], [role=option], [role=checkbox], [role=radio], [role=switch], [role=treeitem]"
+    ) || depth < 4 && each.matches("[class*=selected i], [class*=active i], [class*=current i]"))""")
+_NAME_DIALOGS_SCRIPT = build_script("() => listDialogs().map(nameDialog)")
+_READ_DIALOGS_SCRIPT = build_script(
+    r"() => listDialogs().map(dialog => `${nameDialog(dialog)}\n${readText(dialog)}`)"
+)
+_GET_DIALOG_SCRIPT = build_script("index => listDialogs()[index]")
+_IS_OPEN_SCRIPT = build_script("dialog => listDialogs().includes(dialog)")
+_FIND_BUTTON_SCRIPT = build_script("""(dialog, pattern) => listDescendants(dialog).find(each =>
+    each.matches("button, a, [role=button], input[type=button]") && isShown(each)
+    && [each.ariaLabel, readText(each), each.title, each.value].some(name => RegExp(pattern, "i").test(tidy(name))))""")
+_CLOSE_NAMES = r"^((close|dismiss)( (this )?(dialog|modal|window))?|[x\u00d7\u2715\u2716])$"
+_DECLINE_NAMES = r"^(cancel|skip( tour)?|not now|(maybe |remind me )?later|no,? thanks|got it)[.!]?$"
+_GET_FOCUSED_SCRIPT = build_script("() => getFocused()")
+_IS_EDITABLE_SCRIPT = build_script("element => isEditable(element)")
+
+
+class ActionFailed(Exception):
+    """An action had no effect. The text says what was observed."""
+
+
+class ElementSearch:
+    """Looks for exactly one usable element. After `is_complete` has returned True, `match` is that element."""
+
+    match: Match
+
+    def __init__(
+        self, window: Window, kind: Kind, name: str, near: str, *, is_selector: bool, may_be_covered: bool
+    ) -> None:
+        self._window, self._kind, self._name, self._near = window, kind, name, near
+        self._is_selector, self._may_be_covered = is_selector, may_be_covered
+        self._problem = self._hints = ""
+        self._hinted_at = time.monotonic()
+
+    def is_complete(self) -> bool:
+        """Search the page once. Raises BrowserError during a navigation."""
+        page, self._problem = self._window.page, page_checks.STILL_LOADING
+        page.wait_for_load_state("domcontentloaded")
+        matches = find_matches(page, self._kind, self._name, self._near, is_selector=self._is_selector)
+        if len(matches) == 1:
+            self.match = matches[0]
+            self._problem = "" if self._may_be_covered else _explain_obstacle(self.match, self._kind)
+            return not self._problem
+        verb = "match" if self._is_selector else "have that name"
+        self._problem = f'{len(matches)} elements {verb}; choose one with `next to "TEXT"`' if matches else ""
+        return False
+
+    def explain_problem(self, screen: Screen) -> str:
+        """Say why the last search failed."""
+        if self._problem:
+            return self._problem
+        if time.monotonic() - self._hinted_at >= _SUGGESTION_SECONDS:
+            self._hints, self._hinted_at = self._build_hints(), time.monotonic()
+        return f"no such element was found{self._hints or f'; {page_checks.describe_text(screen)}'}"
+
+    def _build_hints(self) -> str:
+        page = self._window.page
+        if self._near and find_matches(page, self._kind, self._name, is_selector=self._is_selector):
+            return f" next to {self._near!r}, only elsewhere"
+        suggestions = (
+            "" if self._is_selector else _accessibility.suggest_controls(page, self._kind, self._name)
+        )
+        return f"{describe_open_dialog(page)}{'; ' * bool(suggestions)}{suggestions}"
+
+
+def _explain_obstacle(match: Match, kind: Kind) -> str:
+    """Return what keeps a user from an element, or "". Only a suspicious element costs a round trip."""
+    if kind == "field":
+        if match.is_disabled:
+            return "the field is disabled or read-only"
+        is_blocked = (match.dialog or match.is_inert) and not match.locator.evaluate(_TAKES_FOCUS_SCRIPT)
+    elif kind == "checkbox":
+        is_blocked = match.is_inert and not match.locator.is_checked()
+    elif kind == "file field" or match.tag.startswith("select"):
+        is_blocked = False
+    else:
+        is_disabled = match.is_disabled and kind != "element"
+        is_blocked = (match.cover or match.is_inert or is_disabled) and not _accepts_pointer(
+            match.locator, kind
+        )
+        if is_blocked and is_disabled and not match.is_inert:
+            return "the element is disabled"
+    if not is_blocked:
+        return ""
+    if match.dialog:
+        return f"the dialog {_quote(match.dialog)} blocks it; add a step that closes the dialog"
+    return f"it is covered by {match.cover}" if match.cover else "that part of the page is inert"
+
+
+def _accepts_pointer(element: Locator, kind: Kind) -> bool:
+    try:
+        attempt = element.hover if kind == "element" else element.click
+        attempt(trial=True, timeout=deadlines.scale_timeout(_TRIAL_MILLISECONDS))
+    except BrowserTimedOut:
+        return False
+    return True
+
+
+def _quote(name: str) -> str:
+    return repr(_excerpts.redact_and_truncate(name, _MAX_NAME_LENGTH))
+
+
+def describe_open_dialog(page: Page) -> str:
+    """Return a clause that names the topmost dialog, or ""."""
+    for frame in list_loaded_frames(page):
+        with suppress(BrowserError):
+            if names := frame.evaluate(_NAME_DIALOGS_SCRIPT):
+                return f"; the dialog {_quote(names[0])} is open"
+    return ""
+
+
+@contextmanager
+def perform(window: Window, description: str, fail: Callable[[PageCheck], None]) -> Generator[None]:
+    """Record the action in the block and wait for its writes. Call `fail` if it fails or has no effect."""
+    window.activity.begin_action()
+    try:
+        yield
+        window.wait_for_writes()
+    except (BrowserError, ActionFailed) as error:
+        problem = str(error).partition("\n")[0]  # later lines quote the typed text
+    else:
+        window.activity.end_action(window.page, description)
+        return
+    fail(PageCheck(format_url(window.page.url), window.status, problem + describe_open_dialog(window.page)))
+
+
+def wait_briefly(window: Window, is_met: Callable[[], object], seconds: float = QUIET_SECONDS) -> bool:
+    """Return whether a condition becomes true before the page has been loaded for some seconds."""
+    started_at = loading_at = time.monotonic()
+    while True:
+        is_last = time.monotonic() - loading_at >= deadlines.scale_timeout(seconds)
+        with suppress(BrowserError):  # the page is navigating
+            if is_met():
+                return True
+        if is_last:
+            return False
+        window.page.wait_for_timeout(_POLL_MILLISECONDS)
+        if window.is_awaiting_content and time.monotonic() - started_at < _MAX_LOADING_SECONDS:
+            loading_at = time.monotonic()
+
+
+def click(window: Window, match: Match, button: Literal["left", "right"] = "left", count: int = 1) -> None:
+    """Click an element. Raises ActionFailed if it is plain text and the page does not react."""
+    page = window.page
+    is_plain_text = match.is_text and match.locator.evaluate(_IS_PLAIN_TEXT_SCRIPT)
+    with accept_dialogs(page):
+        match.locator.click(button=button, click_count=count)
+    if is_plain_text and not wait_briefly(window, lambda: window.activity.has_reacted(page)):
+        suggestions = _accessibility.suggest_controls(page, "button or link", match.name)
+        raise ActionFailed(
+            f"that is plain text ({match.tag}), and the click caused no request, navigation or change"
+            f"{'; ' * bool(suggestions)}{suggestions}"
+        )
+
+
+def fill(window: Window, field: ElementHandle, text: str, previous_value: str) -> None:
+    """Replace a field's text. Raises ActionFailed if the field does not take it and the page does not react."""
+
+    def has_taken_text() -> bool:
+        with suppress(BrowserError):  # the field has submitted its form
+            # A field for tags or recipients moves the text into new elements.
+            return field.evaluate(_HAS_TAKEN_SCRIPT, [text, previous_value]) or window.activity.has_reacted(
+                window.page, ignore_attributes=True
+            )
+        return True
+
+    field.fill(text)
+    if not wait_briefly(window, has_taken_text):
+        raise ActionFailed("the field did not take the text")
+
+
+def get_focused_element(page: Page) -> ElementHandle:
+    """Return the element that receives the keys, in any frame or shadow root."""
+    frame = page.main_frame
+    while True:
+        element = cast("ElementHandle", frame.evaluate_handle(_GET_FOCUSED_SCRIPT))
+        if (inner := element.content_frame()) is None or not inner.url:
+            return element
+        frame = inner
+
+
+def is_editable(element: ElementHandle) -> bool:
+    """Return whether an element accepts text."""
+    return element.evaluate(_IS_EDITABLE_SCRIPT)
+
+
+def press_keys(page: Page, keys: str, element: ElementHandle | None = None) -> None:
+    """Press a key combination. Unlike `page.keyboard`, an element waits for the navigation that this starts."""
+    try:
+        with accept_dialogs(page):
+            (element or get_focused_element(page)).press(keys)
+    except BrowserError as error:
+        if "Unknown key" in str(error):
+            raise ValueError(
+                f"{keys!r} is not a key; write a name such as Enter, Escape, ArrowDown or Control+a, or use `clicks`"
+            ) from None
+        raise
+
+
+def type_outside_field(window: Window, text: str) -> None:
+    """Type shortcuts. Raises ActionFailed if the page does not react, unless it may have drawn on a canvas."""
+    page = window.page
+    page.keyboard.type(text)
+    if not wait_briefly(window, lambda: window.activity.has_reacted(page) or page.locator("canvas").count()):
+        raise ActionFailed("no field has the focus, and the keys caused no request, navigation or change")
+
+
+def drag(source: Locator, target: Locator) -> None:
+    """Drag in several moves. Libraries for dragging ignore a single jump, and put a preview under the pointer."""
+    mouse = source.page.mouse
+    source.hover()
+    start = _get_centre(source)
+    with accept_dialogs(source.page):
+        mouse.down()
+        try:
+            # The preview can repeat the target's name, so the target is resolved before the drag begins.
+            handle = target.element_handle()
+            mouse.move(start[0] + 10, start[1] + 10, steps=3)
+            handle.scroll_into_view_if_needed()
+            x, y = _get_centre(handle)
+            mouse.move(x, y + 1, steps=8)
+            source.page.wait_for_timeout(
+                2 * _POLL_MILLISECONDS
+            )  # libraries look for the drop zone on a timer
+            mouse.move(x, y)
+        finally:
+            mouse.up()
+
+
+def _get_centre(element: Locator | ElementHandle) -> tuple[float, float]:
+    if (box := element.bounding_box()) is None:
+        raise ActionFailed("the element has disappeared")
+    return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+
+def find_dialog(page: Page, name: str) -> ElementHandle | None:
+    """Return the topmost open dialog whose name or text has these words."""
+    for frame in list_loaded_frames(page):
+        for index, text in enumerate(frame.evaluate(_READ_DIALOGS_SCRIPT)):
+            if has_words(text, name):
+                return frame.evaluate_handle(_GET_DIALOG_SCRIPT, index).as_element()
+    return None
+
+
+def dismiss_dialog(window: Window, dialog: ElementHandle) -> None:
+    """Close a dialog without agreeing to anything. Raises ActionFailed if it stays open."""
+
+    def is_closed() -> bool:
+        with suppress(BrowserError):  # the page has navigated
+            return not dialog.evaluate(_IS_OPEN_SCRIPT)
+        return True
+
+    for names in (_CLOSE_NAMES, _DECLINE_NAMES, ""):
+        if not names:
+            window.page.keyboard.press("Escape")
+        elif button := dialog.evaluate_handle(_FIND_BUTTON_SCRIPT, names).as_element():
+            button.click()
+        else:
+            continue
+        if wait_briefly(window, is_closed):
+            return
+    raise ActionFailed('neither a close button nor Escape closes it; use `clicks "NAME" if it appears`')

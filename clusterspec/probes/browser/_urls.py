@@ -1,0 +1,32 @@
+"""Show a page's URL with those parts of its query and fragment that only select a view."""
+
+from __future__ import annotations
+
+import re
+
+_SENSITIVE_NAME = re.compile(
+    r"code|state|token|key|sig|pass|pw|secret|auth|sess|sid|nonce|otp|pin|ticket|hash|[cx]srf|cred|invit|^.$",
+    re.IGNORECASE,
+)
+_NAME = re.compile(r"[\w.\[\]-]{1,30}")
+_WORD = r"(?:[a-z]{1,16}(?:[A-Z][a-z]{2,15}){0,2}|[A-Z][a-z]{1,15}|[A-Z]{1,8}|\d{1,5})"
+_PLAIN_VALUE = re.compile(rf"(?:{_WORD}(?:[_.-]{_WORD}){{0,2}})?")
+
+
+def format_url(url: str) -> str:
+    """Return a URL in which each value that could be a code or a token is replaced with "…"."""
+    rest, _, fragment = url.partition("#")
+    base, _, query = rest.partition("?")
+    parameters = "&".join(dict.fromkeys(map(_format_parameter, filter(None, query.split("&")))))
+    route = fragment.partition("?")[0]
+    if not route.startswith(("/", "!/")) or "=" in route:
+        return f"{base}{'?' * bool(parameters)}{parameters}"
+    segments = (part if part == "!" or _PLAIN_VALUE.fullmatch(part) else "…" for part in route.split("/"))
+    return f"{base}{'?' * bool(parameters)}{parameters}#{'/'.join(segments)}"
+
+
+def _format_parameter(parameter: str) -> str:
+    name, separator, value = parameter.partition("=")
+    if not (separator and _NAME.fullmatch(name)):
+        return "…"
+    return parameter if _PLAIN_VALUE.fullmatch(value) and not _SENSITIVE_NAME.search(name) else f"{name}=…"

@@ -1,0 +1,215 @@
+"""Browser steps for the keyboard, the mouse and optional dialogs."""
+
+from __future__ import annotations
+
+import unicodedata
+from contextlib import AbstractContextManager
+from functools import partial
+
+from clusterspec.probes.browser import _interactions, elements
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.steps.vocabulary.library._browser_elements import (
+    ELEMENT,
+    expand_input,
+    has_secret,
+    reject_blank,
+    use_match,
+)
+from clusterspec.steps.vocabulary.library.browser_sessions import (
+    UNEXPECTED_PAGE,
+    BrowserSession,
+    BrowserSessions,
+)
+from clusterspec.steps.vocabulary.library.declaration import ACTOR, Effect, capture_quoted, library_step
+from clusterspec.steps.vocabulary.library.journey import Journey
+from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
+
+_TARGET = (
+    rf"(?P<target_by_selector>the element )?{capture_quoted('target')}"
+    rf"(?: next to {capture_quoted('target_near')})?"
+)
+
+
+def _perform(
+    sessions: BrowserSessions, session: BrowserSession, expected: str
+) -> AbstractContextManager[None]:
+    fail = partial(
+        sessions.require, session.window, UNEXPECTED_PAGE, session.opened_url, expected, holds=False
+    )
+    return _interactions.perform(session.window, "", fail)
+
+
+@library_step(
+    rf"{ACTOR} press(?:es)? {capture_quoted('keys')}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=reject_blank,
+    literal=["keys"],
+    examples=['When she presses "Control+Enter"', 'When she presses "Escape"'],
+)
+def press_keys(browser_sessions: BrowserSessions, user: str | None, keys: str) -> None:
+    """Press a [key](https://playwright.dev/python/docs/api/class-keyboard#keyboard-press) in the focused element."""
+    session = browser_sessions.get_session(user)
+    with _perform(browser_sessions, session, f"{keys} can be pressed"):
+        _interactions.press_keys(session.window.page, keys)
+
+
+@library_step(
+    rf"{ACTOR} types? {capture_quoted('value')}",
+    area="Browser",
+    effect=Effect.WRITES,
+    examples=['When she types "Test {unique}"'],
+)
+def type_text(journey: Journey, browser_sessions: BrowserSessions, user: str | None, value: str) -> None:
+    """Type into the focused element, key by key. If that is no field, the page must react to the keys."""
+    session = browser_sessions.get_session(user)
+    window = session.window
+    # A click often moves the focus only after an animation.
+    has_field = _interactions.wait_briefly(
+        window, lambda: _interactions.is_editable(_interactions.get_focused_element(window.page))
+    )
+    with _perform(browser_sessions, session, "the focused element takes the text"):
+        if has_secret(journey, value):
+            if not has_field:
+                raise _interactions.ActionFailed("no field has the focus, so the secret was not typed")
+            # Single keys could reach the next page, or another host.
+            field = _interactions.get_focused_element(window.page)
+            text = expand_input(journey, window.page, field, value)
+            field.evaluate(
+                "(field, text) => field.ownerDocument.execCommand('insertText', false, text)", text
+            )
+        elif has_field:
+            window.page.keyboard.type(journey.expand_text(value))
+        else:
+            _interactions.type_outside_field(window, journey.expand_text(value))
+
+
+@library_step(
+    rf"{ACTOR} (?P<gesture>double|right)-clicks? {ELEMENT}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=reject_blank,
+    examples=['When she double-clicks "notes.txt"', 'When she right-clicks "notes.txt"'],
+)
+def click_with_gesture(
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    gesture: str,
+    name: str,
+    near: str | None,
+    by_selector: str | None,
+) -> None:
+    """Double-click or right-click what `clicks` would find, or else the element with this label, title or `alt`."""
+    with use_match(browser_sessions, user, "element", name, near, by_selector) as (window, match):
+        _interactions.click(window, match, *(("left", 2) if gesture == "double" else ("right", 1)))
+
+
+@library_step(
+    rf"{ACTOR} hovers? over {ELEMENT}",
+    area="Browser",
+    effect=Effect.READS,
+    validate=reject_blank,
+    examples=['When she hovers over "Test {unique}"'],
+)
+def hover_over_element(
+    browser_sessions: BrowserSessions, user: str | None, name: str, near: str | None, by_selector: str | None
+) -> None:
+    """Move the pointer to an element, for example to show its menu."""
+    with browser_sessions.use_element(user, "element", name, near, is_selector=bool(by_selector)) as element:
+        element.hover()
+
+
+@library_step(
+    rf"{ACTOR} drags? {ELEMENT} to {_TARGET}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=reject_blank,
+    examples=[
+        'When she drags "Test {unique}" to "Done"',
+        'When she drags "Test {unique}" to the element "#done"',
+    ],
+)
+def drag_element(
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    name: str,
+    near: str | None,
+    by_selector: str | None,
+    target: str,
+    target_near: str | None,
+    target_by_selector: str | None,
+) -> None:
+    """Drag an element to the centre of another with the mouse."""
+    with (
+        browser_sessions.use_element(user, "element", name, near, is_selector=bool(by_selector)) as source,
+        browser_sessions.use_element(
+            user, "element", target, target_near, is_selector=bool(target_by_selector), may_be_covered=True
+        ) as destination,
+    ):
+        _interactions.drag(source, destination)
+
+
+@library_step(
+    rf"{ACTOR} dismiss(?:es)? the dialog {capture_quoted('name')} if it appears{WITHIN_SUFFIX}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=reject_blank,
+    examples=['When she dismisses the dialog "What\'s new" if it appears'],
+)
+def dismiss_optional_dialog(
+    journey: Journey, browser_sessions: BrowserSessions, user: str | None, name: str, within: str | None
+) -> None:
+    """Close the dialog that has this name or text, with a button such as Close or Cancel, or else with Escape.
+
+    The step passes if no such dialog appears within 2 seconds after the page has loaded, or the time after `within`.
+    """
+    session, name = browser_sessions.get_session(user), _expand_name(journey, name)
+    window = session.window
+    if _interactions.wait_briefly(
+        window, lambda: _interactions.find_dialog(window.page, name), _get_seconds(journey, within)
+    ):
+        with _perform(browser_sessions, session, f"the dialog {name!r} can be dismissed"):
+            if dialog := _interactions.find_dialog(window.page, name):
+                _interactions.dismiss_dialog(window, dialog)
+
+
+@library_step(
+    rf"{ACTOR} clicks? {ELEMENT} if it appears{WITHIN_SUFFIX}",
+    area="Browser",
+    effect=Effect.WRITES,
+    validate=reject_blank,
+    examples=[
+        'When she clicks "Accept cookies" if it appears',
+        'When she clicks "Skip" if it appears within 10 seconds',
+    ],
+)
+def click_optional_element(
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    user: str | None,
+    name: str,
+    near: str | None,
+    by_selector: str | None,
+    within: str | None,
+) -> None:
+    """Click an element if it appears within 2 seconds after the page has loaded, or the time after `within`."""
+    window, texts = (
+        browser_sessions.get_session(user).window,
+        [_expand_name(journey, text) for text in (name, near)],
+    )
+    if _interactions.wait_briefly(
+        window,
+        lambda: elements.find_elements(window.page, "button or link", *texts, is_selector=bool(by_selector)),
+        _get_seconds(journey, within),
+    ):
+        with use_match(browser_sessions, user, "button or link", name, near, by_selector) as (_, match):
+            _interactions.click(window, match)
+
+
+def _expand_name(journey: Journey, written: str | None) -> str:
+    return journey.expand_text(unicodedata.normalize("NFC", written or ""))
+
+
+def _get_seconds(journey: Journey, within: str | None) -> float:
+    limit = journey.sentence.timeouts(within, "")
+    return limit.within if isinstance(limit, Timeouts) else _interactions.QUIET_SECONDS
