@@ -26,19 +26,26 @@ RUNS_WITH_VERDICTS, RUNS_WITH_FINGERPRINTS, RUNS_WITH_EVIDENCE = 400, 100, 20
 _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
-def prune_runs(out: Path, *, verdicts: int = RUNS_WITH_VERDICTS, evidence: int = RUNS_WITH_EVIDENCE) -> None:
+def prune_runs(
+    out: Path,
+    *,
+    verdicts: int = RUNS_WITH_VERDICTS,
+    evidence: int = RUNS_WITH_EVIDENCE,
+    regressions: int | None = None,
+) -> None:
     """Delete the files that are past retention. Files that cannot be deleted are retried next time.
 
     Args:
         out: The folder of saved runs.
         verdicts: The number of runs, and of days, for which ``results.json`` is kept.
         evidence: The number of most recent runs that keep all their files.
+        regressions: The number of runs that keep their files because they show a regression; by default, all.
 
     """
     for runs in history.query_index(
         out, lambda index: [index.runs(*cluster_and_target) for cluster_and_target in index.places()]
     ):
-        to_delete, to_reduce = _find_expired(runs, verdicts, evidence)
+        to_delete, to_reduce = _find_expired(runs, verdicts, evidence, regressions)
         recent = {run.id for run in runs[:RUNS_WITH_FINGERPRINTS]}
         for run_id in to_delete:
             shutil.rmtree(out / "runs" / run_id, ignore_errors=True)
@@ -49,14 +56,16 @@ def prune_runs(out: Path, *, verdicts: int = RUNS_WITH_VERDICTS, evidence: int =
                 )
 
 
-def _find_expired(runs: Sequence[PastRun], verdicts: int, evidence: int) -> tuple[list[str], list[str]]:
+def _find_expired(
+    runs: Sequence[PastRun], verdicts: int, evidence: int, regressions: int | None
+) -> tuple[list[str], list[str]]:
     """Return the ids of runs to delete, and of runs to reduce to their verdicts. ``runs`` is newest first."""
     last_of_day: dict[str, str] = {}
     for run in runs:
         last_of_day.setdefault(store.get_run_day(run.id), run.id)
     retained_ids = {*(run.id for run in runs[:verdicts]), *[*last_of_day.values()][:verdicts]}
     retained = [run for run in runs if run.id in retained_ids]
-    keep_in_full = find_regression_boundaries(reversed(retained))
+    keep_in_full = set(sorted(find_regression_boundaries(reversed(retained)), reverse=True)[:regressions])
     return [run.id for run in runs if run.id not in retained_ids], [
         run.id for run in retained[evidence:] if run.id not in keep_in_full
     ]

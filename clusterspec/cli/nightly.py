@@ -69,6 +69,13 @@ def _add_scenario_options(parser: parsing.Parser) -> None:
         default="conformance",
         help="the scenarios to run (default: conformance)",
     )
+    parser.add_argument(
+        "--scenario",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="run only this id, feature or category, apart from the nightly run and its history (repeatable)",
+    )
 
 
 def _add_run_options(parser: parsing.Parser) -> None:
@@ -90,6 +97,13 @@ def _add_run_options(parser: parsing.Parser) -> None:
     )
     parser.add_argument(
         "--shard", metavar="I/N@NIGHT", help="run shard I of N; shard 0 merges the results and reports them"
+    )
+    parser.add_argument("--name", help="with --scenario: the name of the schedule (default: journeys)")
+    parser.add_argument(
+        "--every",
+        type=_parse_interval,
+        metavar="INTERVAL",
+        help="the interval at which a timer starts this run",
     )
 
 
@@ -129,7 +143,11 @@ def _add_install_options(parser: parsing.Parser) -> None:
         metavar="FOLDER",
         help="only write the units or manifests to this folder",
     )
-    parser.add_argument("--name", help="systemd: the name of the units (default: the cluster name)")
+    parser.add_argument(
+        "--name",
+        help="with --scenario: the name of the schedule (default: journeys); otherwise that of the systemd units "
+        "(default: the cluster name)",
+    )
     parser.add_argument("--image", help="kubernetes: the clusterspec container image")
     parser.add_argument(
         "--shards",
@@ -186,13 +204,15 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
 
     extras.require("nightly")
     from clusterspec.inventory import load
-    from clusterspec.nightly import command, own_pins
+    from clusterspec.nightly import _schedules, command, own_pins
     from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
     from clusterspec.provisioning.credentials import refuse_outside_its_lab
     from clusterspec.provisioning.private_ca import trust_ca
     from clusterspec.provisioning.provider import ProviderOptions, provider_for
     from clusterspec.reports import gitignore
 
+    if args.gate and args.scenario:
+        raise Failure("--scenario cannot be combined with --gate")
     try:
         index = command.parse_shard(args.shard) if args.shard else None
         file, shard, runs_dir = command.select_inventory(
@@ -219,9 +239,10 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
         implicit_context=not (args.context or original_inventory.names_cluster),
         suite=_find_suite(args, file),
     )
+    config = _schedules.configure(config, args.scenario, args.name, args.every)
     with trust_ca(inventory.cluster.ca_file):
         if not args.test_channels:
-            gitignore.create_ignored_folder(config.out)
+            gitignore.create_ignored_folder(runs_dir.absolute())
         if args.gate:
             from clusterspec.verify import gate
 
@@ -240,17 +261,16 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
 
     in_cluster = args.scheduler == "kubernetes"
     kubernetes_options = {"--image": args.image, "--shards": args.shards, "--wide-rights": args.wide_rights}
+    systemd_options = {"--name": args.name and not args.scenario}
     if invalid_options := [
-        option
-        for option, value in ({"--name": args.name} if in_cluster else kubernetes_options).items()
-        if value
+        option for option, value in (systemd_options if in_cluster else kubernetes_options).items() if value
     ]:
         raise Failure(f"{invalid_options[0]} needs --scheduler={'systemd' if in_cluster else 'kubernetes'}")
     plan = _build_plan(args)
     if in_cluster:
         schedule = cronjob.CronJob(plan, args.image or "", args.shards or 0, args.wide_rights)
         schedule.check()
-        steps = _apply_cronjob(schedule)
+        steps = _apply_cronjob(schedule, args.context)
     else:
         schedule = systemd.Service(plan)
         steps = systemd.install(schedule)
@@ -269,6 +289,7 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
 def _build_plan(args: argparse.Namespace) -> InstallPlan:
     """Collect and validate the settings of the schedule to install."""
     from clusterspec.inventory import load
+    from clusterspec.nightly import _schedules
     from clusterspec.nightly.configuration import with_fixed_context
     from clusterspec.nightly.install import systemd
     from clusterspec.nightly.install.plan import InstallPlan
@@ -277,12 +298,21 @@ def _build_plan(args: argparse.Namespace) -> InstallPlan:
     if args.scheduler == "systemd":
         systemd.use_owner_home(file)
     original_inventory = load(file)
-    inventory = with_fixed_context(original_inventory, args.context)
-    name = args.name or (file.stem if file.parent == systemd.CONFIG_DIR else inventory.cluster.name)
+    applies_cronjob = args.scheduler == "kubernetes" and not args.write_to
+    has_cluster = original_inventory.cluster.provider != "none"
+    if applies_cronjob and not (has_cluster or args.context):
+        raise Failure(
+            f"{file} names no cluster to install the CronJob in\n  to do: add --context=NAME or --write-to=FOLDER"
+        )
+    inventory = with_fixed_context(original_inventory, args.context if has_cluster else None)
+    default_name = file.stem if file.parent == systemd.CONFIG_DIR else inventory.cluster.name
+    schedule = _schedules.check_name(args.name or _schedules.DEFAULT_NAME) if args.scenario else ""
     plan = InstallPlan(
         inventory=inventory,
         file=file,
-        name=name,
+        name=default_name if schedule else args.name or default_name,
+        schedule=schedule,
+        selectors=tuple(args.scenario),
         profile=args.profile,
         confirmed=args.confirm_target,
         at=args.at,
@@ -293,7 +323,6 @@ def _build_plan(args: argparse.Namespace) -> InstallPlan:
         context=None if inventory.cluster == original_inventory.cluster else inventory.cluster.context,
     )
     plan.check()
-    applies_cronjob = args.scheduler == "kubernetes" and not args.write_to
     schedules_writes = args.scheduler == "systemd" and args.profile != "readonly"
     if (applies_cronjob or schedules_writes) and not (args.context or original_inventory.names_cluster):
         raise Failure(
@@ -305,12 +334,18 @@ def _build_plan(args: argparse.Namespace) -> InstallPlan:
     return plan
 
 
-def _apply_cronjob(schedule: CronJob) -> Iterator[str]:
+def _apply_cronjob(schedule: CronJob, context: str | None) -> Iterator[str]:
+    from dataclasses import replace
+
     from clusterspec.nightly.install import kubernetes
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.provisioning.provider import ProviderOptions, provider_for
 
-    target = provider_for(schedule.plan.inventory, ProviderOptions()).attach()
+    inventory = schedule.plan.inventory
+    if inventory.cluster.provider == "none":
+        cluster = replace(inventory.cluster, name=context, provider="existing", context=context)
+        inventory = replace(inventory, cluster=cluster)
+    target = provider_for(inventory, ProviderOptions()).attach()
     yield f"installing the CronJob in cluster {target.name} (identity {target.identity})"
     yield from kubernetes.install(schedule, Api(target.kubeconfig, target.vantages["workstation"]))
 

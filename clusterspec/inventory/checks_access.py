@@ -312,6 +312,7 @@ def _check_nightly(
                 "kubernetes_secret, which cannot be read while the cluster is down",
                 f"file, environment or command, for the credential that nightly.{key} names",
             )
+    yield from _check_monitors(nightly)
     for number, window in enumerate(nightly.maintenance):
         if window.end <= window.start or window.end - window.start > MAX_MAINTENANCE_WINDOW:
             allowed = f"a time after start, and at most {MAX_MAINTENANCE_WINDOW.days} days later"
@@ -322,6 +323,24 @@ def _check_nightly(
             "true",
             "false, or set cluster.identity as well: this permission must be tied to one cluster",
         )
+
+
+def _check_monitors(nightly: Nightly) -> Iterator[Mistake]:
+    """Reject a push URL in the inventory, which reports quote, and a monitor that two results would share."""
+    monitors = {"heartbeat": nightly.heartbeat} if nightly.heartbeat else {}
+    monitors |= {f"features.{name}": monitor for name, monitor in nightly.features.items()}
+    if nightly.heartbeat and nightly.heartbeat.schedule:
+        allowed = "nothing: only the monitors in [nightly.features] can belong to a schedule"
+        yield Mistake("nightly.heartbeat.schedule", f'"{nightly.heartbeat.schedule}"', allowed)
+    keys: dict[tuple[str, str], str] = {}
+    for key, monitor in monitors.items():
+        if monitor.kind != "gatus" and re.search(r"/api/push|/[0-9a-f]{8}(-[0-9a-f]{4}){3}-", monitor.url):
+            allowed = "the server's address; the push URL is a secret, and belongs in the credential"
+            yield Mistake(f"nightly.{key}.url", "a push URL", allowed)
+        identity = monitor.url.rstrip("/"), "" if monitor.kind == "gatus" else monitor.credential
+        if (first := keys.setdefault(identity, key)) != key:
+            allowed = "a monitor of its own, because one success would hide the other's failure"
+            yield Mistake(f"nightly.{key}", f"the same monitor as nightly.{first}", allowed)
 
 
 def _check_service_paths(services: Mapping[str, Service]) -> Iterator[Mistake]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Annotated, Literal
@@ -15,7 +16,7 @@ _SLUG_DESCRIPTION = 'an owner and a repository, for example "ops/cluster"'
 RepositorySlug = Annotated[
     str, Field(strict=True, pattern=r"^[\w.-]+/[\w.-]+$", description=_SLUG_DESCRIPTION)
 ]
-CHANNELS = ("heartbeat", "notifications", "issues", "metrics")
+CHANNELS = ("heartbeat", "notifications", "issues", "metrics", "features")
 """The keys that configure a reporting channel for nightly runs."""
 UNNAMED = "unnamed"
 """The placeholder cluster name if `cluster.name` is omitted, until the name is read from a kubeconfig."""
@@ -50,13 +51,17 @@ class Budgets(Table):
 class Heartbeat(Table):
     """A dead man's switch: an endpoint that alerts if a nightly run does not report its result."""
 
-    kind: Literal["healthchecks", "gatus"]
-    """`"healthchecks"`: the pinging API of Healthchecks; `"gatus"`: an external endpoint of Gatus"""
+    kind: Literal["healthchecks", "gatus", "uptime-kuma"]
+    """`"healthchecks"`: the pinging API of Healthchecks; `"gatus"`: an external endpoint of Gatus; `"uptime-kuma"`:
+    a push monitor of Uptime Kuma"""
     url: kinds.Url
     """Healthchecks: the ping endpoint without the check, such as `https://hc-ping.com`. Gatus:
-    `https://status.example.org/api/v1/endpoints/GROUP_NAME/external`"""
+    `https://status.example.org/api/v1/endpoints/GROUP_NAME/external`. Uptime Kuma: its address, without `/api`"""
     credential: kinds.Text
-    """the name under `[credentials]` of the check's UUID or `ping-key/slug`; for Gatus, of the endpoint's token"""
+    """the name under `[credentials]` of the check's UUID or `ping-key/slug`, of the Gatus endpoint's token, or of
+    Uptime Kuma's push token. For Healthchecks and Uptime Kuma, it may hold the whole push URL instead"""
+    schedule: kinds.Label | None = None
+    """only for a feature: the one schedule that reports to it, such as `"journeys"`; by default, every run does"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,6 +138,9 @@ class Nightly(Table):
     """the expected duration of each phase"""
     maintenance: tuple[Window, ...] = ()
     """maintenance windows, during which runs are recorded but send no notification"""
+    features: Mapping[str, Heartbeat] = field(default_factory=dict[str, Heartbeat])
+    """the monitor of each feature, by its path, such as `"apps/wiki"`, or by a folder or a scenario id; with the keys
+    of `[nightly.heartbeat]`"""
 
     @property
     def channels(self) -> tuple[str, ...]:
@@ -148,5 +156,6 @@ class Nightly(Table):
             "issues.credential": self.issues and self.issues.credential,
             "bucket.access_key": self.bucket and self.bucket.access_key,
             "bucket.secret_key": self.bucket and self.bucket.secret_key,
+            **{f"features.{name}.credential": monitor.credential for name, monitor in self.features.items()},
         }
         return {key: name for key, name in names_by_key.items() if name}

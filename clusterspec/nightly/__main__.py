@@ -13,8 +13,9 @@ from pathlib import Path
 from clusterspec import paths
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import command, own_pins
+from clusterspec.nightly import _schedules, command, own_pins
 from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
+from clusterspec.nightly.install import intervals
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
@@ -63,6 +64,11 @@ def main(
     )
     if not args.test_channels:
         gitignore.create_ignored_folder(config.out)
+    try:
+        config = _schedules.configure(config, args.scenario, args.name, args.every)
+    except UserError as problem:
+        print(f"error: {problem}", file=sys.stderr)
+        return Outcome.UNKNOWN
     with trust_ca(inventory.cluster.ca_file):
         if args.gate:
             return gate.run(own_pins.configure_pins(config, making=False), args.gate).status
@@ -79,6 +85,8 @@ def _parse_arguments(root: Path, arguments: list[str] | None) -> argparse.Namesp
         )
     except ValueError as error:
         parser.error(str(error))
+    if args.gate and args.scenario:
+        parser.error("--scenario cannot be combined with --gate")
     return args
 
 
@@ -101,6 +109,20 @@ def _build_parser(root: Path) -> argparse.ArgumentParser:
         choices=PROFILES,
         default="conformance",
         help="the scenarios to run (default: conformance)",
+    )
+    parser.add_argument(
+        "--scenario",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="run only this id, feature or category, with a history of its own (repeatable)",
+    )
+    parser.add_argument("--name", help="with --scenario: the name of the schedule (default: journeys)")
+    parser.add_argument(
+        "--every",
+        type=intervals.parse,
+        metavar="INTERVAL",
+        help="the interval at which a timer starts this run",
     )
     parser.add_argument(
         "--run-dir",

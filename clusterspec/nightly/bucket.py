@@ -44,7 +44,10 @@ def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
     documents = {
         name: (folder / name).read_bytes() for name in publish.DOCUMENTS if (folder / name).is_file()
     }
-    prefixes = ("",) if _repeats_previous_run(config, run_id) else (f"runs/{run_id}/", "")
+    if config.schedule:  # only its latest report, because nothing deletes old ones
+        prefixes = (f"schedules/{config.schedule}/",)
+    else:
+        prefixes = ("",) if _repeats_previous_run(config, run_id) else (f"runs/{run_id}/", "")
     objects = {
         f"{cluster}/{prefix}{name}": content for prefix in prefixes for name, content in documents.items()
     }

@@ -1,9 +1,9 @@
 """Reports the start and outcome of a nightly run through every configured channel.
 
-The channels are notifications (sent to Apprise URLs, called addresses), an issue tracker, a heartbeat monitor and
-Prometheus metrics. If a channel fails, the remaining channels are still used, and the heartbeat and metrics report
-the failure. The nightly state file (`memory.py`) records what each recipient was sent, so that only changes are
-announced. A finding is a problem that a run detected; `mended` findings have been resolved.
+The channels are notifications (sent to Apprise URLs, called addresses), an issue tracker, a heartbeat monitor, the
+monitors of features and Prometheus metrics. If a channel fails, the remaining channels are still used, and the
+heartbeat and metrics report the failure. The nightly state file (`memory.py`) records what each recipient was sent, so
+that only changes are announced. A finding is a problem that a run detected; `mended` findings have been resolved.
 """
 
 from __future__ import annotations
@@ -16,7 +16,18 @@ from functools import partial
 from pathlib import Path
 
 from clusterspec.inventory import Issues
-from clusterspec.nightly import bucket, heartbeat, issues, memory, metrics, news, notifications, session
+from clusterspec.nightly import (
+    _feature_monitors,
+    _scenario_metrics,
+    bucket,
+    heartbeat,
+    issues,
+    memory,
+    metrics,
+    news,
+    notifications,
+    session,
+)
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.delivery import try_channel
 from clusterspec.nightly.memory import NightlyState
@@ -25,7 +36,7 @@ from clusterspec.provisioning.secret import Secret
 from clusterspec.reports.findings import FindingComparison, RunFinding
 
 CHANNEL_OK = "works"
-_CHANNELS = ("notifications", "issues", "heartbeat")
+_CHANNELS = ("notifications", "issues", "features", "heartbeat")
 _ISSUE_RECIPIENT = "issue"
 """The recipient key of the issue tracker. Other recipients are keyed by their address fingerprint."""
 
@@ -54,11 +65,19 @@ class _Reporter:
         While a run is in progress, `nightly_run` is None and `deadline` is the Unix time by which it must finish.
         """
         config, settings = self.config, self.config.inventory.nightly
-        if folder := settings.metrics:
+        if (folder := settings.metrics) and config.schedule:
+            cluster = config.inventory.cluster.name
+            yield from try_channel(
+                "metrics",
+                lambda: _scenario_metrics.write(folder, cluster, config.schedule, self.state, config.every),
+            )
+        elif folder:
             destination = (folder, config.inventory.cluster.name, config.tier)
             yield from try_channel(
                 "metrics",
-                lambda: metrics.write(*destination, self.state, settings.budgets, nightly_run, deadline),
+                lambda: metrics.write(
+                    *destination, self.state, settings.budgets, nightly_run, deadline, config.every
+                ),
             )
         yield from self.read_errors or try_channel("memory", lambda: memory.write(config.memory, self.state))
 
@@ -161,7 +180,8 @@ def report_start(config: NightlyConfig, started: float | None = None) -> Iterato
 def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[str]:
     """Report the outcome of a nightly run. Yield an error message for each channel that fails.
 
-    A run in a maintenance window is only recorded, and its heartbeat repeats the previous state.
+    A run in a maintenance window is only recorded, and its heartbeat repeats the previous state. The monitors of
+    features always get the real result.
     """
     reporter, settings = _Reporter.load(config), config.inventory.nightly
     previous_state = reporter.state
@@ -177,6 +197,12 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
             problems += reporter.deliver(channel, nightly_run, send)
         elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
             reporter.state = reporter.state.with_delivery(channel, nightly_run.finished)
+    if _feature_monitors.select_monitors(config.inventory, config.schedule):
+        problems += reporter.deliver(
+            "features",
+            nightly_run,
+            lambda: _feature_monitors.report_features(config, nightly_run, reporter.state.scenarios),
+        )
     if monitor := settings.heartbeat:
         channel_errors = tuple(problems)
         is_success = (
@@ -203,9 +229,10 @@ def send_test_messages(config: NightlyConfig) -> Mapping[str, str]:
     """Send a test message through every channel, and return each channel's result."""
     results = _test_channels(config)
     if monitor := config.inventory.nightly.heartbeat:
+        product = "Gatus" if monitor.kind == "gatus" else "Uptime Kuma"
         results["heartbeat"] = (
-            "not tried: Gatus would record a test message as a real result"
-            if monitor.kind == "gatus"
+            f"not tried: {product} would record a test message as a real result"
+            if monitor.kind != "healthchecks"
             else _get_channel_result(
                 "heartbeat",
                 lambda: heartbeat.send_test_ping(monitor, config.read_credential(monitor.credential)),
@@ -229,7 +256,7 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
     monitor = settings.heartbeat
     if not settings.channels:
         return {**results, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
-    if set(results.values()) != {CHANNEL_OK}:
+    if not _all_work(results):
         return {**results, "heartbeat": "not sent"} if monitor else results
     reporter, message = (
         _Reporter.load(config),
@@ -243,7 +270,7 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
                 monitor, config.read_credential(monitor.credential), message, well=is_success
             ),
         )
-    if set(results.values()) == {CHANNEL_OK} and not reporter.state.finished:
+    if _all_work(results) and not reporter.state.finished:
         reporter.state = reporter.state.with_start(time.time())
         results["saved runs"] = next(reporter.save_state(None), CHANNEL_OK)
     return results
@@ -252,7 +279,9 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
 def _test_channels(config: NightlyConfig) -> dict[str, str]:
     settings, tests = config.inventory.nightly, dict[str, Callable[[], object]]()
     if name := settings.notifications:
-        title = f"Test message from the nightly runs of {config.inventory.cluster.name}"
+        title = (
+            f"Test message from the {config.schedule or 'nightly'} runs of {config.inventory.cluster.name}"
+        )
         tests["notifications"] = lambda: notifications.send(
             config.read_credential(name), title, "Nothing is wrong."
         )
@@ -260,7 +289,18 @@ def _test_channels(config: NightlyConfig) -> dict[str, str]:
         tests["issues"] = lambda: issues.check_access(tracker, config.read_credential(tracker.credential))
     if bucket_config := settings.bucket:
         tests["bucket"] = lambda: bucket.upload_test_object(config, bucket_config)
-    return {channel: _get_channel_result(channel, send) for channel, send in tests.items()}
+    results = {channel: _get_channel_result(channel, send) for channel, send in tests.items()}
+    if _feature_monitors.select_monitors(config.inventory, config.schedule):
+        tested: list[bool] = []
+        result = _get_channel_result(
+            "features", lambda: tested.append(_feature_monitors.send_test_pings(config))
+        )
+        results["features"] = result if all(tested) else _feature_monitors.NOT_TRIED
+    return results
+
+
+def _all_work(results: Mapping[str, str]) -> bool:
+    return set(results.values()) <= {CHANNEL_OK, _feature_monitors.NOT_TRIED}
 
 
 def _get_channel_result(channel: str, send: Callable[[], object]) -> str:

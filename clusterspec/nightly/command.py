@@ -25,6 +25,7 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import channels, night, own_pins, shards
 from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
+from clusterspec.probes import _login_backoff
 from clusterspec.runner.options import add_tools_to_path
 
 EXIT_INTERRUPTED = 128 + signal.SIGTERM
@@ -159,7 +160,7 @@ def _run_nightly(config: NightlyConfig) -> CommandResult:
     run_data = {
         run_field.name: getattr(nightly_run, run_field.name)
         for run_field in dataclasses.fields(nightly_run)
-        if run_field.name != "tier"
+        if run_field.name not in {"tier", "scenarios"}
     }
     data = {
         **run_data,
@@ -181,6 +182,10 @@ def _send_first_heartbeat(config: NightlyConfig) -> CommandResult:
     if connection_errors := config.admit():
         return _report_error("error", connection_errors[0], Outcome.UNKNOWN)
     config.out.mkdir(parents=True, exist_ok=True)
+    if config.schedule and (pages := config.inventory.nightly.pages):
+        pages.mkdir(exist_ok=True)
+    if config.login_state:  # the user may have corrected a credential whose change cannot be detected
+        _login_backoff.reset_delays(config.login_state)
     return _report_channels(channels.send_first_heartbeat(config))
 
 

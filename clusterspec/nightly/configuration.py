@@ -74,6 +74,10 @@ class NightlyConfig:
         own_pins: The automatically created file of expected results (pins file), if the user provides none.
         implicit_context: Whether the kubeconfig context was not chosen by the user. If so, only read-only
             scenarios run.
+        schedule: The name of a schedule of selected scenarios, or "" for a run of the whole profile.
+        selectors: The ids, features or categories that the schedule selects.
+        every: The interval between runs in minutes, if there are several a day.
+        login_state: The folder in which frequent runs record refused credentials.
 
     """
 
@@ -88,6 +92,10 @@ class NightlyConfig:
     suite: Path | None = None
     own_pins: Path | None = None
     implicit_context: bool = False
+    schedule: str = ""
+    selectors: tuple[str, ...] = ()
+    every: int | None = None
+    login_state: Path | None = None
 
     @property
     def folder(self) -> Path:
@@ -102,7 +110,7 @@ class NightlyConfig:
     @property
     def plants(self) -> bool:
         """Whether the run may inject a fault to verify that the scenarios detect it."""
-        return self.is_lab or self.inventory.nightly.plant_faults
+        return (self.is_lab and not self.schedule) or self.inventory.nightly.plant_faults
 
     @property
     def memory(self) -> Path:
@@ -123,6 +131,7 @@ class NightlyConfig:
             *([f"--suite={self.suite}"] if self.suite else []),
             *([f"--pin-file={self.own_pins}"] if self.own_pins else []),
             *([f"{OPTION}={self.confirmed}"] if self.confirmed else []),
+            *([f"--login-backoff={self.login_state}"] if self.login_state else []),
             # Keep the lab, so that the fault is injected into the same lab that just passed.
             *(["--keep"] if self.is_lab else []),
         ]
@@ -140,7 +149,8 @@ class NightlyConfig:
 
     def preflight(self) -> tuple[str, ...]:
         """Test the run's prerequisites, and return a message for each missing one. Raises like ``admit``."""
-        return self.admit() or (() if self.is_lab else tuple(self._find_missing_prerequisites()))
+        is_skipped = self.inventory.cluster.provider != "existing" or self.schedule
+        return self.admit() or (() if is_skipped else tuple(self._find_missing_prerequisites()))
 
     def admit(self) -> tuple[str, ...]:
         """Check whether the run may start. Return the error if the cluster is unreachable.
@@ -152,6 +162,7 @@ class NightlyConfig:
         """
         if self.is_lab:
             self.provider.check()
+        if self.inventory.cluster.provider != "existing":
             return ()
         try:
             target = self.provider.attach()

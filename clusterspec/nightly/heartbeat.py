@@ -1,20 +1,22 @@
-"""Reports each nightly run to a monitor (Healthchecks or Gatus) that alerts if it receives nothing.
+"""Reports each nightly run to a monitor (Healthchecks, Gatus or Uptime Kuma) that alerts if it receives nothing.
 
 Throughout this module, `key` is the monitor's credential, and `well` is true to report a success and false to report
 a failure.
-The protocols follow Healthchecks' ``hc/api/views.py`` and pinging API manual, and ``api/external_endpoint.go`` of
-Gatus 5.
+The protocols follow Healthchecks' ``hc/api/views.py`` and pinging API manual, ``api/external_endpoint.go`` of
+Gatus 5, and ``server/routers/api-router.js`` of Uptime Kuma 1.23 and 2.
 """
 
 from __future__ import annotations
 
 import math
+import re
 import uuid
 from collections.abc import Mapping
 from http import HTTPStatus
-from urllib.parse import quote_plus
+from urllib.parse import parse_qsl, quote_plus
 
 from clusterspec.inventory import Heartbeat
+from clusterspec.jsonobjects import parse_json_object
 from clusterspec.nightly import messages
 from clusterspec.nightly.delivery import (
     Busy,
@@ -31,17 +33,19 @@ _MAX_PING_BYTES = 10_000
 """The number of body bytes that a self-hosted Healthchecks stores by default."""
 _MAX_GATUS_ERROR_BYTES = 3_000
 """Gatus takes the error from the query string, and limits request headers to 8 KiB (4 KiB if configured)."""
+_MAX_KUMA_MESSAGE_BYTES = 1_500
+"""Uptime Kuma takes the message from the query string too, and shows it in a table cell."""
 _ACCEPTED_PING_RESPONSES = frozenset({(200, "OK"), (201, "Created")})
 _HOUR = 3600
 _SHORT_GRACE_MINUTES = 30
 """The grace time in minutes for frequent runs. They are short, but wait for timeouts on a broken cluster."""
-_WRONG_SERVER_MESSAGE = "the response is not from Healthchecks: check nightly.heartbeat.url"
+_WRONG_SERVER_MESSAGE = "the response is not from Healthchecks: check its url in the inventory"
 
 
 def report_start(heartbeat: Heartbeat, key: Secret, started: float) -> None:
     """Report that a run has started, so that Healthchecks also raises an alarm if it does not end.
 
-    Gatus has no such message. Raises ``NotDelivered``.
+    The other monitors have no such message. Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
         _ping_healthchecks(heartbeat, key, "start", query=_build_run_query(heartbeat, started))
@@ -65,13 +69,15 @@ def report_outcome(
         _ping_healthchecks(
             heartbeat, key, "" if well else "fail", message, _build_run_query(heartbeat, nightly_run.started)
         )
-    else:
-        message = _format_message(
-            nightly_run, problems, _MAX_GATUS_ERROR_BYTES, lambda message: len(quote_plus(message))
-        )
-        _post_to_gatus(
-            heartbeat, key, message, max(nightly_run.finished - nightly_run.started, 0.0), is_success=well
-        )
+        return
+    seconds = max(nightly_run.finished - nightly_run.started, 0.0)
+    limit, send = (
+        (_MAX_GATUS_ERROR_BYTES, _post_to_gatus)
+        if heartbeat.kind == "gatus"
+        else (_MAX_KUMA_MESSAGE_BYTES, _push_to_kuma)
+    )
+    message = _format_message(nightly_run, problems, limit, lambda message: len(quote_plus(message)))
+    send(heartbeat, key, message, seconds, is_success=well)
 
 
 def is_successful(nightly_run: NightlyRun, problems: tuple[str, ...]) -> bool:
@@ -87,17 +93,20 @@ def send_initial_result(heartbeat: Heartbeat, key: Secret, message: str, *, well
     if heartbeat.kind == "healthchecks":
         _ping_healthchecks(heartbeat, key, "" if well else "fail", message)
     else:
-        _post_to_gatus(heartbeat, key, message, 0.0, is_success=well)
+        send = _post_to_gatus if heartbeat.kind == "gatus" else _push_to_kuma
+        send(heartbeat, key, message, 0.0, is_success=well)
 
 
 def send_test_ping(heartbeat: Heartbeat, key: Secret) -> bool:
     """Send a test message that does not change the monitor's state, and return whether one was sent.
 
-    Nothing is sent to Gatus, which counts every message as a result. Raises ``NotDelivered``.
+    Nothing is sent to Gatus or Uptime Kuma, which count every message as a result. Raises ``NotDelivered``.
     """
     if heartbeat.kind == "healthchecks":
         _ping_healthchecks(heartbeat, key, "log", "A test of clusterspec.")
         return True
+    if heartbeat.kind == "uptime-kuma":
+        _read_push_token(heartbeat, key)
     return False
 
 
@@ -117,6 +126,9 @@ def recommend_settings(heartbeat: Heartbeat, deadline: float, every: int | None 
         )
     if heartbeat.kind == "healthchecks":
         return f"In Healthchecks, set the period to {period} and the grace time to {grace}."
+    if heartbeat.kind == "uptime-kuma":
+        seconds = (every + _SHORT_GRACE_MINUTES) * 60 if every else (24 + hours) * _HOUR
+        return f"In Uptime Kuma, set the heartbeat interval to {seconds} seconds and the retries to 0."
     return (
         f"In Gatus, set heartbeat.interval to {interval}, "
         "and failure-threshold and success-threshold of its alerts to 1."
@@ -142,8 +154,10 @@ def _ping_healthchecks(
     message: str | None = None,
     query: Mapping[str, str] | None = None,
 ) -> None:
-    url = "/".join(filter(None, [heartbeat.url.rstrip("/"), key.reveal().strip().strip("/"), event]))
-
+    # After a query such as ?create=1, the event would be ignored, and a failure would count as a success.
+    check, _, own_query = _strip_address(heartbeat, key).partition("#")[0].partition("?")
+    url = "/".join(filter(None, [heartbeat.url.rstrip("/"), check.strip("/"), event]))
+    query = {**dict(parse_qsl(own_query)), **(query or {})}
     not_found_message = f"Healthchecks does not know the check in {key.name}: it was not found"
 
     def attempt() -> None:
@@ -173,13 +187,48 @@ def _post_to_gatus(
 ) -> None:
     query = {
         "success": str(is_success).lower(),
-        "duration": f"{seconds:.0f}s",
+        "duration": f"{seconds * 1000:.0f}ms",
         **({} if is_success else {"error": error}),
     }
     headers = {"Authorization": f"Bearer {key.reveal().strip()}"}
     response = request_with_retries("POST", heartbeat.url, headers=headers, query=query)
     if (response.status_code, response.content) != (200, b""):
-        raise NotDelivered("the response is not from Gatus: check nightly.heartbeat.url")
+        raise NotDelivered("the response is not from Gatus: check its url in the inventory")
+
+
+def _push_to_kuma(
+    heartbeat: Heartbeat, key: Secret, message: str, seconds: float, *, is_success: bool
+) -> None:
+    url = f"{heartbeat.url.rstrip('/')}/api/push/{_read_push_token(heartbeat, key)}"
+    query = {"status": "up" if is_success else "down", "msg": message, "ping": f"{seconds * 1000:.0f}"}
+    wrong_server_message = "the response is not from Uptime Kuma: check its url in the inventory"
+    try:
+        response = request_with_retries("GET", url, query=query)  # version 1 accepts no other method
+    except Rejected as rejected:
+        if rejected.status != HTTPStatus.NOT_FOUND:
+            raise
+        is_kuma = (parse_json_object(rejected.body) or {}).get("ok") is False
+        unknown_message = f"Uptime Kuma has no active monitor with the token in {key.name}"
+        raise NotDelivered(f"{unknown_message if is_kuma else wrong_server_message} (404)") from None
+    # Uptime Kuma serves its dashboard with the status 200 at every other path.
+    if (parse_json_object(response.content) or {}).get("ok") is not True:
+        raise NotDelivered(wrong_server_message)
+
+
+def _read_push_token(heartbeat: Heartbeat, key: Secret) -> str:
+    """Return Uptime Kuma's token. The push URL that it displays ends in ``?status=up``, which must not be sent."""
+    token = _strip_address(heartbeat, key).removeprefix("api/push/").partition("?")[0]
+    if not re.fullmatch(r"[\w-]+", token, re.ASCII):
+        raise NotDelivered(f"{key.name} holds neither a push token nor a push URL")
+    return token
+
+
+def _strip_address(heartbeat: Heartbeat, key: Secret) -> str:
+    """Return a credential without the monitor's address, in case it holds the whole push URL."""
+    value = key.reveal().strip().removeprefix(f"{heartbeat.url.rstrip('/')}/")
+    if "://" in value:
+        raise NotDelivered(f"the push URL in {key.name} does not begin with {heartbeat.url}")
+    return value
 
 
 def _build_run_query(heartbeat: Heartbeat, started: float) -> dict[str, str]:

@@ -103,17 +103,16 @@ def run_specification(
     ``selection`` replaces the profile's pytest selection options. ``how`` holds extra options that do not affect the
     selection.
     """
-    tracker, selection_options = (
-        NewRunTracker.now(config.out),
-        PROFILES[config.tier] if selection is None else selection,
-    )
+    tracker = NewRunTracker.now(config.out)
+    own_selection = (*PROFILES[config.tier], *(f"--scenario={selector}" for selector in config.selectors))
+    selection_options = own_selection if selection is None else selection
     worker_count = config.inventory.nightly.workers
     workers = [f"--numprocesses={worker_count}"] if worker_count > 1 else []
     arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selection_options, *how]
     process_result = session.run(arguments, config.folder, within)
-    return evaluate_session(
-        process_result, tracker, " ".join(selection_options), needs_pins=config.own_pins is None
-    )
+    # A selector that matches nothing stops the run, so a schedule needs no pins.
+    needs_pins = config.own_pins is None and not config.schedule
+    return evaluate_session(process_result, tracker, " ".join(selection_options), needs_pins=needs_pins)
 
 
 def evaluate_session(

@@ -11,7 +11,9 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from clusterspec import text
 from clusterspec.inventory.problem import UserError
+from clusterspec.nightly._statuses import ScenarioStatus, mark_unknown
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.reports import codec
 from clusterspec.reports.findings import RunFinding
@@ -36,6 +38,7 @@ class NightlyState:
         alarmed: Whether the last heartbeat reported a failure.
         findings: The unresolved problems that were reported to each address and to the issue tracker.
         to_pin: The last reminder to update the expected results (the pins file) that was sent to every address.
+        scenarios: The status of each scenario after the last run.
 
     """
 
@@ -49,6 +52,7 @@ class NightlyState:
     alarmed: bool = False
     findings: Mapping[str, tuple[RunFinding, ...]] = field(default_factory=dict[str, tuple[RunFinding, ...]])
     to_pin: str = ""
+    scenarios: tuple[ScenarioStatus, ...] = ()
 
     def with_start(self, at: float) -> NightlyState:
         """Record the start of a run. Until the first run finishes, its start counts as the last green finish."""
@@ -59,7 +63,10 @@ class NightlyState:
         """Record a finished run."""
         ended = dict.fromkeys((outcome.word for outcome in Outcome), 0.0) | dict(self.ended)
         ended[MAINTENANCE if nightly_run.maintenance else nightly_run.outcome.word] = nightly_run.finished
-        return replace(self, finished=nightly_run.finished, ended=ended)
+        scenarios = nightly_run.scenarios or mark_unknown(
+            self.scenarios, nightly_run.finished, text.first_line(next(iter(nightly_run.reasons), ""))
+        )
+        return replace(self, finished=nightly_run.finished, ended=ended, scenarios=scenarios)
 
     def with_delivery(self, channel: str, at: float) -> NightlyState:
         """Record that a channel has accepted all pending messages."""

@@ -1,7 +1,7 @@
 """Writes Prometheus metrics about the nightly runs for node_exporter's textfile collector.
 
-The metrics are timestamps rather than states. If the runs stop, a state would stay green, whereas a timestamp visibly
-ages.
+The metrics of a run are timestamps rather than states. If the runs stop, a state would stay green, whereas a timestamp
+visibly ages.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from pathlib import Path
 from prometheus_client import CollectorRegistry, Gauge, write_to_textfile
 
 from clusterspec.inventory.nightly import Budgets
+from clusterspec.nightly import _scenario_metrics
 from clusterspec.nightly.memory import NightlyState
 from clusterspec.nightly.outcome import NightlyRun
 from clusterspec.nightly.profiles import PROFILES, list_covered_profiles
@@ -33,6 +34,7 @@ def write(
     budgets: Budgets,
     night: NightlyRun | None,
     due: float = 0.0,
+    every: int | None = None,
 ) -> None:
     """Replace the metrics file of this cluster and profile. Raises OSError.
 
@@ -44,6 +46,7 @@ def write(
         budgets: The expected duration of each phase.
         night: The finished run, or None while a run is in progress.
         due: The Unix time by which the run in progress must finish; 0 if there is none.
+        every: The interval between runs in minutes, if there are several a day.
 
     """
     registry = CollectorRegistry()
@@ -88,6 +91,7 @@ def write(
         add_gauge(
             "scenarios", "The scenarios of the last nightly run by verdict.", night.counts.items(), "verdict"
         )
+    _scenario_metrics.add_metrics(registry, cluster, tier, memory, every)
     write_to_textfile(str(_get_metrics_file(folder, cluster, tier)), registry)
     if night is not None:
         _remove_superseded(folder, cluster, tier)
@@ -101,10 +105,10 @@ def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:
     for other in PROFILES.keys() - {profile}:
         file = _get_metrics_file(folder, cluster, other)
         with suppress(FileNotFoundError):
+            is_frequent = _scenario_metrics.INTERVAL.encode() in file.read_bytes()
             if (
-                other in list_covered_profiles(profile)
-                or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS
-            ):
+                other in list_covered_profiles(profile) and not is_frequent
+            ) or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS:
                 file.unlink()
 
 

@@ -16,6 +16,7 @@ from clusterspec import text
 from clusterspec.faults.catalogue import discover
 from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import bucket, fault_injection, news, own_pins, session, shards
+from clusterspec.nightly._statuses import build_statuses
 from clusterspec.nightly.configuration import NightlyConfig, Refused
 from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, run_specification
 from clusterspec.nightly.outcome import NightlyRun, Outcome
@@ -24,6 +25,8 @@ from clusterspec.reports import archive, store
 
 FAULT_RUNS_DIR = "planted"
 """The subfolder for fault-injection runs, which keeps them out of the history."""
+_FREQUENT_FULL_RUNS = 10
+"""How many of the latest frequent runs keep their evidence, and how many that show a regression."""
 
 
 @dataclass
@@ -59,6 +62,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
     """
     timer = _PhaseTimer(config.inventory.nightly.deadline, time.time() if started is None else started)
     evaluation, fault = RunEvaluation(Outcome.UNKNOWN, ()), ""
+    doubts: tuple[str, ...] = ()
     try:
         with _remove_lab_afterwards(config):
             with timer.phase("preflight"):
@@ -71,14 +75,16 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
                         config, timer.seconds_left, how=config.build_restore_test_options(str(timer.started))
                     )
                 )
+            doubts = evaluation.blind
             if (
                 evaluation.outcome is Outcome.GREEN
                 and config.plants
                 and not _describe_maintenance(config, timer)
             ):
                 with timer.phase("fault"):
-                    fault, fault_errors = _run_fault_injection(config, evaluation, timer.seconds_left)
-                evaluation = _add_reasons(evaluation, fault_errors)
+                    doubts = ("The self-test with an injected fault did not finish.",)
+                    fault, doubts = _run_fault_injection(config, evaluation, timer.seconds_left)
+                evaluation = _add_reasons(evaluation, doubts)
             if not _describe_maintenance(config, timer):
                 evaluation = _add_reasons(
                     evaluation, own_pins.write_first_pins(config, evaluation, timer.seconds_left)
@@ -92,7 +98,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
             evaluation = _add_reasons(
                 evaluation, (*publication_errors, *bucket.upload_reports(config, evaluation.run.id))
             )
-        archive.prune_runs(config.out)
+        _prune_runs(config)
     except Refused as refused:
         evaluation = RunEvaluation(Outcome.REFUSED, (str(refused),))
     except UserError as problem:
@@ -105,13 +111,13 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
         )
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
         evaluation = _add_reasons(evaluation, (f"The nightly run crashed: {type(error).__name__}: {error}",))
-    run_digest = evaluation.short
+    run_digest, finished = evaluation.short, time.time()
     return NightlyRun(
         cluster=config.inventory.cluster.name,
         tier=config.tier,
         outcome=evaluation.outcome,
         started=timer.started,
-        finished=time.time(),
+        finished=finished,
         reasons=evaluation.reasons,
         run_id=evaluation.run.id if evaluation.run else "",
         counts=evaluation.counts,
@@ -124,8 +130,26 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
         if evaluation.judged
         else {},
         scope=run_digest.scope if run_digest else "",
-        to_pin=run_digest.to_pin if run_digest else "",
+        to_pin=run_digest.to_pin if run_digest and not config.schedule else "",
+        schedule=config.schedule,
+        scenarios=build_statuses(
+            evaluation.run,
+            evaluation.judged.results,
+            finished,
+            doubt=next(iter(doubts), ""),
+            is_selection=bool(config.schedule),
+        )
+        if evaluation.run and evaluation.judged
+        else (),
     )
+
+
+def _prune_runs(config: NightlyConfig) -> None:
+    if config.schedule or config.every:
+        # Every other run of a flapping scenario shows a regression.
+        archive.prune_runs(config.out, evidence=_FREQUENT_FULL_RUNS, regressions=_FREQUENT_FULL_RUNS)
+    else:
+        archive.prune_runs(config.out)
 
 
 def _describe_maintenance(config: NightlyConfig, timer: _PhaseTimer) -> str:

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from enum import IntEnum
 
 from clusterspec import text
+from clusterspec.nightly._statuses import ScenarioStatus
 from clusterspec.reports.findings import RunFinding
 from clusterspec.reports.model import Verdict
 
@@ -47,6 +48,8 @@ class NightlyRun:
         verdicts: The verdict of each scenario, by id.
         scope: A phrase that says how much was checked. It completes the title "CLUSTER is green in …".
         to_pin: A reminder to update the expected results (the pins file), or "".
+        schedule: The name of the schedule, if the run had only selected scenarios.
+        scenarios: The status of each recorded scenario.
 
     """
 
@@ -66,13 +69,16 @@ class NightlyRun:
     verdicts: Mapping[str, Verdict] = field(default_factory=dict[str, Verdict])
     scope: str = ""
     to_pin: str = ""
+    schedule: str = ""
+    scenarios: tuple[ScenarioStatus, ...] = ()
 
     @property
     def title(self) -> str:
         """The outcome in one line, with the first reason."""
         reason = text.first_line(self.reasons[0]) if self.reasons else self.to_pin
         scope = f" in {self.scope}" if self.scope and self.outcome is Outcome.GREEN else ""
-        return f"{self.cluster} is {self.outcome.word}{scope}{f': {reason}' if reason else ''}"
+        subject = f"{self.cluster} ({self.schedule})" if self.schedule else self.cluster
+        return f"{subject} is {self.outcome.word}{scope}{f': {reason}' if reason else ''}"
 
     @property
     def text(self) -> str:

@@ -23,7 +23,7 @@ def configure_pins(config: NightlyConfig, *, making: bool = True) -> NightlyConf
     `making` says whether this run may create the automatic file. If not, the file is used only if it already exists.
     """
     file = config.memory.with_suffix(".pins")
-    if config.file.with_suffix(".pins").exists() or not (making or file.exists()):
+    if config.schedule or config.file.with_suffix(".pins").exists() or not (making or file.exists()):
         return config
     return replace(config, own_pins=file)
 

@@ -5,6 +5,7 @@ Every probe that presents a credential does so inside `track_attempt`; for HTTP,
 * Within a run, other threads and workers wait until the first use of a credential has finished. If the server refused
   the credential, later uses get the recorded refusal without a request, and polling loops (`waiting`) stop early.
 * Across runs, an account gets at most three refused passwords in five minutes: Grafana locks one after five.
+* Frequent runs also withhold a refused credential of the inventory for up to a day (`_login_backoff`).
 * A published default password that was refused is not tried again for 13 hours (`try_default_password`).
 
 The Kubernetes API is left out: it locks nothing, and its clients renew a token after a refusal.
@@ -23,6 +24,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import IO
 
+from clusterspec.probes._login_backoff import LoginBackoff
 from clusterspec.probes.outcomes import CannotObserve
 
 _MAX_REFUSALS = 3
@@ -73,6 +75,7 @@ class Ledger:
         recovering: Whether the current scenario disrupts the platform. A restarting server may briefly refuse a
             correct credential, so a credential that was accepted earlier in the run may then be sent again.
         now: Returns the current Unix time.
+        backoff: The delays after refusals in earlier runs; only frequent runs have them.
 
     """
 
@@ -81,6 +84,7 @@ class Ledger:
     key: bytes = field(repr=False)
     recovering: bool = False
     now: Callable[[], float] = time.time
+    backoff: LoginBackoff | None = None
 
 
 @dataclass(slots=True)
@@ -174,9 +178,13 @@ def track_attempt(credential: Credential) -> Generator[Attempt]:
         if outcome.refusal and not (state == _ACCEPTED and ledger.recovering):
             _write_state(file, json.dumps(asdict(outcome.refusal)))
             _count_refusal(ledger, credential)
+            if ledger.backoff and not state:
+                ledger.backoff.record_refusal(credential.server, credential.account, credential.secret)
             _refusal_messages.append(_describe_refusal(credential))
         elif outcome.accepted and not state:
             _write_state(file, _ACCEPTED)
+            if ledger.backoff:
+                ledger.backoff.record_acceptance(credential.server, credential.account, credential.secret)
 
 
 def try_default_password(server: str, account: str, published: str, works: Callable[[], bool]) -> bool:
@@ -257,6 +265,12 @@ def _read_refusals(ledger: Ledger, credential: Credential) -> tuple[Path, list[f
 
 
 def _prevent_lockout(ledger: Ledger, credential: Credential) -> None:
+    if ledger.backoff:
+        try:
+            ledger.backoff.require_due(credential.server, credential.account, credential.secret)
+        except CannotObserve as error:
+            _refusal_messages.append(f"{credential.server}: {error.because}")
+            raise
     _, times = _read_refusals(ledger, credential)
     if credential.account and len(times) >= _MAX_REFUSALS:
         reason = (

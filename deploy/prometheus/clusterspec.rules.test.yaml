@@ -141,3 +141,40 @@ tests:
       - expr: count(ALERTS{alertname="ClusterspecNotDelivered", alertstate="firing"})
         eval_time: 30m
         exp_samples: [{value: 1}]
+
+  - name: only the newest result of a watched scenario raises an alert
+    interval: 10m
+    input_series:
+      - {series: 'clusterspec_scenario_success{cluster="core",tier="all",id="login",feature="wiki"}', values: "0x6"}
+      - {series: 'clusterspec_scenario_watched{cluster="core",tier="all",id="login",feature="wiki"}', values: "1x6"}
+      - {series: 'clusterspec_scenario_last_run_timestamp_seconds{cluster="core",tier="all",id="login",feature="wiki"}', values: "1x6"}
+      - {series: 'clusterspec_scenario_success{cluster="core",tier="journeys",id="login",feature="wiki"}', values: "1 1 1 0 0 0"}
+      - {series: 'clusterspec_scenario_watched{cluster="core",tier="journeys",id="login",feature="wiki"}', values: "1x6"}
+      - {series: 'clusterspec_scenario_last_run_timestamp_seconds{cluster="core",tier="journeys",id="login",feature="wiki"}', values: "2+600x6"}
+      - {series: 'clusterspec_schedule_failing{cluster="core",tier="journeys"}', values: "0 0 0 1 1 1"}
+      - {series: 'clusterspec_scenario_success{cluster="core",tier="all",id="accepted",feature="dns"}', values: "0x6"}
+      - {series: 'clusterspec_scenario_watched{cluster="core",tier="all",id="accepted",feature="dns"}', values: "0x6"}
+      - {series: 'clusterspec_scenario_last_run_timestamp_seconds{cluster="core",tier="all",id="accepted",feature="dns"}', values: "1x6"}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ClusterspecJourneyFailing}
+      - {eval_time: 40m, alertname: ClusterspecScheduleFailing}
+      - eval_time: 40m
+        alertname: ClusterspecJourneyFailing
+        exp_alerts:
+          - exp_labels: {cluster: core, feature: wiki, id: login, severity: warning}
+            exp_annotations:
+              summary: "core: login of wiki did not pass"
+              description: "Read the report, or run: clusterspec run 'login'"
+
+  - name: a schedule fails before it has recorded a scenario, and then its machine is switched off
+    interval: 10m
+    input_series:
+      - {series: 'clusterspec_schedule_failing{cluster="core",tier="journeys"}', values: "1x9"}
+      - {series: 'clusterspec_schedule_interval_seconds{cluster="core",tier="journeys"}', values: "300x9"}
+      - {series: 'clusterspec_schedule_finished_timestamp_seconds{cluster="core",tier="journeys"}', values: "0+600x9"}
+    promql_expr_test:
+      - expr: &names count by (alertname) (ALERTS)
+        eval_time: 90m
+        exp_samples: [{labels: '{alertname="ClusterspecScheduleFailing"}', value: 1}]
+      - {expr: *names, eval_time: 2h, exp_samples: []}
+      - {expr: *names, eval_time: 130m, exp_samples: [{labels: '{alertname="ClusterspecScheduleStopped"}', value: 1}]}

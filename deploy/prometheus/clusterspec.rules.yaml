@@ -1,4 +1,4 @@
-# Alerts about nightly runs that fail, have an unknown result, or do not start: docs/nightly.md.
+# Alerts about journeys that fail, and nightly runs that fail, have an unknown result, or do not start: docs/nightly.md.
 # Set nightly.metrics to /var/lib/clusterspec-nightly/node-exporter, and start node_exporter with
 # --collector.textfile.directory=/var/lib/*/node-exporter, which includes Debian's own folder.
 # The metrics are timestamps, which age when nothing runs. last_over_time keeps them when the machine is off.
@@ -50,7 +50,9 @@ groups:
           summary: "{{ $labels.cluster }}: no nightly run has finished for 26 hours ({{ $labels.tier }})"
           description: "The timer, the machine or the run has stopped: systemctl list-timers 'clusterspec-nightly@*'"
       - alert: ClusterspecNoFigures
-        expr: absent(last_over_time(clusterspec_night_finished_timestamp_seconds[26h]))
+        expr: |
+          absent(last_over_time(clusterspec_night_finished_timestamp_seconds[26h]))
+            unless on () last_over_time(clusterspec_schedule_finished_timestamp_seconds[26h])
         for: 1h
         labels: {severity: critical}
         annotations:
@@ -77,3 +79,31 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: the start time of the last nightly run is in the future"
           description: "The clock of the nightly runner was ahead; its timer may now wait for that date."
+      # If several schedules run a scenario, its newest result counts.
+      - alert: ClusterspecJourneyFailing
+        expr: |
+          max by (cluster, feature, id) (
+            clusterspec_scenario_success == 0
+            and clusterspec_scenario_watched == 1
+            and topk by (cluster, id) (1, clusterspec_scenario_last_run_timestamp_seconds)
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }}: {{ $labels.id }} of {{ $labels.feature }} did not pass"
+          description: "Read the report, or run: clusterspec run '{{ $labels.id }}'"
+      - alert: ClusterspecScheduleFailing
+        expr: |
+          clusterspec_schedule_failing == 1
+            unless on (cluster, tier) (clusterspec_scenario_success == 0 and clusterspec_scenario_watched == 1)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }}: the schedule {{ $labels.tier }} is not green, although no journey has failed"
+          description: "Its output has the reason: journalctl -u 'clusterspec-nightly@*'"
+      - alert: ClusterspecScheduleStopped
+        expr: |
+          time() - max by (cluster, tier) (last_over_time(clusterspec_schedule_finished_timestamp_seconds[3d]))
+            > 2 * max by (cluster, tier) (last_over_time(clusterspec_schedule_interval_seconds[3d])) + 1200
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }}: the schedule {{ $labels.tier }} has not finished a run for {{ $value | humanizeDuration }}"
+          description: "The timer, the machine or the run has stopped: systemctl list-timers 'clusterspec-nightly@*'"

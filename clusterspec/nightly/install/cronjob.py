@@ -15,13 +15,20 @@ import yaml
 from clusterspec import paths, rbac
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.write import flatten_inventory
-from clusterspec.nightly.install import intervals, pod
+from clusterspec.nightly import _schedules
+from clusterspec.nightly.install import _names, intervals, pod
 from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, InstallPlan
 
 NAMESPACE = "clusterspec"
 CREDENTIALS_SECRET = "clusterspec-credentials"  # noqa: S105 - the name of the Secret, not a password
 MAX_SHARDS = 20
 Manifest = dict[str, Any]
+_OWN_VOLUMES = {
+    "runs": ("persistentVolumeClaim", "claimName"),
+    "inventory": ("configMap", "name"),
+    "credentials": ("secret", "secretName"),
+}
+"""The volumes that schedules do not share, and where each names its object."""
 
 
 @dataclass(frozen=True)
@@ -58,11 +65,21 @@ class CronJob:
             raise UserError(
                 f"a nightly run cannot have {self.shards} shards", f"choose from 0 to {MAX_SHARDS}"
             )
-        if plan.profile == "conformance" and not self.wide:
+        if plan.schedule and self.shards:
+            raise UserError("--scenario cannot be combined with --shards", "leave out --shards")
+        if plan.profile == "conformance" and not (self.wide or self._has_only_own_scenarios):
             raise UserError(
                 "the profile conformance needs roles that read every Secret, and can become root on a node",
                 "add --wide-rights, or --profile=readonly",
             )
+
+    @property
+    def _has_only_own_scenarios(self) -> bool:
+        plan = self.plan
+        built_in = [
+            suite for suite in _schedules.list_suites(plan.inventory, plan.file, None) if not suite.own
+        ]
+        return not (_schedules.find_features(plan.selectors, built_in) if plan.schedule else built_in)
 
     @cached_property
     def contents(self) -> pod.MountedFiles:
@@ -73,19 +90,28 @@ class CronJob:
         """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
         (volume,) = _load_template("base/volume.yaml")
         volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
+        volume["metadata"]["name"] = _names.get_object_name(self.plan, volume["metadata"]["name"])
+        if self.plan.schedule:
+            volume["spec"]["resources"]["requests"]["storage"] = "1Gi"
+        only_reads = self.plan.profile == "readonly" or (self._has_only_own_scenarios and not self.wide)
+        roles = self._build_roles("readonly" if only_reads else "conformance")
+        if self.plan.inventory.cluster.provider == "none":
+            roles = [manifest for manifest in roles if manifest["kind"] in {"Namespace", "ServiceAccount"}]
         base = paths.DEPLOY / "kubernetes/base"
         client_files = {name: (base / name).read_bytes() for name in ("kubeconfig", "ssh.conf")}
         files = {self._config_map_keys[name]: content for name, content in self.contents.files.items()}
         return [
-            *self._build_roles("readonly" if self.plan.profile == "readonly" else "conformance"),
+            *roles,
             *(load_privileged_rbac() if self.wide else []),
             _set_namespace(volume),
             _build_config_map("clusterspec-client", client_files),
-            _build_config_map("clusterspec-inventory", files),
+            _build_config_map(_names.get_object_name(self.plan, "clusterspec-inventory"), files),
         ]
 
     def list_obsolete_bindings(self) -> list[Manifest]:
         """Return the unneeded role bindings that an installation with other options may have left behind."""
+        if self.plan.schedule:  # the nightly run has the same ServiceAccount, and may need them
+            return []
         required = self.build_prerequisites()
         candidates = (*self._build_roles("conformance"), *load_privileged_rbac())
         return [
@@ -109,6 +135,7 @@ class CronJob:
         plan = self.plan
         (manifest,) = _load_template("base/cronjob.yaml")
         manifest["spec"] |= {"schedule": f"{plan.at.minute} {plan.at.hour} * * *", "suspend": False}
+        manifest["metadata"]["name"] = _names.get_object_name(plan, manifest["metadata"]["name"])
         if plan.every:
             manifest["spec"] |= {
                 "schedule": intervals.format_cron(plan.every),
@@ -119,8 +146,12 @@ class CronJob:
         job |= {"completions": pod_count, "parallelism": pod_count, "activeDeadlineSeconds": plan.longest}
         (container,) = job["template"]["spec"]["containers"]
         shard = [f"--shard=$(JOB_COMPLETION_INDEX)/{self.shards}@$(NIGHT)"] if self.shards else []
-        container |= {"image": self.image, "args": [*_strip_shard_argument(container), *plan.options, *shard]}
+        options = [option.replace("$", "$$") for option in plan.options]
+        container |= {"image": self.image, "args": [*_strip_shard_argument(container), *options, *shard]}
         for volume in job["template"]["spec"]["volumes"]:
+            if reference := _OWN_VOLUMES.get(volume["name"]):
+                source, key = volume[reference[0]], reference[1]
+                source[key] = _names.get_object_name(plan, source[key])
             if volume["name"] == "inventory":
                 volume["configMap"]["items"] = [
                     {"key": key, "path": name} for name, key in self._config_map_keys.items()
@@ -148,7 +179,12 @@ class CronJob:
 
     def files(self) -> dict[str, str]:
         """Return the manifests by file name, for a Git repository. They contain no secrets."""
-        objects = {"clusterspec-nightly.yaml": [*self.build_prerequisites(), self.schedule()]}
+        objects = {
+            f"{_names.get_object_name(self.plan, 'clusterspec-nightly')}.yaml": [
+                *self.build_prerequisites(),
+                self.schedule(),
+            ]
+        }
         return {
             name: yaml.dump_all(manifests, Dumper=_BlockStyleDumper, sort_keys=False)
             for name, manifests in objects.items()
@@ -163,7 +199,7 @@ class CronJob:
         return [
             (
                 "Nothing is applied, and no heartbeat was sent. The pods need the Secret "
-                f"{NAMESPACE}/{CREDENTIALS_SECRET} with:"
+                f"{NAMESPACE}/{_names.get_object_name(self.plan, CREDENTIALS_SECRET)} with:"
             ),
             *(f"  {key}: {source}" for key, source in sources.items()),
         ]

@@ -16,6 +16,7 @@ from typing import Any
 from clusterspec import text
 from clusterspec.inventory.problem import UserError
 from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.nightly.install import _names
 from clusterspec.nightly.install.cronjob import CREDENTIALS_SECRET, NAMESPACE, CronJob, Manifest
 from clusterspec.nightly.install.plan import NoHeartbeat
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error, parse_json_object
@@ -26,11 +27,6 @@ _SERVER_SIDE_APPLY_QUERY = "?fieldManager=clusterspec&force=true"
 _FATAL_WAITING_REASONS = frozenset(
     {"CreateContainerConfigError", "ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName"}
 )
-_SECRET_MANIFEST: Manifest = {
-    "apiVersion": "v1",
-    "kind": "Secret",
-    "metadata": {"name": CREDENTIALS_SECRET, "namespace": NAMESPACE},
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,9 +51,13 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
 
     """
     objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()
-    existing_secret = api.get(
-        f"the Secret {CREDENTIALS_SECRET}", _get_object_path(_SECRET_MANIFEST), optional=True
-    )
+    name = _names.get_object_name(cronjob.plan, CREDENTIALS_SECRET)
+    secret: Manifest = {
+        "apiVersion": "v1",
+        "kind": "Secret",
+        "metadata": {"name": name, "namespace": NAMESPACE},
+    }
+    existing_secret = api.get(f"the Secret {name}", _get_object_path(secret), optional=True)
     available_keys = {*values, *get_mapping(existing_secret or {}, "data")}
     unset_variables = [name for key, name in cronjob.contents.variables.items() if key not in available_keys]
     if required_variables := [
@@ -75,7 +75,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
             _apply(api, manifest)
     for manifest in cronjob.list_obsolete_bindings():
         _remove(api, manifest)
-    secret = {**_SECRET_MANIFEST, "data": {key: b64encode(value).decode() for key, value in values.items()}}
+    secret["data"] = {key: b64encode(value).decode() for key, value in values.items()}
     if existing_secret is None:
         _create(api, secret)
     else:  # keep the keys whose variables are not set in this shell
@@ -88,10 +88,12 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     yield "waiting for a pod to send the first heartbeat"
     _wait_for_first_heartbeat(cronjob, api)
     yield cronjob.plan.proof
-    _apply(api, cronjob.schedule())
+    manifest = cronjob.schedule()
+    _apply(api, manifest)
     yield (
         "applied the CronJob; to start a run now: "
-        f"kubectl create job --namespace={NAMESPACE} --from=cronjob/clusterspec-nightly first-night"
+        f"kubectl create job --namespace={NAMESPACE} --from=cronjob/{manifest['metadata']['name']} "
+        f"first-{cronjob.plan.schedule or 'night'}"
     )
 
 

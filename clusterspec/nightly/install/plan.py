@@ -8,13 +8,16 @@ from __future__ import annotations
 
 import re
 import zoneinfo
+from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import time
 from pathlib import Path
 
+from clusterspec import suites
 from clusterspec.inventory import Inventory
+from clusterspec.inventory.nightly import Nightly
 from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import heartbeat
+from clusterspec.nightly import _feature_monitors, _schedules, heartbeat, session
 from clusterspec.nightly.profiles import FREQUENT_PROFILES, PROFILES
 
 FIRST_HEARTBEAT_FLAG = "--first-heartbeat"
@@ -34,7 +37,7 @@ class InstallPlan:
     Attributes:
         inventory: The description of the cluster.
         file: The file from which the inventory was loaded.
-        name: The instance name of the systemd units.
+        name: The instance name of the nightly run's systemd units, and the name of its folders.
         profile: The name of the set of scenarios to run.
         confirmed: The cluster name that the user passed to `--confirm-target` to allow disruption.
         at: The daily start time.
@@ -43,6 +46,8 @@ class InstallPlan:
         suite: The folder of the user's own scenarios.
         context: The kubeconfig context, if the inventory file does not name it.
         every: The interval between runs in minutes. If set, `at` is ignored.
+        schedule: The name of a schedule of selected scenarios, or "" for runs of the whole profile.
+        selectors: The ids, features or categories that the schedule selects.
 
     """
 
@@ -57,6 +62,15 @@ class InstallPlan:
     suite: Path | None = None
     context: str | None = None
     every: int | None = None
+    schedule: str = ""
+    selectors: tuple[str, ...] = ()
+
+    @property
+    def _settings(self) -> Nightly:
+        """The part of `[nightly]` that applies to these runs."""
+        if self.schedule:
+            return _schedules.restrict_inventory(self.inventory, self.schedule, self.every).nightly
+        return self.inventory.nightly
 
     @property
     def options(self) -> tuple[str, ...]:
@@ -64,6 +78,9 @@ class InstallPlan:
         return (
             f"--profile={self.profile}",
             *([f"--confirm-target={self.confirmed}"] if self.confirmed else []),
+            *(f"--scenario={selector}" for selector in self.selectors),
+            *([f"--name={self.schedule}"] if self.schedule else []),
+            *([f"--every={self.every}m"] if self.every else []),
         )
 
     @property
@@ -74,20 +91,46 @@ class InstallPlan:
     @property
     def longest(self) -> int:
         """The number of seconds after which the scheduler kills a run that has overrun its own deadline."""
-        return round(self.inventory.nightly.deadline) + _KILL_DELAY_SECONDS
+        # A stuck run blocks the next ones of its schedule.
+        delay = 2 * session.GRACE_SECONDS if self.schedule else _KILL_DELAY_SECONDS
+        return round(self._settings.deadline + delay)
 
     @property
     def advice(self) -> str:
-        """The recommended settings for the heartbeat monitor."""
-        settings = self.inventory.nightly
-        if settings.heartbeat is None:
-            return "Without [nightly.heartbeat], no message tells you when the nightly runs stop."
-        return heartbeat.recommend_settings(settings.heartbeat, settings.deadline, self.every)
+        """The recommended settings for the heartbeat monitor and the monitors of features."""
+        settings = self._settings
+        lines = [*self._advise_on_features()]
+        if settings.heartbeat:
+            lines.append(heartbeat.recommend_settings(settings.heartbeat, settings.deadline, self.every))
+        elif not self.schedule:
+            lines.append("Without [nightly.heartbeat], no message tells you when the nightly runs stop.")
+        elif not lines:
+            lines.append(
+                "Without a monitor in [nightly.features], no message tells you when these runs stop."
+            )
+        return "\n".join(lines)
+
+    def _advise_on_features(self) -> Iterator[str]:
+        searched = _schedules.list_suites(self.inventory, self.file, self.suite)
+        monitors = _feature_monitors.select_monitors(self.inventory, self.schedule) if self.schedule else {}
+        for feature, monitor in monitors.items():
+            selected = [
+                any(suites.matches_selector(selector, name) for selector in self.selectors)
+                for name in _feature_monitors.list_scenarios(self.inventory, feature, searched)
+            ]
+            if all(selected):
+                yield f"{feature}: {heartbeat.recommend_settings(monitor, self._settings.deadline, self.every)}"
+                if not monitor.schedule:
+                    yield f'{feature}: Set schedule = "{self.schedule}", or nightly runs report to it too.'
+            elif any(selected):
+                yield f"{feature}: Only a part is selected, so these runs report its failures, but no success."
 
     @property
     def proof(self) -> str:
         """The output line with which the trial run confirms that reporting works."""
-        return f"{self.inventory.nightly.channels[0]}: works"
+        channel = self._settings.channels[0]
+        # Most monitors of features cannot be tested without reporting a result.
+        return f"{'saved runs' if channel == 'features' else channel}: works"
 
     def variables(self, *, needed: bool) -> list[str]:
         """Return the names of environment variables that hold credentials.
@@ -96,7 +139,7 @@ class InstallPlan:
         requires. Otherwise return the variables of all other credentials.
         """
         inventory = self.inventory
-        required_credentials = {*inventory.nightly.credentials.values(), inventory.cluster.kubeconfig}
+        required_credentials = {*self._settings.credentials.values(), inventory.cluster.kubeconfig}
         variables = {
             credential.environment
             for name, credential in inventory.credentials.items()
@@ -106,8 +149,13 @@ class InstallPlan:
 
     def check(self) -> None:
         """Raise ``UserError`` for the first setting that is invalid or would make the runs useless."""
-        cluster = self.inventory.cluster
-        if not self.inventory.nightly.channels:
+        cluster, settings = self.inventory.cluster, self._settings
+        if self.schedule and not settings.channels:
+            raise UserError(
+                f"{self.file} has no channel for selected scenarios, which use neither the heartbeat nor issues",
+                "add [nightly.features], or notifications or metrics to [nightly]: docs/nightly.md",
+            )
+        if not settings.channels:
             raise UserError(
                 f"{self.file} has no heartbeat and no other channel, so nobody would be notified of the results",
                 "add [nightly.heartbeat], or notifications to [nightly]: docs/nightly.md",
@@ -122,19 +170,39 @@ class InstallPlan:
             raise UserError(
                 f"there is no time zone {self.zone!r}", "use an IANA time zone such as Europe/Berlin"
             )
-        if self.every and self.profile not in FREQUENT_PROFILES:
-            raise UserError(
-                f"the profile {self.profile} makes too many changes to the cluster to run several times a day",
-                "add --profile=readonly, or leave out --every",
-            )
-        if self.every and self.inventory.nightly.plant_faults:
+        self._check_selection()
+        if self.every and settings.plant_faults:
             raise UserError(
                 "with --every, each run would inject a fault", "remove nightly.plant_faults, or --every"
             )
-        disrupts = self.profile == "all" or self.inventory.nightly.plant_faults
+        disrupts = self.profile == "all" or settings.plant_faults
         if cluster.provider != "lab" and (disrupts or self.confirmed) and self.confirmed != cluster.name:
             raise UserError(
                 f"nightly runs may disrupt {cluster.name} only if you confirm its name",
                 "to disrupt nothing, use `--profile conformance` without nightly.plant_faults\n"
                 f"  or: add --confirm-target={cluster.name}",
+            )
+
+    def _check_selection(self) -> None:
+        if self.schedule and self.inventory.cluster.provider == "lab":
+            raise UserError(
+                "each run of --scenario would build a lab", "use the inventory of a running cluster"
+            )
+        searched = _schedules.list_suites(self.inventory, self.file, self.suite)
+        names = {
+            **{f"nightly.features.{name}": name for name in self._settings.features},
+            **{f"--scenario={selector}": selector for selector in self.selectors},
+        }
+        for source, name in names.items():
+            if not _feature_monitors.list_scenarios(self.inventory, name, searched):
+                raise UserError(
+                    f"{source}: no scenario, feature or category has this name",
+                    "use a scenario's id, or a path below features/ without .feature",
+                )
+        built_in = [suite for suite in searched if not suite.own]
+        has_built_in = _schedules.find_features(self.selectors, built_in) if self.schedule else built_in
+        if self.every and self.profile not in FREQUENT_PROFILES and (has_built_in or self.profile == "all"):
+            raise UserError(
+                f"the profile {self.profile} makes too many changes to the cluster to run several times a day",
+                "add --profile=readonly, select only your own scenarios with --scenario, or leave out --every",
             )

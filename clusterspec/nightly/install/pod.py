@@ -95,9 +95,10 @@ def build_contents(plan: InstallPlan) -> MountedFiles:
         if "environment" in credential:
             variables[credential["environment"].upper()] = credential["environment"]
             credential["environment"] = credential["environment"].upper()
-    document["credentials"][kubeconfig_name or _KUBECONFIG] = {"environment": "KUBECONFIG"}
     document["cluster"] = {key: value for key, value in document["cluster"].items() if key != "context"}
-    document["cluster"]["kubeconfig"] = kubeconfig_name or _KUBECONFIG
+    if inventory.cluster.provider != "none":
+        document["credentials"][kubeconfig_name or _KUBECONFIG] = {"environment": "KUBECONFIG"}
+        document["cluster"]["kubeconfig"] = kubeconfig_name or _KUBECONFIG
     document.setdefault("vantages", {})["workstation"] = {"kind": "local"}
     document["nightly"] |= {"metrics": str(STATE_DIR)} if settings.metrics else {}
     settings_file = baseline.locate_baseline(plan.file)

@@ -52,7 +52,7 @@ class Service:
     @property
     def unit(self) -> str:
         """The name of the service and of its timer."""
-        return f"clusterspec-nightly@{self.plan.name}"
+        return f"clusterspec-nightly@{'-'.join(filter(None, (self.plan.name, self.plan.schedule)))}"
 
     @property
     def credentials(self) -> Path:
@@ -93,6 +93,7 @@ class Service:
             ExecStart=f"{self._build_command()} $OPTIONS",
             WorkingDirectory=str(self.folder).replace("%", "%%"),
             TimeoutStartSec=f"{plan.longest}s",
+            **({"LoadCredential": f"clusterspec:{self.credentials}"} if plan.schedule else {}),
         )
         if self.needs_root:
             service += (templates / "lab.conf").read_text(encoding="utf-8")
@@ -140,7 +141,7 @@ class Service:
         words += (f"--suite={plan.suite}",) if plan.suite else ()
         words += (f"--context={plan.context}",) if plan.context else ()
         quoted = [_quote_word(str(word)).replace("$", "$$") for word in words]
-        return " ".join([*quoted, "--run-dir=%S/clusterspec-nightly/%i"])
+        return " ".join([*quoted, f"--run-dir=%S/clusterspec-nightly/{plan.name if plan.schedule else '%i'}"])
 
     def _build_access_settings(self) -> Iterator[str]:
         """Yield the settings that relax the template's sandbox for this installation."""
@@ -264,7 +265,7 @@ def _send_first_heartbeat(service: Service) -> list[str]:
 
     The real unit is not edited, because the edit would remain if the installer were killed.
     """
-    name = f"clusterspec-heartbeat@{service.plan.name}.service"
+    name = f"clusterspec-heartbeat@{service.unit.partition('@')[2]}.service"
     unit, output = _RUNTIME_UNIT_DIR / name, Path("/run", f"{name}.output")
     _run_command("systemctl", "daemon-reload")
     try:

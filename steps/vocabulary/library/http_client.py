@@ -284,6 +284,7 @@ def _send_unless_refused(
             and not is_csrf_rejection(response)
         ):
             attempt.refusal = refusals.Refusal(response.status)
+        attempt.accepted = isinstance(response, Response) and response.status < HTTPStatus.BAD_REQUEST
         return response
 
 

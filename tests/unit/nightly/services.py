@@ -23,6 +23,7 @@ from tests.unit.probes.servers import serving
 CHECK = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
 TOKEN = "potato-of-the-nights"
 READER = "potato-that-only-reads"
+PUSH_TOKEN = "potatoOfTheWiki"
 GATUS = "/api/v1/endpoints/core_nights/external"
 
 
@@ -81,6 +82,7 @@ class Services:
             return instead
         routes = {
             "/api/v1/endpoints/": self._gatus,
+            "/api/push/": self._uptime_kuma,
             "/api/v1/repos/": self._gitea,
             "/hook": self._hook,
             "/reports/": self._s3,
@@ -144,6 +146,15 @@ class Services:
         well = query["success"] == "true"
         self.results.append((well, "" if well else query.get("error", "")))
         return Reply(200)
+
+    def _uptime_kuma(self, asked: Asked) -> Reply:
+        """server/routers/api-router.js. Version 1 has only GET, and a push without a status is a success."""
+        if asked.method != "GET":
+            return Reply(404, "<pre>Cannot POST</pre>")
+        if asked.path != f"/api/push/{PUSH_TOKEN}":
+            return Reply(404, '{"ok":false,"msg":"Monitor not found or not active."}')
+        self.results.append((asked.query.get("status", "up") == "up", asked.query.get("msg", "OK")))
+        return Reply(200, '{"ok":true}')
 
     def _gitea(self, asked: Asked) -> Reply:
         """The issues of Gitea's API: the scope is checked before the form, and a page has 50 at most."""

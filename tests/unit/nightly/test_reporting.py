@@ -231,6 +231,7 @@ def test_the_memory_without_a_version_opens_whole(order: NightlyConfig, watchers
     order.memory.write_text(stored)
     assert dataclasses.asdict(memory.read(order.memory)) == {
         "to_pin": "",
+        "scenarios": (),
         "findings": {},
         **json.loads(stored),
         "told": {},

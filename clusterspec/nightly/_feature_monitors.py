@@ -1,0 +1,135 @@
+"""Reports each feature of `[nightly.features]` to its own monitor."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+
+from clusterspec import suites, text
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.inventory import Heartbeat, Inventory
+from clusterspec.nightly import _schedules, heartbeat
+from clusterspec.nightly._statuses import ScenarioStatus
+from clusterspec.nightly.configuration import NightlyConfig
+from clusterspec.nightly.delivery import NotDelivered, try_channel
+from clusterspec.nightly.outcome import NightlyRun, Outcome
+from clusterspec.reports.model import Verdict
+from clusterspec.reports.run_evaluation import is_planned
+from clusterspec.suites import Suite
+
+NOT_TRIED = "not tried: Gatus and Uptime Kuma would record a test message as a real result"
+_MAX_PARALLEL_REQUESTS = 4
+"""An unreachable status page takes up to a minute for each feature."""
+
+
+def select_monitors(inventory: Inventory, schedule: str) -> dict[str, Heartbeat]:
+    """Return the monitors that the runs of a schedule report to. The nightly run has the schedule ""."""
+    monitors = inventory.nightly.features
+    return {name: monitor for name, monitor in monitors.items() if monitor.schedule in {None, schedule}}
+
+
+def report_features(
+    config: NightlyConfig, nightly_run: NightlyRun, statuses: Sequence[ScenarioStatus]
+) -> None:
+    """Send the result of each feature that this run decides. After trying all, raise ``NotDelivered`` if any failed."""
+    monitors = select_monitors(config.inventory, config.schedule)
+    results = {selector: evaluate_feature(config, selector, nightly_run, statuses) for selector in monitors}
+
+    def send(selector: str) -> list[str]:
+        monitor, result = monitors[selector], results[selector]
+        if result is None:
+            return []
+        return [
+            *try_channel(
+                f"monitor of {selector}",
+                lambda: heartbeat.report_outcome(monitor, config.read_credential(monitor.credential), result),
+            )
+        ]
+
+    with ThreadPoolExecutor(_MAX_PARALLEL_REQUESTS) as pool:
+        _raise_for_errors([error for errors in pool.map(send, monitors) for error in errors])
+
+
+def evaluate_feature(
+    config: NightlyConfig, selector: str, nightly_run: NightlyRun, statuses: Sequence[ScenarioStatus]
+) -> NightlyRun | None:
+    """Return the part of a run that concerns one feature, or None if the run does not decide its status.
+
+    Scenarios that pass prove nothing about those that were left out, so a partial run can only report a failure.
+    """
+    expected = list_scenarios(config.inventory, selector, _list_suites(config))
+    recorded = [
+        status
+        for status in statuses
+        if suites.matches_selector(selector, status.name) and status.verdict is not Verdict.PLANNED
+    ]
+    failed = sorted(
+        (status for status in recorded if status.verdict is not Verdict.PASS),
+        key=lambda status: status.verdict is not Verdict.FAIL,
+    )
+    reasons = [f"{status.id}: {status.verdict.value}: {status.reason}" for status in failed]
+    if not (expected or recorded):
+        reasons = [f"No scenario, feature or category is called {selector}, or its file is not valid."]
+    elif not (reasons or nightly_run.scenarios) and _is_selected(config, expected):
+        reasons = [text.first_line(reason) for reason in nightly_run.reasons[:1]]
+    is_complete = bool(expected) and {*map(str, expected)} <= {status.id for status in statuses}
+    if not (reasons or (is_complete and recorded)):
+        return None
+    is_red = any(status.verdict is Verdict.FAIL for status in failed)
+    return NightlyRun(
+        cluster=selector,
+        tier=nightly_run.tier,
+        outcome=Outcome.RED if is_red else Outcome.UNKNOWN if reasons else Outcome.GREEN,
+        started=nightly_run.finished - sum(status.seconds for status in recorded),
+        finished=nightly_run.finished,
+        reasons=tuple(reasons),
+        run_id=nightly_run.run_id,
+        counts=Counter(status.verdict.value for status in recorded),
+    )
+
+
+def list_scenarios(inventory: Inventory, selector: str, searched: Sequence[Suite]) -> list[Name]:
+    """Return the scenarios and example rows that a selector stands for, except the planned ones."""
+    from clusterspec.runner import scenarios  # noqa: PLC0415 - it imports pytest-bdd, which is slow
+
+    return [
+        name
+        for suite in searched
+        if suites.find_feature_files(selector, suite)
+        for name, tags in scenarios.load_tags_by_name(suite.features, lambda: inventory).items()
+        if suites.matches_selector(selector, name) and not is_planned(tags)
+    ]
+
+
+def send_test_pings(config: NightlyConfig) -> bool:
+    """Test the monitors without changing their state, and return whether all could be tested.
+
+    Raises ``NotDelivered``.
+    """
+    errors: list[str] = []
+    tested: list[bool] = []
+    for selector, monitor in select_monitors(config.inventory, config.schedule).items():
+        if not list_scenarios(config.inventory, selector, _list_suites(config)):
+            errors.append(f"no scenario, feature or category is called {selector}")
+        errors += try_channel(
+            f"monitor of {selector}",
+            lambda monitor=monitor: tested.append(
+                heartbeat.send_test_ping(monitor, config.read_credential(monitor.credential))
+            ),
+        )
+    _raise_for_errors(errors)
+    return all(tested)
+
+
+def _is_selected(config: NightlyConfig, names: Sequence[Name]) -> bool:
+    return any(suites.matches_selector(selector, name) for selector in config.selectors for name in names)
+
+
+def _list_suites(config: NightlyConfig) -> list[Suite]:
+    return _schedules.list_suites(config.inventory, config.file, config.suite, config.root)
+
+
+def _raise_for_errors(errors: Sequence[str]) -> None:
+    if errors:
+        raise NotDelivered("; ".join(error.removeprefix("The monitor of ").rstrip(".") for error in errors))

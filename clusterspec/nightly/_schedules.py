@@ -1,0 +1,100 @@
+"""Runs of selected scenarios (`--scenario`), which a timer can start every few minutes beside the nightly run.
+
+Each schedule has a name, and a subfolder of the saved runs with its own history, lock and state file.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from clusterspec import paths, suites
+from clusterspec.inventory import Inventory
+from clusterspec.inventory.nightly import Budgets
+from clusterspec.inventory.problem import UserError
+from clusterspec.nightly.configuration import NightlyConfig
+from clusterspec.nightly.profiles import PROFILES
+from clusterspec.suites import Suite
+
+DEFAULT_NAME = "journeys"
+_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?")
+"""With its prefix, such a name fits into the 52 characters of a CronJob's name."""
+_MIN_DEADLINE_MINUTES = 15
+"""The time that a run gets at least, because failing steps wait for their timeouts."""
+
+
+def configure(
+    config: NightlyConfig, selectors: Sequence[str], name: str | None, every: int | None
+) -> NightlyConfig:
+    """Apply `--scenario`, `--name` and `--every` (in minutes) to a run. Raises ``UserError``."""
+    if selectors or every:
+        # All runs of an inventory share this folder, so that no two of them use the same one-time code.
+        config = replace(config, every=every, login_state=config.out / "samples" / "logins")
+    if not selectors:
+        if name:
+            raise UserError("--name needs --scenario", "select scenarios, or leave out --name")
+        return config
+    if config.shard:
+        raise UserError("--scenario cannot be combined with --shard", "leave out --shard")
+    name = check_name(name or DEFAULT_NAME)
+    inventory = restrict_inventory(config.inventory, name, every)
+    searched = list_suites(inventory, config.file, config.suite, config.root)
+    workers = min(inventory.nightly.workers, max(len(find_features(selectors, searched)), 1))
+    return replace(
+        config,
+        inventory=replace(inventory, nightly=replace(inventory.nightly, workers=workers)),
+        out=config.out / "schedules" / name,
+        schedule=name,
+        selectors=tuple(selectors),
+    )
+
+
+def check_name(name: str) -> str:
+    """Return the name of a schedule. Raises ``UserError`` if it is not valid."""
+    if name in PROFILES:
+        raise UserError(f"{name} is the name of a profile", "choose another --name")
+    if not _NAME.fullmatch(name):
+        raise UserError(
+            f"{name!r} is not a valid name for a schedule",
+            "use at most 30 lower-case letters, digits and hyphens in --name",
+        )
+    return name
+
+
+def restrict_inventory(inventory: Inventory, name: str, every: int | None) -> Inventory:
+    """Return the inventory without the settings that describe the nightly run only."""
+    settings = inventory.nightly
+    return replace(
+        inventory,
+        nightly=replace(
+            settings,
+            # A success of these scenarios would hide a nightly run that fails or has stopped.
+            heartbeat=None,
+            issues=None,
+            plant_faults=False,
+            budgets=Budgets(),
+            pages=settings.pages and settings.pages / name,
+            deadline=min(settings.deadline, 60.0 * max(every or 0, _MIN_DEADLINE_MINUTES)),
+        ),
+    )
+
+
+def list_suites(inventory: Inventory, file: Path, suite: Path | None, root: Path = paths.ROOT) -> list[Suite]:
+    """Return the suites whose scenarios a run of the inventory in `file` can select."""
+    own_root = suite or suites.find_inventory_suite(file)
+    return [
+        *([] if inventory.cluster.provider == "none" else [Suite(root)]),
+        *([Suite(own_root, own=True)] if own_root else []),
+    ]
+
+
+def find_features(selectors: Iterable[str], searched: Sequence[Suite]) -> set[Path]:
+    """Return the feature files that contain the selected scenarios."""
+    return {
+        file
+        for selector in selectors
+        for suite in searched
+        for file in suites.find_feature_files(selector, suite)
+    }

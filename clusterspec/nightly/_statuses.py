@@ -1,0 +1,80 @@
+"""The latest result of each scenario, from which its metrics and the status of its feature are derived."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+
+from clusterspec import text
+from clusterspec.diagnosis.scenario import Name
+from clusterspec.reports import pins
+from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.scenario_result import ScenarioResult
+
+
+@dataclass(frozen=True, slots=True)
+class ScenarioStatus:
+    """The result of one scenario.
+
+    Attributes:
+        id: The scenario's id, with the example row if it has one.
+        feature: The path of its feature below ``features/``, without the extension.
+        finished: The Unix time at which its run ended.
+        watched: Whether any verdict other than a pass should raise an alert.
+        reason: One line that says why it did not pass.
+
+    """
+
+    id: str
+    feature: str
+    verdict: Verdict
+    seconds: float = 0.0
+    finished: float = 0.0
+    watched: bool = False
+    reason: str = ""
+
+    @property
+    def name(self) -> Name:
+        """The name that selectors are matched against."""
+        scenario_id, _, row = self.id.partition("[")
+        return Name(self.feature, scenario_id, row.removesuffix("]"))
+
+
+def build_statuses(
+    run: Run, results: Iterable[ScenarioResult], finished: float, *, doubt: str, is_selection: bool
+) -> tuple[ScenarioStatus, ...]:
+    """Return the status of each scenario. `doubt` is a reason not to trust the run, which makes passes unknown."""
+    statuses: list[ScenarioStatus] = []
+    for result in results:
+        scenario, is_doubted = result.scenario, bool(doubt) and result.verdict is Verdict.PASS
+        statuses.append(
+            ScenarioStatus(
+                id=scenario.id,
+                feature=scenario.feature_file.removeprefix("features/").removesuffix(".feature"),
+                verdict=Verdict.UNKNOWN if is_doubted else result.verdict,
+                seconds=scenario.seconds,
+                finished=finished,
+                watched=_is_watched(run, result, is_selection=is_selection),
+                reason=text.first_line(doubt if is_doubted else result.reason),
+            )
+        )
+    return tuple(statuses)
+
+
+def mark_unknown(
+    statuses: Iterable[ScenarioStatus], finished: float, reason: str
+) -> tuple[ScenarioStatus, ...]:
+    """Return the statuses of an earlier run as they stand after a run that recorded no scenario."""
+    return tuple(
+        replace(status, verdict=Verdict.UNKNOWN, seconds=0.0, finished=finished, reason=reason)
+        for status in statuses
+    )
+
+
+def _is_watched(run: Run, result: ScenarioResult, *, is_selection: bool) -> bool:
+    scenario = result.scenario
+    if result.verdict is Verdict.UNSUPPORTED:
+        pin = run.pins.get(scenario.id)
+        return scenario.is_custom and (pin.expected == pins.RUN if pin else is_selection)
+    # One broken node fails dozens of built-in scenarios, for which the nightly run has a single alert.
+    return (scenario.is_custom or is_selection) and (result.red or result.verdict is Verdict.PASS)
