@@ -114,5 +114,5 @@ def test_the_endpoint_is_to_wait_for_the_longest_night(kind: Any, deadline: floa
 
 def test_a_wrong_address_is_not_taken_for_an_unknown_check(watchers: Services) -> None:
     watchers.proxy = [Reply(404, "<!doctype html><title>Not Found</title>")]
-    with pytest.raises(NotDelivered, match=r"check nightly\.heartbeat\.url"):
+    with pytest.raises(NotDelivered, match="not from Healthchecks: check its url"):
         heartbeat.report_outcome(healthchecks(watchers), Secret("heartbeat", CHECK), GREEN)

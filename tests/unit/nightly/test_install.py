@@ -12,6 +12,7 @@ from clusterspec import cli, paths
 from clusterspec.inventory import load
 from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
 from clusterspec.provisioning.existing import ExistingProvider
+from tests.unit.nightly.test_features import write_suite
 
 UNIT = "clusterspec-nightly@core"
 IN_CLUSTER = ("--scheduler=kubernetes", "--image=registry.example/clusterspec:1", "--profile=smoke")
@@ -71,6 +72,11 @@ def write(tmp_path, monkeypatch, capsys):
         ({}, ("--every=45m",), "45m is not one of 5m, "),
         ({}, ("--every=5m", "--at=02:00"), "not allowed with"),
         ({}, ("--every=5m",), "add --profile=readonly"),
+        ({}, ("--every=5m", "--scenario=dns"), "select only your own scenarios"),
+        ({}, ("--scenario=wiky",), "--scenario=wiky: no scenario, feature or category"),
+        ({}, ("--scenario=dns", "--name=smoke"), "is the name of a profile"),
+        ({}, ("--scenario=dns", "--name=../a"), "not a valid name for a schedule"),
+        ({"nightly": {}}, ("--scenario=dns",), "has no channel for selected scenarios"),
         ({}, ("--time-zone=Mars/Olympus",), "no time zone"),
         ({}, ("--name=../a",), "is not a valid unit name"),
         ({}, ("--suite=.",), "has no conftest.py"),
@@ -117,6 +123,46 @@ def test_frequent_pods_only_read_and_make_their_own_pins(write, tmp_path):
         "home",
         False,
     )
+
+
+def with_journeys(folder, provider):
+    """Write a suite whose wiki has a monitor; return the inventory's path."""
+    file = described(write_suite(folder))
+    document = tomllib.loads(file.read_text())
+    if provider == "none":
+        document = {"cluster": {"name": "core", "provider": "none"}, "nightly": {}, "credentials": {}}
+    monitor = {"kind": "uptime-kuma", "url": "https://127.0.0.1:1", "credential": "wiki"}
+    document["nightly"]["features"] = {"apps/wiki": monitor}
+    document["credentials"]["wiki"] = {"environment": "WIKI"}
+    file.write_text(tomli_w.dumps(document))
+    return file
+
+
+@pytest.mark.parametrize("provider", ["existing", "none"])
+def test_journeys_get_their_own_units_and_the_credentials_of_the_nightly_run(write, tmp_path, provider):
+    file = with_journeys(tmp_path / "mine", provider)
+    status, said = write(file, "--scenario=apps/wiki", "--every=5m")
+    assert (status, "apps/wiki: In Uptime Kuma, set the heartbeat interval to 2100 s" in said) == (0, True), said
+    service = (tmp_path / f"out/{UNIT}-journeys.service").read_text()
+    assert " --scenario=apps/wiki --name=journeys --every=5m " in service
+    assert "LoadCredential=clusterspec:/etc/clusterspec/core.credentials\n" in service
+    assert "Only a part is selected" in write(file, "--scenario=login", "--every=5m")[1]
+
+
+@pytest.mark.parametrize(("provider", "bindings"), [("existing", ["clusterspec-read"]), ("none", [])])
+def test_journeys_get_their_own_cronjob_and_volumes_without_wide_rights(write, tmp_path, provider, bindings):
+    file = with_journeys(tmp_path / "mine", provider)
+    status, said = write(file, *IN_CLUSTER[:2], "--scenario=apps", "--every=5m", "--name=wiki")
+    assert (status, "clusterspec/clusterspec-credentials-wiki" in said) == (0, True), said
+    manifests = yaml.safe_load_all((tmp_path / "out/clusterspec-nightly-wiki.yaml").read_text())
+    objects = {(each["kind"], each["metadata"]["name"]): each for each in manifests}
+    assert [name for kind, name in objects if kind == "ClusterRoleBinding"] == bindings
+    assert ("PersistentVolumeClaim", "clusterspec-nightly-wiki") in objects
+    volumes = str(objects["CronJob", "clusterspec-nightly-wiki"])
+    assert all(f"clusterspec-{name}-wiki" in volumes for name in ("inventory", "credentials"))
+    assert "'claimName': 'clusterspec-nightly-wiki'" in volumes
+    mounted = tomllib.loads(objects["ConfigMap", "clusterspec-inventory-wiki"]["data"]["cluster.toml"])
+    assert ("kubeconfig" in mounted["cluster"]) == (provider == "existing")
 
 
 def test_the_endpoint_waits_for_one_interval(write, tmp_path):

@@ -70,6 +70,13 @@ def test_frequent_runs_leave_one_for_each_day_and_an_index_that_does_not_grow(tm
         assert index.execute("select count(*) from texts where content like '%\"of-%'").fetchone() == (5,)
 
 
+def test_a_flapping_scenario_keeps_only_the_latest_regressions_if_they_are_limited(tmp_path: Path) -> None:
+    for each in runs(*(PASS, FAIL) * 3, PASS, PASS):
+        save(tmp_path, each)
+    archive.prune_runs(tmp_path, evidence=1, regressions=2)
+    assert [each.name for each in store.list_run_folders(tmp_path)] == list(map(named, (7, 5, 4)))
+
+
 def test_each_target_keeps_its_own_runs(tmp_path: Path) -> None:
     save(tmp_path, run(scenario("a"), id=named(0), target="live"))
     for each in runs(PASS, PASS, PASS)[1:]:
