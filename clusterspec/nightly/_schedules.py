@@ -16,11 +16,14 @@ from clusterspec.inventory.nightly import Budgets
 from clusterspec.inventory.problem import UserError
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.profiles import PROFILES
+from clusterspec.reports import archive
 from clusterspec.suites import Suite
 
 DEFAULT_NAME = "journeys"
 _NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?")
 """With its prefix, such a name fits into the 52 characters of a CronJob's name."""
+_FULL_RUNS = 10
+"""How many of the latest frequent runs keep their evidence, and how many that show a regression."""
 _MIN_DEADLINE_MINUTES = 15
 """The time that a run gets at least, because failing steps wait for their timeouts."""
 
@@ -79,6 +82,11 @@ def restrict_inventory(inventory: Inventory, name: str, every: int | None) -> In
             deadline=min(settings.deadline, 60.0 * max(every or 0, _MIN_DEADLINE_MINUTES)),
         ),
     )
+
+
+def prune_frequent_runs(out: Path) -> None:
+    """Prune saved runs with a limit on regressions, because every run of a flapping scenario shows one."""
+    archive.prune_runs(out, evidence=_FULL_RUNS, regressions=_FULL_RUNS)
 
 
 def list_suites(inventory: Inventory, file: Path, suite: Path | None, root: Path = paths.ROOT) -> list[Suite]:

@@ -15,7 +15,7 @@ from datetime import date
 from clusterspec import text
 from clusterspec.faults.catalogue import discover
 from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import bucket, fault_injection, news, own_pins, session, shards
+from clusterspec.nightly import _schedules, bucket, fault_injection, news, own_pins, session, shards
 from clusterspec.nightly._statuses import build_statuses
 from clusterspec.nightly.configuration import NightlyConfig, Refused
 from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, run_specification
@@ -25,8 +25,6 @@ from clusterspec.reports import archive, store
 
 FAULT_RUNS_DIR = "planted"
 """The subfolder for fault-injection runs, which keeps them out of the history."""
-_FREQUENT_FULL_RUNS = 10
-"""How many of the latest frequent runs keep their evidence, and how many that show a regression."""
 
 
 @dataclass
@@ -146,8 +144,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
 
 def _prune_runs(config: NightlyConfig) -> None:
     if config.schedule or config.every:
-        # Every other run of a flapping scenario shows a regression.
-        archive.prune_runs(config.out, evidence=_FREQUENT_FULL_RUNS, regressions=_FREQUENT_FULL_RUNS)
+        _schedules.prune_frequent_runs(config.out)
     else:
         archive.prune_runs(config.out)
 

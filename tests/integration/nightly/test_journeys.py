@@ -10,11 +10,11 @@ from clusterspec import paths
 from clusterspec.reports import store
 from tests import warm
 from tests.unit.nightly.services import PUSH_TOKEN, services
-from tests.unit.probes.servers import serving
+from tests.unit.probes.servers import Authority, serving
 
 OLD, NEW = "potato-of-last-year", "potato-of-this-year"
 INVENTORY = """
-cluster = {{name = "home", provider = "none"}}
+cluster = {{name = "home", provider = "none", ca_file = "{ca}"}}
 users.alice = {{password_credential = "alice", hosts = ["127.0.0.1"]}}
 credentials = {{alice.file = "alice", wiki.file = "wiki"}}
 
@@ -48,10 +48,11 @@ def test_a_refused_password_is_withheld_until_its_file_changes(tmp_path):
         command = ["clusterspec", "nightly", "--scenario=wiki", "--every=5m", "--run-dir=out"]
         return warm.run(command, env=environment, cwd=tmp_path)
 
-    with services() as monitor, serving(ThreadingHTTPServer(("127.0.0.1", 0), Wiki)) as port:
+    ca = Authority.made(tmp_path, "own")
+    with services(ca.server("127.0.0.1")) as monitor, serving(ThreadingHTTPServer(("127.0.0.1", 0), Wiki)) as port:
         (tmp_path / "features").mkdir()
         for name, text in {
-            "inventory.toml": INVENTORY.format(monitor=monitor.url),
+            "inventory.toml": INVENTORY.format(monitor=f"https://127.0.0.1:{monitor.port}", ca=ca.file),
             "features/wiki.feature": FEATURE.format(port=port),
             "conftest.py": 'pytest_plugins = ["clusterspec.plugin"]\n',
             "alice": OLD,
