@@ -76,7 +76,7 @@ class LoginBackoff:
         remaining = record.get_remaining_seconds(self.now())
         may_retry_early = bool(self.modified[name]) and record.early_retries < _MAX_EARLY_RETRIES
         if remaining and not (may_retry_early and self.modified[name] != record.modified):
-            advice = ", and run `clusterspec nightly install` again, or one run with --first-heartbeat"
+            advice = ", and repeat `clusterspec nightly install`, or `clusterspec nightly --first-heartbeat`"
             reason = (
                 f"the credential {name} was refused in an earlier run, and is withheld for another "
                 f"{text.format_duration(remaining)} so that no account is locked; correct it"

@@ -116,6 +116,13 @@ def test_the_cronjob_is_applied_only_after_a_heartbeat(cluster, install, monkeyp
     values = {key: base64.b64decode(value) for key, value in stored.items()}
     assert values == {"BEAT": b"made-up-check", "credentials.vault-root.file": b"made-up-root-token"}
 
+    monkeypatch.setenv("BEAT", "another-check")
+    status, said = install({"terminated": {"exitCode": 0}}, "--profile=readonly", "--scenario=dns", "--every=5m")
+    assert status == 0, said
+    assert names(cluster, f"{BATCH}/cronjobs") == {"clusterspec-nightly", "clusterspec-nightly-journeys"}
+    assert cluster.request("GET", f"{BATCH}/cronjobs/clusterspec-nightly")["spec"] == spec
+    assert cluster.request("GET", f"{CORE}/secrets/clusterspec-credentials")["data"] == stored
+
     assert "clusterspec-change" in names(cluster, BINDINGS)
     status, said = install({"terminated": {"exitCode": 0}}, "--profile=readonly", "--every=5m")
     assert status == 0, said

@@ -49,7 +49,10 @@ def test_a_refused_password_is_withheld_until_its_file_changes(tmp_path):
         return warm.run(command, env=environment, cwd=tmp_path)
 
     ca = Authority.made(tmp_path, "own")
-    with services(ca.server("127.0.0.1")) as monitor, serving(ThreadingHTTPServer(("127.0.0.1", 0), Wiki)) as port:
+    with (
+        services(ca.server("127.0.0.1")) as monitor,
+        serving(ThreadingHTTPServer(("127.0.0.1", 0), Wiki)) as port,
+    ):
         (tmp_path / "features").mkdir()
         for name, text in {
             "inventory.toml": INVENTORY.format(monitor=f"https://127.0.0.1:{monitor.port}", ca=ca.file),

@@ -143,7 +143,11 @@ def test_a_maintenance_window_silences_the_alert_but_claims_no_success(config, w
 def test_a_schedule_shares_no_state_series_or_heartbeat_with_the_nightly_run(config, watchers):
     frequent = _schedules.configure(config, ["apps/wiki"], None, 5)
     report(config, ALL_PASS | {"login": FAIL})
-    before = config.memory.read_text(), [*watchers.pings], read_metric(config, "night_finished_timestamp_seconds")
+    before = (
+        config.memory.read_text(),
+        [*watchers.pings],
+        read_metric(config, "night_finished_timestamp_seconds"),
+    )
     with config.hold_lock(), frequent.hold_lock():
         assert report(frequent, ALL_PASS, finished=900.0) == []
     after = config.memory.read_text(), watchers.pings, read_metric(config, "night_finished_timestamp_seconds")
@@ -178,7 +182,9 @@ def test_a_failing_monitor_is_named_and_stops_no_other(config, watchers):
 
 def test_a_renamed_feature_is_down(config, watchers):
     report(changed(config, features={"apps/wiky": Heartbeat("uptime-kuma", watchers.url, "wiki")}), ALL_PASS)
-    assert watchers.results[0][1].startswith("apps/wiky is unknown: No scenario, feature or category is called")
+    assert watchers.results[0][1].startswith(
+        "apps/wiky is unknown: No scenario, feature or category is called"
+    )
 
 
 def test_an_installation_reports_no_result_for_a_feature(config, watchers):
@@ -188,8 +194,13 @@ def test_an_installation_reports_no_result_for_a_feature(config, watchers):
 
 
 def test_a_whole_push_url_does_not_turn_a_failure_into_a_success(watchers):
-    for kind, path in (("uptime-kuma", f"api/push/{PUSH_TOKEN}?status=up&ping="), ("healthchecks", f"{CHECK}?a=1")):
-        heartbeat.report_outcome(Heartbeat(kind, watchers.url, "a"), Secret("a", f"{watchers.url}/{path}"), RED)
+    for kind, path in (
+        ("uptime-kuma", f"api/push/{PUSH_TOKEN}?status=up&ping="),
+        ("healthchecks", f"{CHECK}?a=1"),
+    ):
+        heartbeat.report_outcome(
+            Heartbeat(kind, watchers.url, "a"), Secret("a", f"{watchers.url}/{path}"), RED
+        )
     assert (watchers.results[0][0], watchers.pings[0][0]) == (False, "fail")
     assert watchers.asked[0].query["ping"] == "300000"
 
