@@ -1,7 +1,7 @@
 """Measure the disk use of frequent runs: python -m bench.retention OUT RUN_FOLDER...
 
 Stores the files of the given real runs in turn, under new ids at five-minute intervals, and prunes them as a schedule
-does. OUT must not exist. Reports are copied rather than rendered again, and pruning is hourly, to save CPU time.
+does. OUT must not exist. Reports are copied rather than rendered again, and pruning is daily, to save CPU time.
 """
 
 # ruff: noqa: T201 - a command prints
@@ -17,7 +17,7 @@ from clusterspec.nightly import _schedules
 from clusterspec.reports import archive, store
 from clusterspec.state import atomic
 
-RUNS_PER_HOUR, RUNS_PER_DAY = 12, 288
+RUNS_PER_DAY = 288
 START = datetime(2025, 1, 1, tzinfo=UTC)
 
 
@@ -49,7 +49,7 @@ def main() -> None:
             is_record = name.name in {store.RUN_FILE, store.RESULTS_FILE}
             stored = content.replace(original_id.encode(), run_id.encode()) if is_record else content
             atomic.write(store.run_folder(args.out, run_id) / name, stored)
-        if number % RUNS_PER_HOUR == 0:
+        if number % RUNS_PER_DAY == 0:
             archive.prune_runs(args.out)  # as the recorder of each run does
             _schedules.prune_frequent_runs(args.out)
         if number % (10 * RUNS_PER_DAY) == 0:

@@ -53,20 +53,20 @@ class LoginBackoff:
     Attributes:
         folder: Holds one file for each credential and server that has refused it.
         modified: For each credential name, the modification time of its file before the run, or 0.
-        values: The credentials that this process has loaded, by name.
+        names: The name of each credential that this process has loaded, by its value or an encoded form of it.
         now: Returns the current Unix time.
 
     """
 
     folder: Path
     modified: Mapping[str, int]
-    values: dict[str, str] = field(default_factory=dict[str, str], repr=False)
+    names: dict[str, str] = field(default_factory=dict[str, str], repr=False)
     now: Callable[[], float] = time.time
 
     def note_secret(self, name: str, value: str) -> None:
         """Remember a loaded secret if it is one of the inventory's credentials."""
         if name in self.modified and value.strip():
-            self.values[name] = value.strip()
+            self.names[value.strip()] = min(name, self.names.get(value.strip(), name))
 
     def require_due(self, server: str, account: str, secret: str) -> None:
         """Raise CannotObserve if the secret must not be sent yet."""
@@ -104,7 +104,7 @@ class LoginBackoff:
     def _find_name(self, secret: str) -> str:
         """Return the name of the credential in a password, a header such as "Bearer TOKEN", or lines of passwords."""
         parts = {secret.strip(), secret.partition(" ")[2].strip(), *map(str.strip, secret.splitlines())}
-        return min((name for name, value in self.values.items() if value in parts), default="")
+        return min((self.names[part] for part in parts if part in self.names), default="")
 
     def _get_file(self, server: str, account: str, name: str) -> Path:
         digest = hashlib.sha256(json.dumps([server, account.lower(), name]).encode()).hexdigest()

@@ -25,6 +25,7 @@ class Server:
         """Log in once, five minutes after the last run. Return "accepted", "refused" or why nothing was sent."""
         backoff = _login_backoff.LoginBackoff(self.folder, {"alice": modified}, now=lambda: now)
         backoff.note_secret(name, password)
+        backoff.note_secret(name, password.encode().hex())  # as for a Basic header
         now, self.minute = 1e9 + self.minute * 60, self.minute + 5
         ledger = refusals.Ledger(self.folder / "run", self.folder, b"key", now=lambda: now, backoff=backoff)
         try:
