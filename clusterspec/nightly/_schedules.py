@@ -20,6 +20,8 @@ from clusterspec.reports import archive
 from clusterspec.suites import Suite
 
 DEFAULT_NAME = "journeys"
+LOGIN_STATE = Path("samples", "logins")
+"""The subfolder of the saved runs in which `fixtures.refusals` records logins."""
 _NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?")
 """With its prefix, such a name fits into the 52 characters of a CronJob's name."""
 _FULL_RUNS = 10
@@ -34,7 +36,7 @@ def configure(
     """Apply `--scenario`, `--name` and `--every` (in minutes) to a run. Raises ``UserError``."""
     if selectors or every:
         # All runs of an inventory share this folder, so that no two of them use the same one-time code.
-        config = replace(config, every=every, login_state=config.out / "samples" / "logins")
+        config = replace(config, every=every, login_state=config.out / LOGIN_STATE)
     if not selectors:
         if name:
             raise UserError("--name needs --scenario", "select scenarios, or leave out --name")

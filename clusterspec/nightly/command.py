@@ -22,7 +22,7 @@ from types import FrameType
 
 from clusterspec import text, userfiles
 from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import channels, night, own_pins, shards
+from clusterspec.nightly import _schedules, channels, night, own_pins, shards
 from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.probes import _login_backoff
@@ -184,8 +184,8 @@ def _send_first_heartbeat(config: NightlyConfig) -> CommandResult:
     config.out.mkdir(parents=True, exist_ok=True)
     if config.schedule and (pages := config.inventory.nightly.pages):
         pages.mkdir(exist_ok=True)
-    if config.login_state:  # the user may have corrected a credential whose change cannot be detected
-        _login_backoff.reset_delays(config.login_state)
+    # The user may have corrected a credential whose change cannot be detected.
+    _login_backoff.reset_delays(config.login_state or config.out / _schedules.LOGIN_STATE)
     return _report_channels(channels.send_first_heartbeat(config))
 
 
