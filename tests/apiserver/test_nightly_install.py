@@ -117,7 +117,9 @@ def test_the_cronjob_is_applied_only_after_a_heartbeat(cluster, install, monkeyp
     assert values == {"BEAT": b"made-up-check", "credentials.vault-root.file": b"made-up-root-token"}
 
     monkeypatch.setenv("BEAT", "another-check")
-    status, said = install({"terminated": {"exitCode": 0}}, "--profile=readonly", "--scenario=dns", "--every=5m")
+    status, said = install(
+        {"terminated": {"exitCode": 0}}, "--profile=readonly", "--scenario=dns", "--every=5m"
+    )
     assert status == 0, said
     assert names(cluster, f"{BATCH}/cronjobs") == {"clusterspec-nightly", "clusterspec-nightly-journeys"}
     assert cluster.request("GET", f"{BATCH}/cronjobs/clusterspec-nightly")["spec"] == spec
