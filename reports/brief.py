@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.reports import folding
+from clusterspec.reports._log_lines import split_message
 from clusterspec.reports.console import shorten_message
 from clusterspec.reports.digest import Digest, DigestEntry
 
@@ -60,6 +61,7 @@ def _encode_entry(entry: DigestEntry) -> dict[str, Any]:
         "latent": cause.latent,
         "since": cause.since,
         "message": shorten_message(cause.message),
+        "log": split_message(cause, shorten_message)[1],
         "new": entry.is_new,
         "change": shorten_message(cause.change),
         "commit": cause.commit,

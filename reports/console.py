@@ -20,6 +20,7 @@ from clusterspec import text
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import folding
+from clusterspec.reports._log_lines import split_message
 from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.digest import Digest, DigestEntry, NextStep
 from clusterspec.reports.findings import CHANGED_REASON
@@ -291,7 +292,10 @@ class _Writer:
             yield from self._format_locations(locations)
         elif cause.message:
             is_whole = self.uncut or cause.reason == CHANGED_REASON
-            yield from style.paragraph(cause.message if is_whole else shorten_message(cause.message))
+            message, log_lines = split_message(cause, str if is_whole else shorten_message)
+            yield from style.paragraph(cause.message if style.verbose else message)
+            for line in () if style.verbose else log_lines:
+                yield from style.paragraph(line, first="  | ", further="  |   ")
         if style.verbose and not locations:
             yield from self._format_evidence(entry)
         elif cause.effects:

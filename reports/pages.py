@@ -7,7 +7,7 @@ import hashlib
 import sys
 from collections.abc import Iterable
 from contextlib import suppress
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +18,7 @@ from markupsafe import Markup
 
 from clusterspec import text
 from clusterspec.reports import console, folding, view
+from clusterspec.reports._log_lines import split_message
 
 MAX_ENTRIES = 200
 """Maximum number of problems, and of warnings, on one page."""
@@ -95,6 +96,7 @@ def _environment() -> Environment:
         listed=_format_long_list,
         few=_format_short_list,
         shortened=console.shorten_message,
+        with_log_lines=partial(split_message, shorten=console.shorten_message),
         reasons=folding.count_by_reason,
         varied=folding.sample_by_reason,
         title_of_chapter=view.get_category_title,

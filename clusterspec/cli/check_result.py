@@ -23,11 +23,12 @@ from clusterspec.health.settings.acceptance import Acceptance, describe_entry
 from clusterspec.health.settings.suppression import suppress_causes
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import brief, console, results
-from clusterspec.reports.digest import build_digest
+from clusterspec.reports.digest import Digest, build_digest
 from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 from clusterspec.reports.run_evaluation import RunEvaluation
 
 _STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
+_VERDICT_WIDTH = 100
 _LIMITATIONS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
 _LIMITATIONS_WITH_NETWORK = (
     "Websites were requested without logging in, and from this machine rather than from an internet client.",
@@ -133,13 +134,32 @@ def build_result(
     if args and args.short:
         return CommandResult(data={**brief.build_document(run_digest), **report}, status=status, compact=True)
     style = console.Style.for_stream(sys.stdout, verbose=bool(args and args.verbose))
-    lines = console.format_digest(run_digest, style, text.parse_utc_time(run.started))
+    shown = _add_limitations(run_digest, run) if style.verbose else _condense(run_digest)
+    lines = console.format_digest(shown, style, text.parse_utc_time(run.started))
     if page:
         lines.append(format_report_line(page))
     document = (
         {**results.build_document(run, judged), **report, **more} if not args or args.output == "json" else {}
     )
     return CommandResult("\n".join(lines), document, status)
+
+
+def _add_limitations(run_digest: Digest, run: Run) -> Digest:
+    return replace(run_digest, notes=(*run_digest.notes, *run.limits))
+
+
+def _condense(run_digest: Digest) -> Digest:
+    """Fit the verdict into one line, and omit the scenarios for which the cluster simply has no objects."""
+    place, room = run_digest.place, _VERDICT_WIDTH - len(f": {run_digest.headline}")
+    if len(place) > room > 1:
+        head = (room - 1) // 2
+        place = f"{place[:head]}…{place[head + 1 - room :]}"
+    unsupported = tuple(
+        gap
+        for gap in run_digest.unsupported
+        if run_digest.colour == "unknown" or not gap.why.startswith("there is no ")
+    )
+    return replace(run_digest, place=place, unsupported=unsupported)
 
 
 def format_report_line(page: Path) -> str:

@@ -20,6 +20,7 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
+from clusterspec.findings._excerpts import read_excerpts
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
@@ -27,6 +28,7 @@ from clusterspec.health.admission.quotas import add_suspected_quota
 from clusterspec.health.logs import controllers
 from clusterspec.health.nodes.pod_network import add_cni_causes
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage._csi import add_volume_causes
 
 _MAX_EVIDENCE = 6
 
@@ -66,11 +68,23 @@ def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
             controllers.find_errors_about(snapshot, finding.object) if finding.check == "conditions" else ()
         )
         annotated = add_suspected_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
-        annotated = add_cni_causes(snapshot, annotated)
+        annotated = add_volume_causes(snapshot, add_cni_causes(snapshot, annotated))
+        annotated = _replace_log_advice(annotated)
         findings_by_object[finding.object].append(
             replace(annotated, evidence=(*finding.evidence, *operator_errors))
         )
     return dict(findings_by_object)
+
+
+def _replace_log_advice(finding: Finding) -> Finding:
+    """Do not send the user to a controller's log if the finding already quotes its error."""
+    controllers_quoted = (Ref.read(origin) for origin, _ in read_excerpts(finding.evidence))
+    if any(controller.kubectl("logs") in finding.remediation for controller in controllers_quoted):
+        advice = (
+            f"Compare the controller's error with the object's spec: `{finding.object.kubectl('describe')}`"
+        )
+        return replace(finding, remediation=advice)
+    return finding
 
 
 def _rank_finding(finding: Finding) -> tuple[bool, ...]:

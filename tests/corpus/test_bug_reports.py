@@ -35,6 +35,11 @@ def test_the_first_finding_names_the_object_and_the_cause(file, capsys):
     assert ("1 problem" if status else "1 warning") in headline
     assert expected["object"] in first_finding.partition("It causes")[0]
     assert expected["cause"] in first_finding
+    assert expected.get("advice", "") in first_finding.partition("Next:")[2]
+    assert len(headline) <= 100
+    if "advice" in expected:
+        assert headline.endswith(": 1 problem" if status else ": no problems, 1 warning")
+        assert "no harm yet" not in first_finding or "1 of 1 ready" in first_finding
 
 
 @pytest.mark.parametrize(

@@ -110,7 +110,7 @@ def test_pods_that_may_wait_for_volumes_do_not_implicate_the_network():
         (
             "03:04:05 UTC [41] FATAL:  password authentication failed\n" * 5,
             "StartupProbeFailed",
-            "Read its log",
+            "describe pod/",
         ),
     ],
     ids=["success-in-loop", "proxy-errors", "shutdown", "dns", "recovered", "once", "client-login"],

@@ -75,6 +75,8 @@ WEBHOOK_FAILS = Rule(
 
 # pods "web-x" is forbidden: failed quota: compute: must specify limits.cpu for: app
 _MISSING_RESOURCES_ERROR = re.compile(r"failed quota: ([\w.-]+): must specify")
+# k8s.io/pod-security-admission, policy/check_*.go
+_NODE_ACCESS = re.compile(r'PodSecurity \\?"baseline|host namespaces|hostPath|hostPort|\bprivileged \(')
 # admission webhook "validate.kyverno.svc-fail" denied the request
 _DENIED_ERROR = re.compile(r"denied (?:the )?request")
 
@@ -104,11 +106,28 @@ def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         workload,
         message,
         evidence,
+        remediation=_advise_on_pod_security(str(failure.get("message")), ref.namespace),
         related=(*rejecting_objects, *messages.find_mentioned_webhooks(snapshot, message)),
         because=(*messages.find_blamed_objects(snapshot, message, ref.namespace), *mentioned_classes),
         since=since,
     )
     yield from find_rejecting_objects(snapshot, workload, message, evidence)
+
+
+def _advise_on_pod_security(message: str, namespace: str) -> str | None:
+    """Return the advice for a pod that asks for more than its namespace allows; None for other rejections."""
+    if "violates PodSecurity" not in message:
+        return None
+    if _NODE_ACCESS.search(message):
+        level = "privileged"
+    elif "restricted volume types" in message:
+        level = "baseline"
+    else:
+        return None
+    return (
+        f"If the workload needs the listed access, set the label pod-security.kubernetes.io/enforce={level} on "
+        f"namespace {namespace}, which applies to all its pods. Otherwise, remove those settings from the pod template."
+    )
 
 
 def _find_rejections(snapshot: Snapshot, ref: Ref) -> Iterator[tuple[JsonObject, Evidence, str]]:

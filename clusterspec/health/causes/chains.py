@@ -14,6 +14,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import CORDONED, NOT_FOUND, QUOTA_EXCEEDED, QUOTA_NEARLY_FULL
 from clusterspec.health.analysis import collect_findings
+from clusterspec.health.causes import _servers
 from clusterspec.health.causes.graph import Request, find_routes_for_host, iter_dependencies
 from clusterspec.health.logs.quotes import list_log_evidence
 from clusterspec.health.network import policies
@@ -45,15 +46,20 @@ def list_findings_affecting(snapshot: Snapshot, ref: Ref, user: Ref | None) -> l
 def extend_to_root_causes(snapshot: Snapshot, chain: CauseChain) -> list[CauseChain]:
     """Extend a chain until no further explanation is found, and return one chain per root cause."""
     last = chain[-1]
+    dependencies = dict.fromkeys((*last.because, *_servers.list_resolvers(snapshot, last)))
     candidates = [
         finding
-        for ref in (last.because if len(chain) < _LONGEST_CHAIN else ())
+        for ref in (dependencies if len(chain) < _LONGEST_CHAIN else ())
         for finding in _find_explanations(snapshot, last, ref)
         if finding not in chain
     ]
     best_rank = min(map(_rank_uncertainty, candidates), default=0)
     chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == best_rank]
     chosen = chosen[:_MAX_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
+    if not chosen:
+        chosen = [server for server in _servers.find_failing_servers(snapshot, last) if server not in chain][
+            :1
+        ]
     by_root = {
         longer[-1]: longer
         for finding in chosen

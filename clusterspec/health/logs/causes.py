@@ -29,7 +29,7 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 INIT_CONTAINER_HANGS = Rule(
     "InitContainerHangs",
     summary="An init container does not finish.",
-    remediation="Read the init container's log and fix the dependency that it is waiting for.",
+    remediation="Fix the dependency that the init container is waiting for, or correct its address.",
     failing="An init container has waited for a database for five minutes.",
     harmless="The init container started twenty seconds ago.",
     check="workloads",
@@ -156,7 +156,9 @@ class ContainerLog:
             symptom,
             evidence=(*symptom.evidence, *self.quote_tail()),
             because=tuple(
-                dict.fromkeys((*(finding.object for finding in proven_findings), *possible_causes))
+                dict.fromkeys(
+                    (*(finding.object for finding in proven_findings), *possible_causes, *symptom.because)
+                )
             ),
         )
         yield from map(self.of_workload, proven_findings)

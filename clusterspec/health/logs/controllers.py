@@ -7,10 +7,12 @@ from collections import defaultdict
 
 from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import PodIndex, to_single_line
+from clusterspec.health.fields import PodIndex, get_containers, to_single_line
 from clusterspec.health.logs import lines
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
+
+__all__ = ["find_errors_about", "is_cluster_controller"]
 
 _OBJECT_KEYS = (
     # "key"="shop/web"
@@ -18,6 +20,43 @@ _OBJECT_KEYS = (
     # "Widget": {"name": "chat", "namespace": "shop"}
     re.compile(r'"name": ?"(?P<name>[^"]+)", ?"namespace": ?"(?P<namespace>[^"]+)"'),
 )
+_TOKEN = re.compile(r"[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?")
+_PROXY = re.compile(r"ingress|gateway|proxy|traefik|envoy|nginx|caddy|kong|contour|istio")
+# -7d9f8c6b5-x2x9q    -1-2181985444
+_GENERATED_SUFFIX = re.compile(r"(?:-(?:[a-z0-9]{5}|[a-z]*\d[a-z0-9]*))*-(?:[b-df-hj-np-tv-z0-9]{5,}|\d{6,})")
+_PHRASE_WORDS = 6
+
+
+def names_object(text: str, ref: Ref) -> bool:
+    """Whether a line is about an object, or about one that is named after it, such as its pod.
+
+    A name alone is not enough: applications share it with their namespace and their hostname.
+    """
+    tokens = _TOKEN.findall(text.lower()) if ref.name in text else []
+    if ref.namespace and any(f"{token}.".startswith(f"{ref.name}.{ref.namespace}.") for token in tokens):
+        return True
+    named = next((token for token in tokens if _is_named_after(token, ref.name)), None)
+    if named is None or not ref.namespace:
+        return ref.name in tokens
+    tokens.remove(named)
+    return ref.namespace in tokens or (named == ref.name and ref.kind.lower() in tokens)
+
+
+def _is_named_after(token: str, name: str) -> bool:
+    return token == name or (token.startswith(name) and bool(_GENERATED_SUFFIX.fullmatch(token, len(name))))
+
+
+def repeats_message(text: str, message: str) -> bool:
+    """Whether a line and a message have six consecutive words in common."""
+    line, words = " ".join(_TOKEN.findall(text.lower())), _TOKEN.findall(message.lower())
+    starts = range(len(words) - _PHRASE_WORDS + 1)
+    return any(" ".join(words[start : start + _PHRASE_WORDS]) in line for start in starts)
+
+
+def is_proxy(snapshot: Snapshot, pod: Ref) -> bool:
+    """Whether a pod is an ingress controller, whose access log shows the failures of its backends."""
+    images = (str(spec.get("image")) for spec in get_containers(snapshot.get(pod)))
+    return is_cluster_controller(snapshot, pod) and bool(_PROXY.search(" ".join((pod.name, *images))))
 
 
 def is_cluster_controller(snapshot: Snapshot, pod: Ref) -> bool:

@@ -7,28 +7,12 @@ from itertools import takewhile
 
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import to_single_line
-from clusterspec.health.logs import levels, lines, origins, retries, signatures
+from clusterspec.health.logs import _entries, levels, lines, origins, retries, signatures
 from clusterspec.text import sanitize_text
 
-_STACK_FRAME = re.compile(
-    r"\s*at [\w$.<>/\[\] -]+(?:\(.*\)|:\d+)|"  # Java, .NET, Node.js: at a.B.fail(B.java:12)
-    r"\s+at |"
-    r"\s*\.\.\. \d+ (?:more|common frames)|"  # Java: ... 19 more
-    r"\s*File \".*\", line \d+|"  # Python: File "/app/main.py", line 3, in <module>
-    r"Traceback \(most recent|During handling of the above|The above exception was|"
-    r"goroutine \d+ |created by \S+|\[signal SIG|"  # Go
-    r"[\w./-]+\.[\w.()*\[\]{}-]+\(.*\)$|panic\(.*\)$|"  # Go: main.(*Server).fail(0xc000010000)
-    r"[\w.-]+/[\w./-]+\.[\w.()*]+$|"  # zap: go.uber.org/zap.(*Logger).Error
-    r"\s+\S+\.go:\d+|"  # Go: /app/main.go:12 +0x1d
-    r"\s+(?:from )?\S+\.rb:\d+:in |"  # Ruby: from /app/main.rb:3:in `fail'
-    r"#\d+ [/{]|\s+\d+: +(?:0x|\S+::)|"  # PHP: #0 /app/index.php(3); Rust: 3: core::panicking::panic
-    r"\s+throw "  # Node.js quotes the line of the source
-)
-_PYTHON_FRAME = re.compile(r"\s*File \".*\", line \d+")
-# Usage: app [flags]    Usage of app:    and its indented rows: --port int  the port (required)
-_HELP = re.compile(r"(?i)usage(?: of \S+)?:|\s+--?[a-z]")
+__all__ = ["classify_failure_line", "error_lines", "find_key_line", "find_raw_key_line"]
+
 _OPTION = re.compile(r"(?<![\w-])--?[a-zA-Z]|\boption\b")
-_CAUSED_BY = re.compile(r"\s*Caused by: \S")
 # panic: runtime error: index out of range    thread 'main' panicked at src/main.rs:3:5
 _PANIC = re.compile(r"panic: |fatal error: |thread '.*' panicked")
 # django.db.utils.OperationalError: …    Exception in thread "main" java.lang.IllegalStateException: …
@@ -43,6 +27,10 @@ _LEVEL_WORD = re.compile(r"\bERROR\b|(?i:level\W{1,3}error|\[error\])")
 _SAME_FAILURE_LINES = 10
 """Errors that are more than this many lines apart belong to different failures."""
 _LAST_ERRORS = 3
+_SHOWN_ENTRIES = 3
+_NEARBY_ENTRIES = 3
+_WORD = re.compile(r"[^\W\d]{2,}")
+_VARYING = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _MAX_LINE_LENGTH = 2000
 
 
@@ -55,12 +43,12 @@ def find_raw_key_line(log: str) -> str:
     """Return the line that best explains a failure, exactly as it was logged."""
     texts = _without_frames(log)
     errors = _last_failure(texts)
-    for kind in (_CAUSED_BY.match, _PANIC.match):
+    for kind in (_entries.CAUSED_BY.match, _PANIC.match):
         if matches := [text for text in errors if kind(text)]:
             return matches[-1]
     if fatal := [text for text in errors if levels.is_fatal(text[:_MAX_LINE_LENGTH])]:
         return fatal[-1]
-    exceptions = [text for text in errors if _EXCEPTION.match(text)]
+    exceptions = [text for text in errors if _is_exception(text)]
     severe_errors = [text for text in errors if lines.parse_level(text) != "warning"]
     attempts = retries.find_last_attempts(log)
     if attempts and not exceptions and _outranks(attempts[-1], severe_errors, texts):
@@ -68,6 +56,49 @@ def find_raw_key_line(log: str) -> str:
     # The last error is often only advice, or an exception that wraps the one with the cause.
     latest_first = (exceptions or severe_errors or errors)[-_LAST_ERRORS:][::-1]
     return min(latest_first, key=_rank_vagueness, default=_find_option_error(log) or _last_line(texts, log))
+
+
+def select_failure_entries(log: str, *, has_exited: bool) -> list[list[str]]:
+    """Return up to three distinct entries of the last failure, oldest first, each as its lines.
+
+    One line is rarely enough: the fatal line often says only what failed, and a line near it says why. The last
+    words of a container that has exited count even if they do not look like an error.
+    """
+    entries = [
+        entry for entry in _entries.split_entries(sanitize_text(log).splitlines()) if _WORD.search(entry[0])
+    ]
+    key_line, errors = (
+        find_raw_key_line(log),
+        {*_last_failure(_without_frames(log)), *retries.find_last_attempts(log)},
+    )
+    last = len(entries) - 1
+    key_index = max((index for index, entry in enumerate(entries) if key_line in entry), default=last)
+    ranks: dict[int, tuple[int, bool, bool]] = {}
+    for index, entry in enumerate(entries):
+        text, level = " ".join(entry), lines.parse_level(entry[0])
+        is_near = min(abs(index - key_index), last - index) <= _NEARBY_ENTRIES
+        has_keyword = not all(_rank_vagueness(levels.without_zero_counts(text[:_MAX_LINE_LENGTH])))
+        conditions = (
+            index == key_index and (has_exited or bool(errors)),
+            not errors.isdisjoint(entry) and level != "warning",
+            not errors.isdisjoint(entry),
+            is_near and has_exited and not level and (index > key_index or not errors),
+            is_near
+            and (level == "warning" or has_keyword)
+            and not origins.is_excused(text[:_MAX_LINE_LENGTH]),
+            has_exited and not level and index == key_index - 1 and not lines.match_rule(key_line),
+        )
+        if any(conditions):
+            ranks[index] = (conditions.index(True), *_rank_vagueness(text))
+    # Of equal entries, keep the best and latest.
+    distinct = {
+        _VARYING.sub("", " ".join(entries[index])): index
+        for index in sorted(ranks, key=lambda index: (-ranks[index][0], index))
+    }
+    # Among equally good entries, the first error tends to be the cause, and the last ones its consequences.
+    first = min((index for index in distinct.values() if ranks[index][0] == 1), default=None)
+    best = sorted(distinct.values(), key=lambda index: (ranks[index], index != first, -index))
+    return [entries[index] for index in sorted(best[:_SHOWN_ENTRIES])]
 
 
 def _outranks(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:
@@ -83,13 +114,13 @@ def _outranks(retried_error: str, severe_errors: list[str], texts: list[str]) ->
 
 def _last_line(texts: list[str], log: str) -> str:
     """Return the last line, or the first line of the usage text if the log has nothing else."""
-    return texts[-1] if texts else next(filter(_HELP.match, sanitize_text(log).splitlines()), "")
+    return texts[-1] if texts else next(filter(_entries.HELP.match, sanitize_text(log).splitlines()), "")
 
 
 def _find_option_error(log: str) -> str:
     """Return the error about a command-line option that precedes a usage text; "" if there is none."""
     texts = sanitize_text(log).splitlines()
-    before = [*takewhile(lambda text: not _HELP.match(text), texts)]
+    before = [*takewhile(lambda text: not _entries.HELP.match(text), texts)]
     last = before[-_SAME_FAILURE_LINES:] if len(before) < len(texts) else []
     return next((text for text in reversed(last) if _OPTION.search(text[:_MAX_LINE_LENGTH])), "")
 
@@ -107,20 +138,17 @@ def classify_failure_line(text: str) -> Rule | None:
 
 
 def _without_frames(log: str) -> list[str]:
-    texts: list[str] = []
-    in_block = False
-    for text in filter(str.strip, sanitize_text(log).splitlines()):
-        # Skip indented blocks that could look like errors: the source lines in a Python traceback, and usage text,
-        # which describes options with words such as "required" and "invalid".
-        in_block = bool(_PYTHON_FRAME.match(text) or _HELP.match(text)) or (in_block and text[0].isspace())
-        if not in_block and not _STACK_FRAME.match(text[:_MAX_LINE_LENGTH]):
-            texts.append(text)
-    return texts
+    return _entries.remove_frames(sanitize_text(log).splitlines())
+
+
+def _is_exception(text: str) -> bool:
+    is_qualified = _entries.QUALIFIED_EXCEPTION.match(text) and lines.parse_level(text) != "info"
+    return bool(is_qualified or _EXCEPTION.match(text))
 
 
 def _is_error_line(text: str) -> bool:
     level, words = lines.parse_level(text), levels.without_zero_counts(text[:_MAX_LINE_LENGTH])
-    if _CAUSED_BY.match(text) or _PANIC.match(text) or _EXCEPTION.match(text):
+    if _entries.CAUSED_BY.match(text) or _PANIC.match(text) or _is_exception(text):
         return True
     if level == "info" or not (
         level == "error" or signatures.match_failure(words) or _FAILURE_KEYWORD.search(words)

@@ -6,11 +6,12 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from clusterspec.findings._excerpts import quote_excerpt
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import CONTAINER_LOGS, Rule
 from clusterspec.health.fields import SCRATCH_NAME_PATTERN, PodIndex, is_ready, to_single_line
-from clusterspec.health.logs import confirmations, controllers, final_errors, harmless_errors
+from clusterspec.health.logs import _advice, confirmations, controllers, final_errors, harmless_errors
 from clusterspec.health.logs import lines as loglines
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.quotes import list_log_evidence, quote_log
@@ -37,11 +38,12 @@ Occurrences = Sequence[Line]
 _EXPECTED_BY_SCRIPT = re.compile(
     r"(?i)retry|ignor|already (?:exists|initiali)|waiting|attempt \d|\(NotFound\)"
 )
-_WORD = re.compile(r"[a-z0-9][a-z0-9-]*")
 # controller-runtime: {"controllerKind": "Widget", "Widget": {"name": "chat", "namespace": "shop"}}
 _RECONCILED_OBJECT = re.compile(r'"controllerKind": ?"(\w+)".*?"name": ?"([^"]+)"')
+_LOGGED_KIND = re.compile(r'"([A-Z]\w+)": ?\{"name"')
 _CHECKS_OF_FAILURES = frozenset({"workloads", "services", "references", "jobs", "terminating", "conditions"})
 _RECENT_ERROR_SECONDS = 120
+_SHOWN_ERRORS = 3
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
@@ -51,11 +53,13 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
         workload, pod = snapshot.derived(PodIndex).top(log.pod), snapshot.get(log.pod)
         if workload in explained:
             continue
-        errors = [
-            occurrences
-            for occurrences in _list_errors(snapshot, log)
-            if _concerns_pod_itself(snapshot, log.pod, occurrences[-1].text, explained)
-        ]
+        errors: list[list[Line]] = []
+        for occurrences in _list_errors(snapshot, log):
+            text = occurrences[-1].text
+            if reports := _find_reports(snapshot, log.pod, text, known):
+                yield from _add_controller_error(reports, workload, text)
+            elif _is_relevant(snapshot, log.pod, text):
+                errors.append(occurrences)
         severe_errors = [occurrences for occurrences in errors if _is_severe(occurrences[-1].text)]
         if is_ready(pod) and (
             recurring_errors := [occurrences for occurrences in errors if len(occurrences) > 1]
@@ -149,11 +153,39 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Occurrence
 
 
 def _is_severe(text: str) -> bool:
-    return loglines.parse_level(text) != "warning" and not _EXPECTED_BY_SCRIPT.search(text)
+    is_error = loglines.is_error(text) and loglines.parse_level(text) != "warning"
+    return is_error and not _EXPECTED_BY_SCRIPT.search(text)
 
 
-def _concerns_pod_itself(snapshot: Snapshot, pod: Ref, text: str, broken: Collection[Ref]) -> bool:
-    """Whether an error concerns the pod itself, not an object it reconciles or a backend it proxies."""
+def _find_reports(snapshot: Snapshot, pod: Ref, text: str, known: Collection[Finding]) -> list[Finding]:
+    """Return the findings that already report a controller's error: they name its object, or quote it."""
+    if not controllers.is_cluster_controller(snapshot, pod):
+        return []
+    workload = snapshot.derived(PodIndex).top(pod)
+    return [
+        finding
+        for finding in known
+        if finding.check != "other"
+        and not (finding.suspect or finding.aside or finding.object == workload)
+        and (
+            controllers.names_object(text, finding.object)
+            or (finding.check == "conditions" and controllers.repeats_message(text, finding.message))
+        )
+    ]
+
+
+def _add_controller_error(reports: Sequence[Finding], controller: Ref, text: str) -> Iterator[Finding]:
+    """Repeat the findings that lack a controller's error with that error. The two are then merged."""
+    kinds = _LOGGED_KIND.findall(text)
+    for finding in reports:
+        has_own_log = finding.check in {"workloads", "jobs"}
+        is_same_kind = not kinds or finding.object.kind.partition(".")[0] in kinds
+        if is_same_kind and not has_own_log and not controllers.repeats_message(text, finding.message):
+            yield replace(finding, evidence=tuple(quote_excerpt(controller, [to_single_line(text)])))
+
+
+def _is_relevant(snapshot: Snapshot, pod: Ref, text: str) -> bool:
+    """Whether an error is about neither a temporary or deleted object, nor a backend that the pod proxies."""
     if SCRATCH_NAME_PATTERN.search(text):
         return False
     reconciled = _RECONCILED_OBJECT.search(text)
@@ -163,10 +195,7 @@ def _concerns_pod_itself(snapshot: Snapshot, pod: Ref, text: str, broken: Collec
         and not any(ref.name == reconciled[2] for ref in snapshot.of(reconciled[1]))
     ):
         return False  # the object has been deleted since the last retry
-    if not controllers.is_cluster_controller(snapshot, pod):
-        return True
-    others = {ref.name for ref in (*snapshot.of("Namespace"), *broken)} - {pod.namespace}
-    return others.isdisjoint(_WORD.findall(text)) and not loglines.is_failed_request(text)
+    return not (loglines.is_failed_request(text) and controllers.is_proxy(snapshot, pod))
 
 
 def _build_finding(
@@ -181,11 +210,16 @@ def _build_finding(
         ),
     )
     quoted = "\n".join(to_single_line(occurrences[-1].text) for occurrences in reversed(errors))
+    shown = [occurrences, *(other for other in errors if other is not occurrences)][:_SHOWN_ERRORS]
+    excerpt = (to_single_line(error[-1].text) for error in reversed(errors) if error in shown)
+    rule = rule or loglines.match_rule(occurrences[-1].text) or ERROR_LOGGED
     return Finding.of(
-        rule or loglines.match_rule(occurrences[-1].text) or ERROR_LOGGED,
+        rule,
         snapshot.derived(PodIndex).top(log.pod),
         f"container {log.container} {state}: {to_single_line(occurrences[-1].text)}",
         quote_log(log.pod, log.container, quoted),
+        *quote_excerpt(f"container {log.container}", excerpt),
+        remediation=_advice.advise_on_logged_error(snapshot, log.pod, log.container, rule, quoted),
         because=dict.fromkeys(messages.find_unreachable_services(snapshot, quoted, log.pod.namespace)),
         since=f"{occurrences[0].at:%Y-%m-%dT%H:%M:%SZ}",
         aside=True,

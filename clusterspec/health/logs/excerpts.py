@@ -13,10 +13,20 @@ from functools import partial
 from clusterspec.findings.ref import Ref
 from clusterspec.health.access.rights import FORBIDDEN_PATTERN
 from clusterspec.health.fields import is_ready
-from clusterspec.health.logs import controllers, crashes, k8up, listen_ports, reloads, retries, selection
+from clusterspec.health.logs import (
+    _entries,
+    controllers,
+    crashes,
+    k8up,
+    listen_ports,
+    reloads,
+    retries,
+    selection,
+)
 from clusterspec.health.logs import lines as loglines
 from clusterspec.health.logs.sources import LogSource, NotRead, Run, Why
 from clusterspec.health.network import clients, service_ports
+from clusterspec.health.network.name_servers import list_dns_pods
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.snapshot import Log, Snapshot, UnreadLog
 from clusterspec.probes.cluster.objects import MAX_CONCURRENT_REQUESTS
@@ -38,6 +48,7 @@ _RECENT_SECONDS = 60
 _RECENT_LINES = 20
 """Replaces `_RECENT_SECONDS` for logs without timestamps."""
 _LAST_ERRORS = 3
+_FINAL_ENTRIES = 10
 
 
 def collect_excerpts(
@@ -98,7 +109,8 @@ class _Reader:
         self._snapshot, self._source = snapshot, source
         self._failing, self._working, self._changed = set(failing), set(working), changed
         self._undeclared_ports = service_ports.index_undeclared_target_ports(snapshot)
-        self.runs = [*dict.fromkeys((*failing, *working, *changed))]
+        self._neighbors = selection.select_neighbors(snapshot, failing)[: selection.MAX_FAILING_CONTAINERS]
+        self.runs = [*dict.fromkeys((*failing, *working, *changed, *self._neighbors))]
 
     def answer(self, run: Run) -> tuple[Log, NotRead | None]:
         """Return the excerpt of a log, and the error if it could not be read completely."""
@@ -109,6 +121,8 @@ class _Reader:
                 return Log(
                     run.pod, run.container, k8up.excerpt_log(sanitize_text(read(**k8up.LOG_TAIL_PARAMS)))
                 ), None
+            if run in self._neighbors and run not in self._working:
+                return Log(run.pod, run.container, _read_final_errors(read)), None
             if run in self._failing:
                 tail = _excerpt_failure(read(**_FAILING_LOG_OPTIONS))
             now = self._source.read_at(run) if run in self._working or run in self._changed else None
@@ -160,9 +174,25 @@ class _Reader:
         texts = sanitize_text(read(**(_UNTIMED_LOG_OPTIONS if ready else _JOB_LOG_OPTIONS))).splitlines()
         if ready:
             excerpt = extract_dependency_errors(self._snapshot, pod, "\n".join(texts[-_RECENT_LINES:]))
+            if not excerpt and pod in list_dns_pods(self._snapshot) and (errors := _list_final_errors(texts)):
+                # Only a failed lookup elsewhere can show that these errors are current.
+                return errors, NotRead(Why.NO_TIMES)
         else:
             excerpt = next(filter(loglines.OMITTED_DATA_PATTERN.search, reversed(texts)), "")
         return excerpt, NotRead(Why.NO_TIMES) if not excerpt and any(map(loglines.is_error, texts)) else None
+
+
+def _read_final_errors(read: Callable[..., str]) -> str:
+    """Return the errors at the end of a working container's log. It only adds detail, so it may be unreadable."""
+    try:
+        return _list_final_errors(sanitize_text(read(**_UNTIMED_LOG_OPTIONS)).splitlines())
+    except NotRead:
+        return ""
+
+
+def _list_final_errors(texts: list[str]) -> str:
+    entries = _entries.split_entries(texts)[-_FINAL_ENTRIES:]
+    return "\n".join(text for entry in entries if loglines.reports_failure(entry[0]) for text in entry)
 
 
 def _excerpt_failure(log: str) -> str:
@@ -175,6 +205,7 @@ def _excerpt_failure(log: str) -> str:
         *retries.find_last_attempts(log),
         crashes.find_raw_key_line(log),
         *crashes.error_lines(log)[-_LAST_ERRORS:],
+        *(text for entry in crashes.select_failure_entries(log, has_exited=False) for text in entry),
     } - {*tail}
     earlier_errors = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)
     return "\n".join((*earlier_errors, *tail))

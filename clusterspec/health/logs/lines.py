@@ -13,10 +13,30 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from clusterspec.findings.rule import Rule
-from clusterspec.health.logs import levels, origins, signatures
+from clusterspec.health.logs import _entries, levels, origins, signatures
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, ERROR_LOGGED, NO_SPACE_LEFT, REQUESTS_FAIL
 from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.text import sanitize_text
+
+__all__ = [
+    "CREDENTIALS_REFUSED_PATTERN",
+    "NO_SPACE_PATTERN",
+    "OMITTED_DATA_PATTERN",
+    "Line",
+    "ends_in_error",
+    "excerpt_errors",
+    "find_omitted_data_line",
+    "find_ongoing_errors",
+    "group_errors",
+    "is_error",
+    "is_failed_request",
+    "list_own_errors",
+    "match_reason_and_advice",
+    "match_rule",
+    "parse_level",
+    "parse_timestamped",
+    "read_tail",
+]
 
 NO_SPACE_PATTERN = signatures.compile_pattern(NO_SPACE_LEFT)
 CREDENTIALS_REFUSED_PATTERN = signatures.compile_pattern(CREDENTIALS_REFUSED)
@@ -25,6 +45,7 @@ _METHOD = re.compile(r"\b(?:GET|HEAD|POST|PUT|PATCH|DELETE)\b")
 _FAILED_STATUS = re.compile(
     r"HTTP/[\d.]+\" 50[024]\b|"  # "POST /upload HTTP/1.1" 500 12
     r"\b[A-Z]{3,6} /\S* (?:for \S+ )?50[024]\b|"  # completed POST /upload for 10.42.0.1:0, 500 in 2ms
+    r"\b[A-Z]{3,6} /\S* \(50[024]\)|"  # POST /upload (500) 2ms
     r"\| 50[024] \||"  # [GIN] 2030/01/02 - 03:04:05 | 500 | 2ms | 10.42.0.1 | POST "/upload"
     r"\bstatus(?:_?[cC]ode)?\"?[=:] ?\"?50[024]\b"  # method=POST path=/upload status=500
 )
@@ -35,12 +56,25 @@ _FAILURE_WORD = re.compile(
     r"could(?: no|n')t|unable to|permission denied)\b(?![/_-]|\.\w)|: (?:command )?not found|no such file"
 )
 """Failure keywords, used only for lines without a level."""
+# server returned HTTP status 500    unexpected status code: 403    502 Bad Gateway
+_ERROR_STATUS = re.compile(
+    r"(?i)\b(?:(?:status|response|http)(?:[ _]?code)?|returned|responded with|HTTP/[\d.]+)"
+    r"\W{1,4}([45]\d\d)\b(?![.:]\d)|"
+    r"\b(5\d\d)\W{1,2}(?:internal server|bad gateway|service unavailable|gateway time)"
+)
+# err="…"    "error":"…"
+_ERROR_FIELD = re.compile(r"""(?i)(?:(?<!\S)err(?:or)?=|"err(?:or)?"[:=] ?)"?[^\s",}]""")
+_FAILED_ATTEMPT = re.compile(
+    r"(?i)\b(?:retry(?:ing)?|try(?:ing)? again|timed out|deadline exceeded|rpc error)\b"
+)
 _QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
 """A query string in an access log, which may contain credentials."""
 _NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _REPETITIONS = 5
 """Minimum occurrences of an ongoing error. It must also outlast the grace period and still be recurring."""
 _MIN_ONGOING_SECONDS = int(ERROR_LOGGED.grace)
+_SLOW_REPETITIONS = 3
+_SLOW_RETRY_SECONDS = 1800
 _OVERDUE_SECONDS = 10
 _BACKOFF_FACTOR = 3
 _MAX_LINES_PER_ERROR = 5
@@ -128,6 +162,30 @@ def is_error(text: str) -> bool:
     return bool(failed) and not origins.is_excused(text[:_MAX_LINE_LENGTH])
 
 
+def reports_failure(text: str) -> bool:
+    """Whether a line is an error, or reports a failed attempt at a lower level.
+
+    Programs log attempts that they will retry as warnings or information. Such a line matters only if it recurs.
+    """
+    if is_error(text):
+        return True
+    text = text[:_MAX_LINE_LENGTH]
+    words = levels.without_zero_counts(text)
+    has_error_field = bool(_ERROR_FIELD.search(words))
+    if text[:1].isspace() or not (has_error_field or _FAILURE_WORD.search(words)):
+        return False
+    if parse_level(text) == "info":
+        failed = has_server_error(words) or (has_error_field and origins.is_connection_failure(words))
+    else:
+        failed = has_error_field or _ERROR_STATUS.search(words) or _FAILED_ATTEMPT.search(words)
+    return bool(failed) and not origins.is_excused(text) and not origins.is_inbound(text)
+
+
+def has_server_error(text: str) -> bool:
+    """Whether a line quotes an HTTP status from 500 to 599."""
+    return any((status[1] or status[2]).startswith("5") for status in _ERROR_STATUS.finditer(text))
+
+
 def is_failed_request(text: str) -> bool:
     """Whether a line is an access log entry for a failed request, not an error that quotes a status."""
     text = text[:_MAX_LINE_LENGTH]
@@ -150,6 +208,7 @@ def _build_group_key(text: str) -> _Wording:
 
 
 _is_error = lru_cache(maxsize=_CACHE_SIZE)(is_error)
+_reports_failure = lru_cache(maxsize=_CACHE_SIZE)(reports_failure)
 _is_excused = lru_cache(maxsize=_CACHE_SIZE)(origins.is_excused)
 _is_inbound = lru_cache(maxsize=_CACHE_SIZE)(origins.is_inbound)
 
@@ -183,13 +242,12 @@ def _filter_own_lines(lines: Sequence[Line]) -> list[Line]:
 
 def list_own_errors(lines: Sequence[Line]) -> list[Line]:
     """Return the error lines that no client has caused, in their original order."""
-    own_lines = _filter_own_lines(lines) if _index_errors(lines) else []
-    return [
-        own_lines[index] for index in sorted(index for error in _index_errors(own_lines) for index in error)
-    ]
+    own_lines = _filter_own_lines(lines) if _index_errors(lines, _is_error) else []
+    errors = _index_errors(own_lines, _is_error)
+    return [own_lines[index] for index in sorted(index for error in errors for index in error)]
 
 
-def _index_errors(lines: Sequence[Line]) -> list[list[int]]:
+def _index_errors(lines: Sequence[Line], counts: Callable[[str], bool] = _reports_failure) -> list[list[int]]:
     """Return the line indexes of each distinct error, ignoring numbers; the latest error first."""
     indexes_by_wording = defaultdict[_Wording, list[int]](list)
     for index, line in enumerate(lines):
@@ -197,7 +255,7 @@ def _index_errors(lines: Sequence[Line]) -> list[list[int]]:
     errors = (
         indexes
         for indexes in indexes_by_wording.values()
-        if _is_error(lines[indexes[-1]].text[:_MAX_LINE_LENGTH])
+        if counts(lines[indexes[-1]].text[:_MAX_LINE_LENGTH])
     )
     return sorted(errors, key=lambda indexes: -indexes[-1])
 
@@ -247,7 +305,11 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
         by_second = {lines[index].at.replace(microsecond=0): lines[index] for index in indexes}
         occurrences = _last_outage([*by_second.values()])
         gaps = _gaps(occurrences)
-        if len(occurrences) < _REPETITIONS or sum(gaps) < _MIN_ONGOING_SECONDS:
+        # A controller retries an object as rarely as every 17 minutes, and logs other work in between.
+        is_slow_retry = (
+            operator and len(occurrences) >= _SLOW_REPETITIONS and sum(gaps) >= _SLOW_RETRY_SECONDS
+        )
+        if not is_slow_retry and (len(occurrences) < _REPETITIONS or sum(gaps) < _MIN_ONGOING_SECONDS):
             continue
         expected_gap = (
             gaps[-1] ** 2 / gaps[-2] if _backs_off(gaps) and not operator else statistics.median(gaps)
@@ -255,11 +317,8 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
         is_still_recurring = (now - occurrences[-1].at).total_seconds() <= expected_gap + _OVERDUE_SECONDS
         recovered = len(lines) - indexes[-1] > max(later - earlier for earlier, later in pairwise(indexes))
         error_line_count = sum(index >= indexes[0] for error in errors for index in error)
-        if (
-            is_still_recurring
-            and not recovered
-            and _MAX_LINES_PER_ERROR * error_line_count >= len(lines) - indexes[0]
-        ):
+        is_frequent = _MAX_LINES_PER_ERROR * error_line_count >= len(lines) - indexes[0]
+        if is_still_recurring and not recovered and (is_frequent or is_slow_retry):
             yield occurrences[0], *occurrences[-2:]
 
 
@@ -267,19 +326,28 @@ def excerpt_errors(lines: Sequence[Line], now: datetime, *, operator: bool = Fal
     """Return three occurrences of each ongoing error, and the latest other errors once each."""
     if not _index_errors(lines):
         return ""
-    ongoing_lines = (
-        line
-        for occurrences in [*find_ongoing_errors(lines, now, operator=operator)][:_MAX_ONGOING_ERRORS]
-        for line in occurrences
-    )
+    ongoing = [*find_ongoing_errors(lines, now, operator=operator)][:_MAX_ONGOING_ERRORS]
+    details: dict[Line, str] = {}
+    for occurrences in ongoing:
+        # The same detail for all occurrences keeps them one error.
+        details |= dict.fromkeys(occurrences, _find_detail(lines, occurrences[-1]))
     # Omit single failed requests: their responses are more informative than their log lines.
     own_lines = _filter_own_lines(lines)
-    others = [own_lines[indexes[-1]] for indexes in _index_errors(own_lines)]
-    selected_lines = {*ongoing_lines, *others[: _MAX_OPERATOR_ERRORS if operator else _MAX_OTHER_ERRORS]}
+    others = [own_lines[indexes[-1]] for indexes in _index_errors(own_lines, _is_error)]
+    selected_lines = {*details, *others[: _MAX_OPERATOR_ERRORS if operator else _MAX_OTHER_ERRORS]}
     ordered = (line for line in dict.fromkeys(lines) if line in selected_lines)
     return "\n".join(
-        _QUERY.sub("", str(line)) if is_failed_request(line.text) else str(line) for line in ordered
+        _QUERY.sub("", str(line)) if is_failed_request(line.text) else f"{line}{details.get(line, '')}"
+        for line in ordered
     )
+
+
+def _find_detail(lines: Sequence[Line], error: Line) -> str:
+    """Return a suffix with the rest of a multi-line error, unless that counts as an error by itself."""
+    texts = [line.text for line in lines[lines.index(error) :] if (line.at - error.at).total_seconds() < 1]
+    detail = _entries.find_detail(texts)[:_MAX_LINE_LENGTH]
+    is_own_line = any(text.startswith(detail[:40]) and is_error(text) for text in texts[1:])
+    return f" {detail}" if detail and not is_own_line else ""
 
 
 def ends_in_error(lines: Sequence[Line]) -> bool:

@@ -16,6 +16,14 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.objects import ref_of
 
+__all__ = [
+    "MAX_FAILING_CONTAINERS",
+    "MAX_HEALTHY_CONTAINERS",
+    "select_failing",
+    "select_healthy",
+    "select_reconfigured",
+]
+
 MAX_FAILING_CONTAINERS = 40
 """Limit for unready or restarting containers, and separately for reconfigured containers."""
 MAX_HEALTHY_CONTAINERS = 150
@@ -53,6 +61,17 @@ def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ())
         for ref, status in sorted(
             chosen.values(), key=lambda pair: (pair[0] not in preferred, bool(pair[1].get("ready")), pair[0])
         )
+    ]
+
+
+def select_neighbors(snapshot: Snapshot, failing: Collection[Run]) -> list[Run]:
+    """Return the logs of the other containers that have run in the unready pods of `failing`."""
+    return [
+        run
+        for pod in dict.fromkeys(run.pod for run in failing)
+        if not is_ready(snapshot.get(pod))
+        for status in _statuses(snapshot.get(pod))
+        if "waiting" not in get_mapping(status, "state") and (run := Run(pod, status["name"])) not in failing
     ]
 
 

@@ -17,13 +17,22 @@ from clusterspec.health.fields import (
     quote_event,
     to_single_line,
 )
-from clusterspec.health.operators import descriptions
+from clusterspec.health.network import _speakers
+from clusterspec.health.operators import descriptions, polarity
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.conditions import list_conditions
 from clusterspec.kube.routes import list_status_addresses
 from clusterspec.text import join_with_and
+
+__all__ = [
+    "NOT_ADVERTISED",
+    "NOT_A_LOAD_BALANCER",
+    "NO_ADDRESS",
+    "check_advertisement",
+    "check_external_address",
+]
 
 NO_ADDRESS = Rule(
     "NoAddress",
@@ -66,10 +75,18 @@ def check_external_address(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, Json
     spec = get_mapping(item, "spec")
     if list_status_addresses(item):
         yield from check_advertisement(snapshot, ref, pods)
-    elif spec.get("type") == "LoadBalancer" and not spec.get("externalIPs"):
+    elif lacks_address(item):
         yield _build_no_address_finding(snapshot, ref)
     if spec.get("type", "ClusterIP") == "ClusterIP":
         yield from _check_service_type(snapshot, ref)
+
+
+def lacks_address(service: JsonObject) -> bool:
+    """Whether a Service waits for an address from a load balancer."""
+    spec = get_mapping(service, "spec")
+    return spec.get("type") == "LoadBalancer" and not (
+        spec.get("externalIPs") or list_status_addresses(service)
+    )
 
 
 def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
@@ -77,7 +94,8 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
     failed_conditions = [
         failure
         for failure in list_conditions(item)
-        if failure.get("status") == "False" and failure.get("message")
+        if failure.get("message")
+        and failure.get("status") == ("True" if polarity.is_bad_type(failure) else "False")
     ]
     events, exhausted_pools, balancers = (
         snapshot.events(ref)[:1],
@@ -91,7 +109,7 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
         message += f"; an address is assigned when a pod of {balancers[0]} is ready"
         remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
     elif failed_conditions:
-        remediation = "Read its status and Events: `kubectl describe`"
+        remediation = "Compare the error with the Service's annotations and spec: `kubectl describe`"
     explained = bool(failed_conditions or events)
     controllers = (
         []
@@ -197,6 +215,27 @@ def check_advertisement(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObj
                 else None,
                 related=(pool, *advertisements),
             )
+            continue
+        nodes = _select_nodes(snapshot, advertisements)
+        if get_mapping(item, "spec").get("externalTrafficPolicy") == "Local":
+            nodes &= _list_nodes_of_pods(pods)
+        yield from _speakers.check_speakers(snapshot, NOT_ADVERTISED, ref, nodes)
+
+
+def _select_nodes(snapshot: Snapshot, advertisements: Mapping[Ref, JsonObject]) -> set[str]:
+    return {
+        ref.name
+        for ref, node in snapshot.of("Node").items()
+        for spec in advertisements.values()
+        if any(
+            matches_label_selector(selector, get_labels(node))
+            for selector in get_list(spec, "nodeSelectors") or [{}]
+        )
+    }
+
+
+def _list_nodes_of_pods(pods: Mapping[Ref, JsonObject]) -> set[str]:
+    return {get_mapping(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
 
 
 def _explain_no_announcing_node(
@@ -208,16 +247,7 @@ def _explain_no_announcing_node(
     """Explain why no node selected by the advertisements can announce a Service; "" if one can."""
     if not snapshot.of("Node"):
         return ""
-    allowed = {
-        ref.name
-        for ref, node in snapshot.of("Node").items()
-        for spec in advertisements.values()
-        if any(
-            matches_label_selector(selector, get_labels(node))
-            for selector in get_list(spec, "nodeSelectors") or [{}]
-        )
-    }
-    nodes_of_pods = {get_mapping(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
+    allowed, nodes_of_pods = _select_nodes(snapshot, advertisements), _list_nodes_of_pods(pods)
     advertisement_names = join_with_and([*map(str, advertisements)])
     if not allowed:
         return f"the nodeSelectors of {advertisement_names} match no node"

@@ -1,11 +1,27 @@
-"""Detect pods that bypass the cluster DNS."""
+"""Find the pods that serve the cluster DNS, and the pods that bypass it."""
 
 from __future__ import annotations
 
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import PodIndex
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.text import join_with_and
+
+__all__ = ["describe_custom_dns"]
+
+
+def list_dns_pods(snapshot: Snapshot) -> list[Ref]:
+    """Return the pods behind the Service of the cluster DNS."""
+    return [
+        ref
+        for service in messages.find_dns_services(snapshot)
+        for ref in snapshot.derived(PodIndex).labelled(
+            service.namespace, get_mapping(snapshot.get(service), "spec", "selector")
+        )
+        if ref.kind == "Pod"
+    ]
 
 
 def describe_custom_dns(snapshot: Snapshot, pod: JsonObject) -> str:

@@ -13,6 +13,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.admission.refusals import find_rejecting_objects
 from clusterspec.health.fields import WORKLOAD_KINDS
+from clusterspec.health.network.load_balancers import lacks_address
 from clusterspec.health.nodes import optional_nodes
 from clusterspec.health.operators import (
     dependencies,
@@ -55,6 +56,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from _check_node(snapshot, ref)
         elif ref.kind in _CHECKED_ELSEWHERE or _belongs_to_offline_node(snapshot, ref):
             continue
+        elif ref.kind == "Service" and lacks_address(item):
+            continue  # the finding about the address quotes the conditions
         elif suspensions.is_suspended(item):
             yield _report_suspension(ref)
         else:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterspec.findings.finding import Finding
+from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import PodIndex, quote_condition, quote_event
+from clusterspec.health.fields import WORKLOAD_KINDS, PodIndex, quote_condition, quote_event, to_single_line
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
+from clusterspec.health.operators import reconciliation
+from clusterspec.health.operators.failure_words import has_failure_keyword
 from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot, last_seen
@@ -89,6 +91,26 @@ def _list_users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     return [user for user, _ in uses if any(snapshot.derived(PodIndex).alive(user))]
 
 
+def _quote_status_errors(snapshot: Snapshot, ref: Ref, since: str) -> list[Evidence]:
+    """Quote the error with which the status says why the deletion fails, if there is one."""
+    item = snapshot.get(ref)
+    if message := get_mapping(item, "status", "detachError").get("message"):
+        return [Evidence(f"status of {ref}", f"detachError: {to_single_line(message)}")]
+    return [
+        quote_condition(ref, condition)
+        for condition in (list_conditions(item) if ref.kind not in {"Namespace", "Pod"} else ())
+        if condition.get("message")
+        and has_failure_keyword(str(condition.get("reason")))
+        and snapshot.age(condition.get("lastTransitionTime")) <= snapshot.age(since)
+    ][:1]
+
+
+def _advise_on_finalizer(snapshot: Snapshot, ref: Ref, finalizer: str) -> str:
+    if len(reconciliation.controllers_of(snapshot, ref)) == 1 and ref.kind not in WORKLOAD_KINDS:
+        return reconciliation.advise_on_controller(snapshot, ref)
+    return f"Check that the controller behind {finalizer} runs: `kubectl get pods --all-namespaces`"
+
+
 def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
     item, since = snapshot.get(ref), snapshot.derived(_index_terminating)[ref]
     finalizers: list[str] = item["metadata"].get("finalizers") or []
@@ -104,6 +126,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
     evidence = [
         *(quote_condition(ref, condition) for condition in blocking_conditions),
         *(quote_event(ref, event) for event in events),
+        *_quote_status_errors(snapshot, ref, since),
     ]
     blockers, users = _list_blockers(snapshot, ref), _list_users(snapshot, ref)
     discovery_errors = " ".join(
@@ -128,7 +151,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
             "Back up the data now: the deletion completes as soon as the volume is no longer in use."
         )
     elif finalizers and not blockers:
-        remediation = f"Check that the controller behind {finalizers[0]} runs, and read its log."
+        remediation = _advise_on_finalizer(snapshot, ref, finalizers[0])
     else:
         remediation = f"Find out what blocks the deletion: `{ref.kubectl('describe')}`"
     notes += (quote.text for quote in evidence[-1:])

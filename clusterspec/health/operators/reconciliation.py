@@ -56,6 +56,7 @@ def find_unreconciled(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         [*_check_observed_generation(snapshot, ref)]
         or [*_check_renewal(snapshot, ref)]
         or [*_check_route_status(snapshot, ref)]
+        or [*_check_snapshot_status(snapshot, ref)]
     )
 
 
@@ -119,7 +120,7 @@ def advise_on_controller(snapshot: Snapshot, ref: Ref) -> str:
     workloads = controllers_of(snapshot, ref)
     if len(workloads) == 1:
         return f"Read the log of its controller: `{workloads[0].kubectl('logs')}`"
-    return NOT_RECONCILED.remediation
+    return "Check that its controller runs: `kubectl get pods --all-namespaces`"
 
 
 def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
@@ -170,6 +171,23 @@ def _check_renewal(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 def _has_statuses(snapshot: Snapshot) -> bool:
     return any(mapping_or_empty(item, "status") for item in snapshot.objects.values())
+
+
+def _check_snapshot_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
+    """Report a VolumeSnapshot without a status. Many clusters have its CRD, but no snapshot controller."""
+    item = snapshot.get(ref)
+    if ref.kind != "VolumeSnapshot" or mapping_or_empty(item, "status"):
+        return
+    if (since := get_creation_time(item)) and snapshot.derived(_has_statuses):
+        yield Finding.of(
+            NOT_RECONCILED,
+            ref,
+            f"it has had no status since its creation at {since}, so no snapshot was taken",
+            remediation="Check that the snapshot controller is installed and runs: `kubectl get pods --all-namespaces`",
+            because=controllers_of(snapshot, ref),
+            young=snapshot.age(since) < NOT_RECONCILED.grace,
+            since=since,
+        )
 
 
 def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:

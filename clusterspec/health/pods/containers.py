@@ -17,7 +17,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.access import rights
 from clusterspec.health.fields import get_creation_time, is_ready, quote_event, to_single_line
-from clusterspec.health.logs import crashes
+from clusterspec.health.logs import _advice, _failures, crashes
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
 from clusterspec.health.logs.lines import NO_SPACE_PATTERN
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED
@@ -79,6 +79,7 @@ _REMEDIATIONS = (
         "Remove the capabilities that the node does not grant, such as SYS_MODULE on Talos, from the securityContext.",
     ),
 )
+_PROBE_REJECTED = re.compile(r"statuscode: 40[013]")
 _COMMAND_NOT_RUN = (126, 127)
 """The exit codes of a shell for a command that it cannot execute or find."""
 _RULE_BY_PROBE_KIND = {"startup": STARTUP_PROBE_FAILED, "liveness": LIVENESS_PROBE_FAILED}
@@ -146,10 +147,6 @@ class Container(ContainerStatus):
             related=(self.ref,),
             since=get_condition(self.pod, "Ready").get("lastTransitionTime") or "",
         )
-
-    def _advise_reading_log(self, *, previous: bool = False) -> str:
-        options = ("-c", self._name, *(["--previous"] if previous else ()))
-        return f"Read its log: `{self.ref.kubectl('logs', *options)}`"
 
     def _report_pull_failure(self, waiting: JsonObject) -> Finding:
         events = self._events("Failed", "Failed to pull")
@@ -253,10 +250,9 @@ class Container(ContainerStatus):
             message = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
             message += f" with {crash_rule.reason}" if crash_rule else ""
             message += f": {error_text}" if error_text else ""
-            remediation = self._remediation(error_text, crash_rule)
-            yield from log.explain(
-                self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
-            )
+            remediation = _failures.find_fix(log) or self._remediation(error_text, crash_rule, log)
+            finding = self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
+            yield from _failures.explain_with_excerpts(finding, log, has_exited=not runtime_error)
 
     def _explain_probe_failure(self, finding: Finding, probe: Probe, log: ContainerLog) -> Iterator[Finding]:
         """Yield a probe's finding and its causes. If the program is stuck on an error, the probe is not at fault."""
@@ -271,14 +267,21 @@ class Container(ContainerStatus):
                 finding, rule=CREDENTIALS_REFUSED, reason=CREDENTIALS_REFUSED.reason, message=message
             )
             server_fails = False
-        if error_rule and error_rule.remediation:
+        if fix := "" if probe.is_hopeless else _failures.find_fix(log):
+            finding = replace(finding, remediation=fix)
+        elif error_rule and error_rule.remediation:
             finding = replace(finding, remediation=error_rule.remediation)
         elif not probe.is_hopeless and finding.rule in _RULE_BY_PROBE_KIND.values() and log.last_errors():
-            is_earlier_run = self._is_running and log.text != self._log(previous=False).text
-            finding = replace(finding, remediation=self._advise_reading_log(previous=is_earlier_run))
-        yield from log.explain(finding, server_fails=server_fails)
+            finding = replace(finding, remediation=_advice.advise_on_settings(self.ref))
+        elif _PROBE_REJECTED.search(probe.answer):
+            advice = (
+                "The server rejects the probe's request. Give the probe the Host header or scheme that the server "
+                "expects, or use a path that needs no login."
+            )
+            finding = replace(finding, remediation=advice)
+        yield from _failures.explain_with_excerpts(finding, log, has_exited=False, server_fails=server_fails)
 
-    def _remediation(self, error_text: str, crash_rule: Rule | None) -> str:
+    def _remediation(self, error_text: str, crash_rule: Rule | None, log: ContainerLog) -> str:
         code = self.ended.get("exitCode")
         if known_remediation := next(
             (text for pattern, text in _REMEDIATIONS if pattern.search(error_text)), None
@@ -294,7 +297,7 @@ class Container(ContainerStatus):
         may_be_killed = ran_long_enough_for_probe and not self.snapshot.events(self.ref)
         if code == 0 and not may_be_killed and not crashes.error_lines(error_text):
             return "Run the container's command in the foreground, or use a Job for a one-off task."
-        return self._advise_reading_log(previous=self._is_running)
+        return _failures.advise_on_log(log, has_exited=True, previous=self._is_running)
 
     def _report_oom_kill(self, detail: str, *evidence: Evidence) -> Finding:
         if limit := restarts.describe_memory_limit(self.pod, self.spec):
@@ -330,11 +333,12 @@ class Container(ContainerStatus):
         finding = self._build_finding(
             INIT_CONTAINER_HANGS,
             f"has run since {self._started} and has not finished{f': {error_text}' if error_text else ''}",
-            remediation=None if is_waiting else self._advise_reading_log(),
+            remediation=None if is_waiting else _failures.advise_on_log(log, has_exited=False),
         )
         young = self._seconds_starting() < (self.grace if is_waiting else quiet_grace)
-        yield from log.explain(
-            replace(finding, young=young, level="problem" if is_waiting or not self._is_task else "warning")
+        level = "problem" if is_waiting or not self._is_task else "warning"
+        yield from _failures.explain_with_excerpts(
+            replace(finding, young=young, level=level), log, has_exited=False
         )
 
     def _report_unready(self) -> Iterator[Finding]:
@@ -350,7 +354,10 @@ class Container(ContainerStatus):
         else:
             rule, message = NOT_READY, "is running but not ready"
         finding = self._build_finding(
-            rule, message, *events, remediation=None if probe.is_hopeless else self._advise_reading_log()
+            rule,
+            message,
+            *events,
+            remediation=None if probe.is_hopeless else _failures.advise_on_log(log, has_exited=False),
         )
         uptime = self.snapshot.age(self._started)
         was_ready = math.isfinite(uptime) and self.snapshot.age(finding.since) < uptime - 1
@@ -359,5 +366,13 @@ class Container(ContainerStatus):
             finding,
             young=self._seconds_starting() < allowed_seconds and not was_ready and not probe.is_hopeless,
             since=finding.since or (last_seen(probe.failures[0]) if probe.failures else ""),
+            because=(self.workload,) if self._has_stopped_neighbor() and not probe.is_hopeless else (),
         )
         yield from self._explain_probe_failure(finding, probe, log)
+
+    def _has_stopped_neighbor(self) -> bool:
+        """Whether another container of the pod cannot run, which is then the more specific failure."""
+        states = (
+            get_mapping(status, "state", "waiting") for status in restarts.list_container_statuses(self.pod)
+        )
+        return any((state.get("reason") or "") not in STARTING_REASONS for state in states)

@@ -60,7 +60,7 @@ FAILED_MOUNT = Rule(
 FAILED_ATTACH_VOLUME = Rule(
     "FailedAttachVolume",
     summary="A volume of a pod cannot be attached to its node.",
-    remediation="Check whether a pod on another node uses the volume, and check the CSI driver.",
+    remediation="Check the state of the volume's attachment: `kubectl get volumeattachments`",
     failing="For two minutes the volume has been in use on another node.",
     harmless="The first attempt failed, and the pod runs now.",
     check="workloads",

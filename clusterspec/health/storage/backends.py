@@ -10,11 +10,10 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import longhorn
 from clusterspec.health.operators.status_fields import STATUS_FAILED
-from clusterspec.health.pods.starts import FAILED_ATTACH_VOLUME, FAILED_MOUNT
-from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import _csi
 from clusterspec.health.storage.claims import CLAIM_PENDING
-from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
+from clusterspec.jsonobjects import mapping_or_empty
 
 # Rook prefixes the drivers with its operator's namespace. A driver without a prefix may use an external Ceph.
 _ROOK_DRIVER = re.compile(r"(?P<namespace>.+)\.(?P<type>rbd|cephfs|nfs)\.csi\.ceph\.com")
@@ -49,15 +48,8 @@ def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Fi
 def _list_failing_pvcs(snapshot: Snapshot, finding: Finding) -> Iterator[Ref]:
     if finding.rule is CLAIM_PENDING:
         yield finding.object
-    elif finding.rule in {FAILED_MOUNT, FAILED_ATTACH_VOLUME} and "Multi-Attach" not in finding.message:
-        # The kubelet's list of unattached volumes includes those that work.
-        names = set(re.findall(r"[\w.-]+", finding.message.partition("unattached volumes")[0]))
-        for pod in finding.related:
-            for volume in filter_mappings(mapping_or_empty(snapshot.get(pod), "spec").get("volumes")):
-                pvc_name = mapping_or_empty(volume, "persistentVolumeClaim").get("claimName", "")
-                pvc = Ref("PersistentVolumeClaim", pod.namespace, pvc_name)
-                if pvc_name and not names.isdisjoint((volume["name"], get_bound_pv(snapshot, pvc).name)):
-                    yield pvc
+    elif "Multi-Attach" not in finding.message:
+        yield from (pvc for _, _, pvc in _csi.list_failing_volumes(snapshot, finding))
 
 
 def _find_unusable_volume(snapshot: Snapshot, pvc: Ref) -> Iterator[Ref]:
@@ -70,17 +62,9 @@ def _find_unusable_volume(snapshot: Snapshot, pvc: Ref) -> Iterator[Ref]:
         yield volume
 
 
-def _read_driver(snapshot: Snapshot, pvc: Ref) -> str:
-    storage_class = Ref(
-        "StorageClass", "", mapping_or_empty(snapshot.get(pvc), "spec").get("storageClassName") or ""
-    )
-    csi = mapping_or_empty(snapshot.get(get_bound_pv(snapshot, pvc)), "spec", "csi")
-    return str(csi.get("driver") or snapshot.get(storage_class).get("provisioner"))
-
-
 def _find_ceph_outage(snapshot: Snapshot, pvc: Ref, problems: dict[Ref, Finding]) -> Iterator[Ref]:
     """Yield a PVC's CephCluster if its problem can block this type of volume."""
-    driver = _ROOK_DRIVER.fullmatch(_read_driver(snapshot, pvc))
+    driver = _ROOK_DRIVER.fullmatch(_csi.read_driver(snapshot, pvc))
     if driver is None:
         return
     clusters = snapshot.of("CephCluster")

@@ -6,6 +6,7 @@ A finding is marked `young` while it is within its grace period, and `latent` if
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -228,7 +229,17 @@ def _check_last_run(
         and all(get_creation_time(snapshot.get(job)) < start for job in jobs)
     ):
         # The Job itself has been removed, or the snapshot has none.
-        command = f"kubectl create job {ref.name[:50]}-by-hand -n {ref.namespace} --from=cronjob/{ref.name}"
+        command = shlex.join(
+            (
+                "kubectl",
+                "create",
+                "job",
+                f"{ref.name[:50]}-by-hand",
+                "-n",
+                ref.namespace,
+                f"--from=cronjob/{ref.name}",
+            )
+        )
         yield Finding.of(
             JOB_FAILED,
             ref,
@@ -251,7 +262,16 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
     ]
     if not failed:
         message = "; ".join(filter(None, (headline, to_single_line(failure.get("message")))))
-        yield Finding.of(JOB_FAILED, ref, message, quote_condition(job, failure), related=(job,), since=since)
+        advice = f"No failed container is left to inspect. Read the Job's Events: `{job.kubectl('describe')}`"
+        yield Finding.of(
+            JOB_FAILED,
+            ref,
+            message,
+            quote_condition(job, failure),
+            remediation=advice,
+            related=(job,),
+            since=since,
+        )
         return
     # Prefer a regular container: the kubelet kills sidecars once the other containers have exited.
     crash, *related_findings = min(failed, key=lambda container: container.is_sidecar).crash()

@@ -60,6 +60,12 @@ NON_SECRET_KEY = re.compile(
     re.IGNORECASE,
 )
 """Secret keys whose values are not confidential."""
+# ALEXA_SKILL_ID    tenantId    volumeHandle
+_IDENTIFIER_KEY = re.compile(
+    r"(?:^|[_.-])(?i:u?u?id|gu?id|arn)$|[a-z](?:I[dD]|Arn|ARN)$|(?i:handle|identifier)$"
+)
+_CREDENTIAL_WORD = re.compile(r"(?i)secret|session|token|key|pass|auth|hook")
+"""Marks identifiers that grant access, such as Vault's secret-id or a webhook's ID."""
 SATISFIES = "an ExternalSecret or a SealedSecret, and a reference to it"
 """The expected state, which is shown with a violation."""
 NOT_SECRET = re.compile(
@@ -282,9 +288,13 @@ def _find_literals(obj: RenderedObject) -> Iterator[tuple[str, str, str]]:
             if not isinstance(text, str) or "ENC[" in text:
                 continue
             if (_is_literal(text) and holds_secret(text)) or (
-                not NON_SECRET_KEY.search(key) and _is_secret(key, text)
+                not NON_SECRET_KEY.search(key) and not _is_identifier(key) and _is_secret(key, text)
             ):
                 yield field, key, text
+
+
+def _is_identifier(key: str) -> bool:
+    return bool(_IDENTIFIER_KEY.search(key)) and not _CREDENTIAL_WORD.search(key)
 
 
 def _is_secret(key: str, value: str) -> bool:

@@ -87,7 +87,7 @@ def test_what_is_down_comes_first_then_other_problems_warnings_and_the_passes(ch
             "  Next: *",
             "✖ Deployment batch/worker  OOMKilled*",
             "▲ Deployment wiki/web  PublicUrlInternal  (warning)",
-            "not checked: * scenarios: *",
+            "not checked: * objects: *",
             "red: * scenarios passed; * unsupported",
         ]
     )

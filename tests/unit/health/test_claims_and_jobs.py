@@ -39,7 +39,8 @@ def test_a_stuck_claim_is_not_reported_again_as_its_volume():
     cause = only_cause(site)
     assert str(cause.object) == "PersistentVolumeClaim shop/data"
     assert (
-        cause.remediation == "Check that the controller behind example.org/snapshot runs, and read its log."
+        cause.remediation
+        == "Check that the controller behind example.org/snapshot runs: `kubectl get pods --all-namespaces`"
     )
 
 

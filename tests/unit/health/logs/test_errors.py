@@ -53,7 +53,7 @@ def logging(*given, **more):
         ("sqlite3.DatabaseError: database disk image is malformed", "DataUnusable"),
         ("\x1b[31mERR\x1b[0m dial tcp 192.0.2.1:25: connection refused", "CannotConnect"),
         ('{"level":"error","msg":"the queue is gone"}', "ErrorLogged"),
-        ('level=info msg="retry" err="connection refused"', None),
+        ('level=info msg="retry" err="connection refused"', "CannotConnect"),
         ("error: write tcp 10.0.0.1:41722->10.0.0.2:5432: write: broken pipe", "ErrorLogged"),
         ("error: write tcp 10.0.0.1:8080->10.0.0.2:41722: write: broken pipe", None),
         ("WARN could not find an optional plug-in", None),
@@ -92,10 +92,24 @@ def test_a_client_is_not_blamed_for_its_server():
     assert causes(site) == ["Deployment shop/store: CrashLoopBackOff"]
 
 
-@pytest.mark.parametrize(("text", "count"), [("error: cannot sync blog/login", 0), (REFUSED, 1)])
-def test_a_controller_is_not_blamed_for_the_objects_that_it_serves(text, count):
+@pytest.mark.parametrize(
+    ("text", "count"),
+    [
+        ("error: cannot sync shop/chat", 1),
+        ("error: cannot reach chat.shop.svc", 1),
+        ("error: cannot sync shop/chat-x2x9q", 1),
+        ("error: the bucket for the old messages has no room left", 1),
+        ("error: cannot sync shop/chat-admin", 2),
+        ("error: cannot sync blog/login", 2),
+        ("error: the record chat.home.example conflicts", 2),
+    ],
+)
+def test_a_controller_error_is_dropped_only_if_another_finding_reports_it(text, count):
     site = controller(text, GOES_ON)
     site.add("Namespace", "blog")
+    site.add(
+        "Widget", "chat", said("Ready", "False", "Failed", "the bucket for the old messages has no room")
+    )
     assert len(causes(site)) == count
 
 
@@ -252,6 +266,13 @@ def test_two_errors_that_differ_in_a_query_are_not_one_that_goes_on():
 )
 def test_a_client_that_backs_off_fails_until_its_next_retry(silent, operator, goes_on):
     lines = loglines.parse_timestamped(log(REFUSED, [silent + 256 - 2**power for power in range(9)]))
+    assert any(loglines.find_ongoing_errors(lines, datetime.now(UTC), operator=operator)) is goes_on
+
+
+@pytest.mark.parametrize(("operator", "goes_on"), [(True, True), (False, False)])
+def test_a_controller_that_retries_rarely_among_other_work_keeps_failing(operator, goes_on):
+    others = [(age, "reconciled") for age in range(10, 2100, 50)]
+    lines = loglines.parse_timestamped(log(REFUSED, (2100, 1100, 100), others))
     assert any(loglines.find_ongoing_errors(lines, datetime.now(UTC), operator=operator)) is goes_on
 
 

@@ -354,7 +354,7 @@ def test_what_hangs_says_since_when_and_names_its_controller():
     since = hanging["status"]["conditions"][0]["lastTransitionTime"]
     (found,) = health.list_confirmed_findings(snapshot_of(hanging))
     assert found.message == f"Initializing; unchanged since {since}; its controller is tf-controller"
-    assert found.remediation == "Check that its controller runs, and read its log."
+    assert found.remediation == "Check that its controller runs: `kubectl get pods --all-namespaces`"
 
 
 def test_a_cluster_of_fleet_only_repeats_its_bundles():

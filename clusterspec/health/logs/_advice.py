@@ -1,0 +1,88 @@
+"""Chooses the next step for an error in a log: the fix if the pod's specification confirms the cause."""
+
+from __future__ import annotations
+
+import re
+
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
+from clusterspec.health.fields import get_containers
+from clusterspec.health.logs.rules import REQUESTS_FAIL
+from clusterspec.health.network.name_servers import list_dns_pods
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import _sharing
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+
+# unable to lock level db    lock DB directory: resource temporarily unavailable    locked by another process
+_FILE_LOCK = re.compile(
+    r"(?i)(?:unable to|failed to|can(?:no|')t|could(?: no|n')t) (?:\w+ ){0,4}f?lock\b|"
+    r"\bf?lock\b.{0,120}(?:temporarily unavailable|already (?:held|exists)|is held|held by)|"
+    r"\b(?:is|already) locked\b|\b(?:locked|in use|used) by another|"
+    r"\banother (?:\w+ ){1,2}is (?:already )?(?:running|using)"
+)
+# A lock in a database server or a Lease is not on the volume.
+_OTHER_LOCK = re.compile(
+    r"(?i)advisory|migration|change ?log|\blease|leader|account|permission denied|read-only"
+)
+_READ_ONLY = re.compile(r"(?i)read-only file system")
+_DENIED = re.compile(r"(?i)permission denied|\bEACCES\b")
+_PATH = re.compile(r"""(?<![^\s'"=])/[\w.@/-]*\w""")
+# read udp 10.42.0.7:41722->192.0.2.53:53: i/o timeout    dial tcp 192.0.2.53:853: connect: connection refused
+_UPSTREAM = re.compile(r"(?:->|dial \w+ )(\S+):(?:53|853): ")
+
+
+def advise_on_settings(pod: Ref) -> str:
+    """Return the next step after an error was quoted whose fix is unknown."""
+    return f"Compare the error with the pod's image, arguments, variables and volumes: `{pod.kubectl('describe')}`"
+
+
+def advise_on_logged_error(snapshot: Snapshot, pod: Ref, container: str, rule: Rule, errors: str) -> str:
+    """Return the next step for the errors of a ready container."""
+    upstream = _UPSTREAM.search(errors)
+    if upstream and pod in list_dns_pods(snapshot):
+        return (
+            f"Make the upstream name server {upstream[1]} reachable from the cluster DNS, or forward to another one "
+            "in the Corefile or in the nodes' resolver settings."
+        )
+    general_advice = "" if rule is REQUESTS_FAIL else rule.remediation
+    return find_fix(snapshot, pod, container, errors) or general_advice or advise_on_settings(pod)
+
+
+def find_fix(snapshot: Snapshot, pod: Ref, container: str, errors: str) -> str:
+    """Return the fix for errors that the pod's volumes explain; "" if they explain none."""
+    item = snapshot.get(pod)
+    spec = next((spec for spec in get_containers(item) if spec["name"] == container), JsonObject())
+    for text in errors.splitlines():
+        if _FILE_LOCK.search(text) and not _OTHER_LOCK.search(text):
+            mounted = {mount["name"] for mount in get_list(spec, "volumeMounts")}
+            if advice := _sharing.advise_on_shared_volume(snapshot, pod, mounted):
+                return advice
+        # Source files, as in "at /app/main.js", may be named too, so the path must be the only one.
+        paths = {*_PATH.findall(text)}
+        if len(paths) == 1 and (advice := _advise_on_path(item, spec, paths.pop(), text)):
+            return advice
+    return ""
+
+
+def _advise_on_path(pod: JsonObject, spec: JsonObject, path: str, error: str) -> str:
+    mounts = (
+        mount
+        for mount in get_list(spec, "volumeMounts")
+        if f"{path}/".startswith(f"{mount['mountPath'].rstrip('/')}/")
+    )
+    mount = max(mounts, key=lambda mount: len(mount["mountPath"]), default=JsonObject())
+    volumes = get_list(pod, "spec", "volumes")
+    volume = next((volume for volume in volumes if volume["name"] == mount.get("name")), JsonObject())
+    security = {**get_mapping(pod, "spec", "securityContext"), **get_mapping(spec, "securityContext")}
+    if _READ_ONLY.search(error):
+        if not mount and security.get("readOnlyRootFilesystem") and not path.startswith(("/proc/", "/sys/")):
+            return f"The container has readOnlyRootFilesystem. Mount a writable volume that contains {path}."
+        if volume.keys() & {"configMap", "secret", "projected"}:
+            return (
+                f"The volume {volume['name']} is always read-only. Let an init container copy its files to a "
+                "writable volume, or stop the program from changing them."
+            )
+    if _DENIED.search(error) and "persistentVolumeClaim" in volume and (user := security.get("runAsUser")):
+        how = "" if "fsGroup" in security else ", for example with fsGroup in the pod's securityContext"
+        return f"Give user {user} access to {path} on the volume {volume['name']}{how}."
+    return ""

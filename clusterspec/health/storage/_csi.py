@@ -1,0 +1,190 @@
+"""Links a volume that cannot be provisioned, attached or mounted to its VolumeAttachment and its CSI driver."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import PodIndex, get_containers, get_pod_template, is_ready
+from clusterspec.health.pods.starts import FAILED_ATTACH_VOLUME, FAILED_MOUNT
+from clusterspec.health.scheduling.node_fit import get_bound_pv, node_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import _sharing
+from clusterspec.health.storage.claims import CLAIM_PENDING
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
+from clusterspec.kube.conditions import get_condition
+
+# The sidecars from kubernetes-csi show the role of a workload.
+_NODE_PLUGIN = re.compile(r"driver-registrar")
+_ATTACHER = re.compile(r"(?:csi|external)-attacher")
+_PROVISIONER = re.compile(r"(?:csi|external)-provisioner")
+_PLUGIN_FOLDER = re.compile(r"/plugins/([\w-]+(?:\.[\w-]+)+)")
+_COMMON_WORDS = frozenset({"csi", "io", "com", "org", "dev", "net", "k8s", "driver", "storage", "kubernetes"})
+_UNREGISTERED = re.compile(r"does not contain driver|not found in the list of registered CSI drivers")
+
+
+def add_volume_causes(snapshot: Snapshot, finding: Finding) -> Finding:
+    """Return a finding about a volume with its possible causes, and with more specific advice if there is any."""
+    if finding.object.kind == "VolumeAttachment":
+        spec = get_mapping(snapshot.get(finding.object), "spec")
+        attachers = _find_driver_workloads(snapshot, str(spec.get("attacher")), _ATTACHER)
+        causes = [*_select_stopped(snapshot, attachers), *_select_lost_node(snapshot, finding.object)]
+        advice = _advise_reading_driver_log(attachers)
+        if not advice and get_mapping(snapshot.get(finding.object), "status").keys() & {
+            "attachError",
+            "detachError",
+        }:
+            volume = Ref("PersistentVolume", "", str(get_mapping(spec, "source").get("persistentVolumeName")))
+            advice = (
+                f"Check the volume in the storage system behind {spec.get('attacher')}: "
+                f"`{volume.kubectl('describe')}`"
+            )
+        return _annotate(finding, causes, advice)
+    if finding.rule is CLAIM_PENDING and not get_bound_pv(snapshot, finding.object).name:
+        provisioners = _find_driver_workloads(snapshot, read_driver(snapshot, finding.object), _PROVISIONER)
+        return _annotate(finding, _select_stopped(snapshot, provisioners), "")
+    for pod, volume, pvc in list_failing_volumes(snapshot, finding):
+        if "Multi-Attach" in finding.message:
+            finding = _explain_second_node(snapshot, finding, pod, volume, pvc)
+        else:
+            finding = _explain_driver(snapshot, finding, pod, pvc)
+    return finding
+
+
+def list_failing_volumes(snapshot: Snapshot, finding: Finding) -> Iterator[tuple[Ref, str, Ref]]:
+    """Yield the pod, the volume's name and the PVC of each volume that a failed mount or attachment names."""
+    if finding.rule in {FAILED_MOUNT, FAILED_ATTACH_VOLUME}:
+        # The kubelet's list of unattached volumes includes those that work.
+        names = set(re.findall(r"[\w.-]+", finding.message.partition("unattached volumes")[0]))
+        for pod in finding.related:
+            for volume, pvc in _sharing.map_volumes_to_pvcs(snapshot, pod).items():
+                if not names.isdisjoint((volume, get_bound_pv(snapshot, pvc).name)):
+                    yield pod, volume, pvc
+
+
+def read_driver(snapshot: Snapshot, pvc: Ref) -> str:
+    """Return the name of a PVC's CSI driver or provisioner; "" if it is unknown."""
+    storage_class = Ref(
+        "StorageClass", "", mapping_or_empty(snapshot.get(pvc), "spec").get("storageClassName") or ""
+    )
+    csi = mapping_or_empty(snapshot.get(get_bound_pv(snapshot, pvc)), "spec", "csi")
+    return str(csi.get("driver") or snapshot.get(storage_class).get("provisioner") or "")
+
+
+def _annotate(finding: Finding, causes: list[Ref], advice: str) -> Finding:
+    because = tuple(dict.fromkeys((*finding.because, *causes)))
+    return replace(finding, because=because, remediation=advice or finding.remediation)
+
+
+def _explain_second_node(snapshot: Snapshot, finding: Finding, pod: Ref, volume: str, pvc: Ref) -> Finding:
+    """Explain a volume that is still attached to another node."""
+    node, attachments = node_of(snapshot.get(pod)), _list_attachments(snapshot, pvc)
+    holders = [
+        other
+        for other in _sharing.list_other_users(snapshot, pod, pvc)
+        if node_of(snapshot.get(other)) != node
+        and get_mapping(snapshot.get(other), "status").get("phase") == "Running"
+    ]
+    lost_nodes = [lost for holder in (*attachments, *holders) for lost in _select_lost_node(snapshot, holder)]
+    terminating = [holder for holder in holders if "deletionTimestamp" in snapshot.get(holder)["metadata"]]
+    advice = _sharing.advise_on_shared_volume(snapshot, pod, [volume])
+    if not advice and holders and not terminating:
+        advice = (
+            f"Pod {holders[0].name} uses PVC {pvc.name} on {node_of(snapshot.get(holders[0]))}. Run both pods on "
+            "one node, or give each its own volume."
+        )
+    advice = advice or "Find the node to which the volume is still attached: `kubectl get volumeattachments`"
+    return _annotate(finding, [*attachments, *lost_nodes, *terminating], advice)
+
+
+def _explain_driver(snapshot: Snapshot, finding: Finding, pod: Ref, pvc: Ref) -> Finding:
+    driver, node = read_driver(snapshot, pvc), node_of(snapshot.get(pod))
+    attachments = [ref for ref in _list_attachments(snapshot, pvc) if not _is_attached(snapshot.get(ref))]
+    is_unregistered = bool(_UNREGISTERED.search(finding.message))
+    if finding.rule is FAILED_ATTACH_VOLUME and not is_unregistered:
+        attachers = _find_driver_workloads(snapshot, driver, _ATTACHER)
+        causes = [*attachments, *_select_stopped(snapshot, attachers)]
+        return _annotate(finding, causes, _advise_reading_driver_log(attachers))
+    plugins = _find_driver_workloads(snapshot, driver, _NODE_PLUGIN)
+    local = {
+        ref: item
+        for plugin in plugins
+        for ref, item in snapshot.derived(PodIndex).alive(plugin)
+        if node_of(item) == node
+    }
+    advice = ""
+    if local and (is_unregistered or finding.remediation == FAILED_MOUNT.remediation):
+        advice = _advise_reading_driver_log([*local])
+    elif is_unregistered and plugins and snapshot.knows("Pod", plugins[0].namespace):
+        advice = (
+            f"{plugins[0]} has no pod on {node}. Check its nodeSelector and tolerations: "
+            f"`{plugins[0].kubectl('describe')}`"
+        )
+    elif is_unregistered:
+        command = Ref("CSINode", "", node.name).kubectl("describe")
+        advice = f"Check that the CSI driver is installed on {node}: `{command}`"
+    return _annotate(
+        finding, [*attachments, *([] if any(map(is_ready, local.values())) else plugins)], advice
+    )
+
+
+def _is_attached(attachment: JsonObject) -> bool:
+    return (
+        bool(get_mapping(attachment, "status").get("attached"))
+        and "deletionTimestamp" not in attachment["metadata"]
+    )
+
+
+def _list_attachments(snapshot: Snapshot, pvc: Ref) -> list[Ref]:
+    name = get_bound_pv(snapshot, pvc).name
+    return [
+        ref
+        for ref, item in snapshot.of("VolumeAttachment").items()
+        if get_mapping(item, "spec", "source").get("persistentVolumeName") == name
+    ]
+
+
+def _select_lost_node(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+    node = node_of(snapshot.get(ref))
+    return [node] if get_condition(snapshot.get(node), "Ready").get("status") in {"False", "Unknown"} else []
+
+
+def _select_stopped(snapshot: Snapshot, workloads: list[Ref]) -> list[Ref]:
+    pods = snapshot.derived(PodIndex)
+    return [ref for ref in workloads if not any(is_ready(pod) for _, pod in pods.alive(ref))]
+
+
+def _advise_reading_driver_log(refs: list[Ref]) -> str:
+    return (
+        f"Read the CSI driver's log: `{refs[0].kubectl('logs', '--all-containers', '--tail=50')}`"
+        if refs
+        else ""
+    )
+
+
+def _find_driver_workloads(snapshot: Snapshot, driver: str, role: re.Pattern[str]) -> list[Ref]:
+    """Return the workloads of a driver that have a role.
+
+    No object links a driver to its workloads. A node plugin usually mounts a folder with the driver's name;
+    otherwise, the workloads whose names and images share the most words with that name are chosen.
+    """
+    words = {*re.findall(r"[a-z0-9]+", driver)} - _COMMON_WORDS
+    scores: dict[Ref, int] = {}
+    for kind in ("DaemonSet", "Deployment", "StatefulSet"):
+        for ref, item in snapshot.of(kind).items():
+            template = get_pod_template(item)
+            names = " ".join(f"{spec['name']} {spec.get('image')}" for spec in get_containers(template))
+            if not role.search(names):
+                continue
+            paths = (
+                get_mapping(volume, "hostPath").get("path", "")
+                for volume in get_list(template, "spec", "volumes")
+            )
+            if folders := {*_PLUGIN_FOLDER.findall(" ".join(paths))} - {"kubernetes.io"}:
+                scores[ref] = (len(words) + 1) * (driver in folders)
+            else:
+                scores[ref] = sum(word in f"{ref.namespace} {ref.name} {names}" for word in words)
+    return [ref for ref, score in scores.items() if score and score == max(scores.values())]

@@ -1,0 +1,49 @@
+"""Separates a cause's message from the log lines that are shown below it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+
+from clusterspec import text
+from clusterspec.findings._excerpts import read_excerpts
+from clusterspec.reports.model import Cause
+
+_LINE_LENGTH = 360
+# 2030/01/02 03:04:05    [2030-01-02T03:04:05.678Z]    E0102 03:04:05.678901 1 main.go:3]
+_LEADING_TIME = re.compile(
+    r"^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC|[+-]\d\d:?\d\d)?\]? (?:- )?|^[EWIF]\d{4} [\d:.]+ \d+ \S+\] "
+)
+_BOOKKEEPING = re.compile(r'(?i)(?<!\S)(?:ts?|time|caller|(?:trace|span|org)_?id)=(?:"[\w:.+ -]*"|[^\s"]+) ')
+# Accept-Encoding: gzip; Connection: close; User-Agent: kube-probe/1.34;
+_HEADERS = re.compile(r"(?:\b[A-Z][A-Za-z]+(?:-[A-Za-z]+)+: [^;]{1,200}; (?:Connection: \S+; )?){2,}")
+
+
+def split_message(cause: Cause, shorten: Callable[[str], str]) -> tuple[str, list[str]]:
+    """Return the shortened message, and the log lines that it lacks or would truncate.
+
+    The lines of a container or a controller that the message does not name begin with its name.
+    """
+    excerpts = [*read_excerpts(cause.evidence)]
+    message, shortened = " ".join(cause.message.split()), shorten(cause.message)
+    all_lines = [line for _, lines in excerpts for line in lines]
+    if all(line in shortened for line in all_lines):
+        return shortened, []
+    for colon in re.finditer(r": ", message):
+        if any(
+            line.startswith(message[colon.end() :]) or line.endswith(message[colon.end() :])
+            for line in all_lines
+        ):
+            shortened = shorten(message[: colon.start() + 1])
+            break
+    return shortened, [
+        f"{'' if f'{origin} ' in message else f'{origin}: '}{_shorten_line(line)}"
+        for origin, lines in excerpts
+        for line in lines
+        if line not in shortened
+    ]
+
+
+def _shorten_line(line: str) -> str:
+    line = _HEADERS.sub("… ", _BOOKKEEPING.sub("", _LEADING_TIME.sub("", line)))
+    return text.shorten_error(line, _LINE_LENGTH)
