@@ -73,7 +73,6 @@ _NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _REPETITIONS = 5
 """Minimum occurrences of an ongoing error. It must also outlast the grace period and still be recurring."""
 _MIN_ONGOING_SECONDS = int(ERROR_LOGGED.grace)
-_SLOW_REPETITIONS = 3
 _SLOW_RETRY_SECONDS = 1800
 _OVERDUE_SECONDS = 10
 _BACKOFF_FACTOR = 3
@@ -279,6 +278,14 @@ def _backs_off(gaps: Sequence[float]) -> bool:
     )
 
 
+def _is_slow_retry(gaps: Sequence[float]) -> bool:
+    """Whether an error has recurred for long at a fixed interval, which sporadic errors do not.
+
+    A controller retries an object as rarely as every 17 minutes, and logs other work in between.
+    """
+    return len(gaps) > 1 and sum(gaps) >= _SLOW_RETRY_SECONDS and abs(gaps[-1] - gaps[-2]) <= _OVERDUE_SECONDS
+
+
 def find_ongoing_errors(
     lines: Sequence[Line], now: datetime, *, operator: bool = False
 ) -> Iterator[tuple[Line, ...]]:
@@ -305,10 +312,7 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
         by_second = {lines[index].at.replace(microsecond=0): lines[index] for index in indexes}
         occurrences = _last_outage([*by_second.values()])
         gaps = _gaps(occurrences)
-        # A controller retries an object as rarely as every 17 minutes, and logs other work in between.
-        is_slow_retry = (
-            operator and len(occurrences) >= _SLOW_REPETITIONS and sum(gaps) >= _SLOW_RETRY_SECONDS
-        )
+        is_slow_retry = operator and _is_slow_retry(gaps)
         if not is_slow_retry and (len(occurrences) < _REPETITIONS or sum(gaps) < _MIN_ONGOING_SECONDS):
             continue
         expected_gap = (

@@ -269,10 +269,12 @@ def test_a_client_that_backs_off_fails_until_its_next_retry(silent, operator, go
     assert any(loglines.find_ongoing_errors(lines, datetime.now(UTC), operator=operator)) is goes_on
 
 
-@pytest.mark.parametrize(("operator", "goes_on"), [(True, True), (False, False)])
-def test_a_controller_that_retries_rarely_among_other_work_keeps_failing(operator, goes_on):
+@pytest.mark.parametrize(
+    ("operator", "second", "goes_on"), [(True, 1100, True), (True, 1400, False), (False, 1100, False)]
+)
+def test_a_controller_that_retries_rarely_among_other_work_keeps_failing(operator, second, goes_on):
     others = [(age, "reconciled") for age in range(10, 2100, 50)]
-    lines = loglines.parse_timestamped(log(REFUSED, (2100, 1100, 100), others))
+    lines = loglines.parse_timestamped(log(REFUSED, (2100, second, 100), others))
     assert any(loglines.find_ongoing_errors(lines, datetime.now(UTC), operator=operator)) is goes_on
 
 

@@ -199,7 +199,8 @@ def test_a_lock_on_a_shared_volume_is_traced_to_the_other_pod(text, replicas, ad
     site.workload("web", ended(), READY, replicas=replicas, app=DATA, volumes=[PVC])
     for pod, revision in zip(site.items[-2:], ("web-new", "web-old"), strict=True):
         pod["metadata"].update(site.owned("ReplicaSet", revision))
-        site.add("ReplicaSet", revision, metadata=site.owned("Deployment", "web"))
+        site.add("ReplicaSet", revision, metadata=site.owned("Deployment", "web"))["apiVersion"] = "apps/v1"
+        pod["metadata"]["ownerReferences"][0]["apiVersion"] = "apps/v1"
     assert advice in show(snapshot_with(site, app=text))
 
 
