@@ -10,10 +10,11 @@ from __future__ import annotations
 import importlib
 import sys
 from collections.abc import Iterable
+from functools import partial
 
 import pytest
 
-from clusterspec import paths
+from clusterspec import _deferred_plugins, paths
 from clusterspec.compat import imports
 from clusterspec.compat import table as former
 
@@ -33,6 +34,7 @@ def list_modules(*folders: str) -> tuple[str, ...]:
 CORE_PLUGINS = list_modules("fixtures", "runner")
 """The modules of the core plugins: the fixtures and the scenario runner."""
 SHARED_STEPS = list_modules("steps/vocabulary", "steps/vocabulary/library")
+_COMPAT_PLUGINS = ("clusterspec.compat.fixtures", "clusterspec.compat.replaced_steps")
 
 
 def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) -> None:
@@ -54,5 +56,11 @@ def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
     # Shared steps import each other, so their assertions must be rewritten before the first import.
     pytest.register_assert_rewrite("clusterspec.steps")
     imports.install()
-    register(pluginmanager, (*CORE_PLUGINS, *SHARED_STEPS, "clusterspec.compat.fixtures"))
-    register(pluginmanager, ("clusterspec.compat.replaced_steps",))
+    sources = {
+        name: paths.PACKAGE.joinpath(*name.split(".")[1:]).with_suffix(".py").read_text(encoding="utf-8")
+        for name in (*CORE_PLUGINS, *SHARED_STEPS, *_COMPAT_PLUGINS)
+    }
+    deferred = {name: source for name, source in sources.items() if _deferred_plugins.can_defer(name, source)}
+    register(pluginmanager, (name for name in sources if name not in deferred))
+    plugin = _deferred_plugins.DeferredPlugins(deferred, partial(register, pluginmanager))
+    pluginmanager.register(plugin, _deferred_plugins.NAME)

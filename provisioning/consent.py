@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Literal
 
 from clusterspec.inventory.problem import Refusal, UserError
-from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.kubeconfig import describe_kubeconfig_path
 from clusterspec.provisioning.target import Target
@@ -50,6 +49,8 @@ def read_current_identity(target: Target) -> str:
         CannotObserve: the API does not answer, or has no namespace kube-system.
 
     """
+    from clusterspec.probes.kubernetes import Api, identity
+
     return identity(Api(target.kubeconfig, target.vantages["workstation"]))
 
 

@@ -5,15 +5,17 @@ from __future__ import annotations
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
-from typing import NoReturn
+from typing import TYPE_CHECKING, NoReturn
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes import memory
-from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning import credentials
+
+if TYPE_CHECKING:
+    from clusterspec.probes.kubernetes import Api
 
 
 def provide_file(inventory: Inventory, api: Api | None, name: str, stack: ExitStack) -> Path:

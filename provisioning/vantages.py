@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
+from typing import TYPE_CHECKING
 
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory, Probe, VantageName, VantageSpec
 from clusterspec.inventory.problem import UserError
-from clusterspec.probes import contacts, kubernetes
-from clusterspec.probes.cluster import _direct_exec, rights
-from clusterspec.probes.kubernetes import Api
+from clusterspec.probes import contacts
+from clusterspec.probes.cluster import rights
 from clusterspec.probes.network import proxy_variables
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import (
@@ -27,6 +27,9 @@ from clusterspec.probes.vantage import (
     Vantage,
 )
 from clusterspec.provisioning.target import Target
+
+if TYPE_CHECKING:
+    from clusterspec.probes.kubernetes import Api
 
 DISPLAY_NAMES: Mapping[VantageName, str] = {
     "workstation": "the operator's workstation",
@@ -129,10 +132,14 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
 def _run_directly(
     target: Target, pod: Ref, container: str | None, argv: Sequence[str], timeout: float
 ) -> Completed | None:
+    from clusterspec.probes.kubernetes import Api
+
     try:
         api = Api(target.kubeconfig, target.vantages["workstation"])
     except CannotObserve:
         return None  # kubectl may still be able to use this kubeconfig
+    from clusterspec.probes.cluster import _direct_exec
+
     return _direct_exec.run(api, pod, container, argv, timeout)
 
 
@@ -148,6 +155,8 @@ def probe_pods(api: Api, probe: Probe) -> dict[str, str]:
 
     Scenarios use these pods to run commands on nodes. Raises CannotObserve if the pods cannot be listed.
     """
+    from clusterspec.probes import kubernetes
+
     pods = kubernetes.pods(api, probe.namespace)
     return {pod.node: pod.name for pod in pods if pod.name.startswith(f"{probe.daemonset}-") and pod.ready}
 

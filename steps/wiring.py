@@ -10,18 +10,20 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from pathlib import Path
-from typing import Any, NoReturn, Protocol, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn, Protocol, TypeAlias, TypeVar
 
 from testinfra.host import Host
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
-from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
-from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts, never_give_up
+
+if TYPE_CHECKING:
+    from clusterspec.health.snapshot import Snapshot
+    from clusterspec.probes.nameservers.transfer import Record
 
 T = TypeVar("T")
 

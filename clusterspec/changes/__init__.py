@@ -9,15 +9,39 @@ dependencies, and `blame_change` finds the commit behind a change.
 
 from __future__ import annotations
 
-from clusterspec.changes.checkout import Checkout, Commit
-from clusterspec.changes.commits import Blame, blame_change
-from clusterspec.changes.diff import list_differences
-from clusterspec.changes.files import FILE, Unreadable, load, load_run_fingerprint, save
-from clusterspec.changes.fingerprints import build_from_objects, build_from_snapshot, take_with_snapshot
-from clusterspec.changes.model import Difference, FieldChange, Fingerprint, Revision
-from clusterspec.changes.paths import find_dependencies, list_changes_on_path
-from clusterspec.kube.gitops import commit_of
-from clusterspec.reports.findings import FindingComparison, compare_findings
+from typing import TYPE_CHECKING
+
+from clusterspec._lazy_exports import export_lazily as _export_lazily
+
+if TYPE_CHECKING:
+    from clusterspec.changes.checkout import Checkout, Commit
+    from clusterspec.changes.commits import Blame, blame_change
+    from clusterspec.changes.diff import list_differences
+    from clusterspec.changes.files import FILE, Unreadable, load, load_run_fingerprint, save
+    from clusterspec.changes.fingerprints import build_from_objects, build_from_snapshot, take_with_snapshot
+    from clusterspec.changes.model import Difference, FieldChange, Fingerprint, Revision
+    from clusterspec.changes.paths import find_dependencies, list_changes_on_path
+    from clusterspec.kube.gitops import commit_of
+    from clusterspec.reports.findings import FindingComparison, compare_findings
+else:
+    __getattr__ = _export_lazily(
+        __name__,
+        {
+            "clusterspec.changes.checkout": ["Checkout", "Commit"],
+            "clusterspec.changes.commits": ["Blame", "blame_change"],
+            "clusterspec.changes.diff": ["list_differences"],
+            "clusterspec.changes.files": ["FILE", "Unreadable", "load", "load_run_fingerprint", "save"],
+            "clusterspec.changes.fingerprints": [
+                "build_from_objects",
+                "build_from_snapshot",
+                "take_with_snapshot",
+            ],
+            "clusterspec.changes.model": ["Difference", "FieldChange", "Fingerprint", "Revision"],
+            "clusterspec.changes.paths": ["find_dependencies", "list_changes_on_path"],
+            "clusterspec.kube.gitops": ["commit_of"],
+            "clusterspec.reports.findings": ["FindingComparison", "compare_findings"],
+        },
+    )
 
 __all__ = [
     "FILE",

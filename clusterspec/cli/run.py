@@ -209,6 +209,7 @@ def _run_scenarios(args: argparse.Namespace) -> CommandResult:
         args.scenarios = args.scenarios or [str(loop.find_suite(args).features)]
         return loop.watch_scenarios(args, [*arguments, *build_selection_options(args)])
     args.scenarios = args.scenarios or args.reset_canary
+    arguments += ["--snapshot-on-failure"] if args.scenarios and not args.profile else []
     session_result = session.run(
         [*arguments, *build_selection_options(args)], cache=None if args.no_report else cache
     )

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups.data import Data
-from clusterspec.health.backups.model import Backup
-from clusterspec.health.backups.objects import PvcUsers
-from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
+
+if TYPE_CHECKING:
+    from clusterspec.health.backups.data import Data
+    from clusterspec.health.backups.model import Backup
+    from clusterspec.health.snapshot import Snapshot
 
 DatabaseEngine = Literal["mariadb", "postgresql"]
 """The supported database engines. "mariadb" includes MySQL, because the same client works for both."""
@@ -40,6 +41,8 @@ class RestoreSource:
     @property
     def applications(self) -> list[Ref]:
         """The workloads that mount the data, excluding CronJobs."""
+        from clusterspec.health.backups.objects import PvcUsers
+
         workloads = self.snapshot.derived(PvcUsers).workloads.get(self.data.ref, {})
         return [workload for workload in workloads if workload.kind != "CronJob"]
 

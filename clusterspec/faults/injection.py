@@ -11,7 +11,6 @@ the local machine.
 from __future__ import annotations
 
 import contextlib
-import os
 from collections.abc import Callable, Generator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
@@ -61,8 +60,7 @@ def get_journal_dir(target: Target) -> Path:
     lab = target_access.find_lab(target)
     if lab is not None:
         return lab.persistent / "faults"
-    state = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
-    return Path(state) / "clusterspec/faults" / target.identity
+    return journals._get_user_dir(target.identity)  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
 
 
 @contextlib.contextmanager

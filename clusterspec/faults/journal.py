@@ -117,3 +117,9 @@ def _read_locked_entry(file: Path, handle: TextIO) -> Entry:
     return replace(FORMAT, load=load).read(
         file, lambda data: Entry(file, data["fault"], data["memo"], data["started"], data.get("identity", ""))
     )
+
+
+def _get_user_dir(identity: str) -> Path:  # pyright: ignore[reportUnusedFunction]
+    """Return the journal folder of a target that is not a lab."""
+    state = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
+    return Path(state) / "clusterspec/faults" / identity

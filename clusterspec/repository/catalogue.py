@@ -8,6 +8,7 @@ from functools import cache
 
 from clusterspec import paths
 
+_STAGING_LABEL = "staged"
 FEATURES = paths.FEATURES / "decisions/repository"
 _RULE_SCENARIO = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no violation of (\S+)")
 _NOT_COVERED = re.compile(r"Not covered: (.+)")

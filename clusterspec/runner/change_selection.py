@@ -16,12 +16,10 @@ from pathlib import Path
 import pytest
 
 from clusterspec import changes
-from clusterspec.changes.admission import affects_admission
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.provisioning.terminal import reference
 from clusterspec.reports.model import Scenario
 from clusterspec.runner import durations, options, scenarios
-from clusterspec.runner.scenario_dependencies import ScenarioDependencies, is_journey, is_restore_test
 from clusterspec.runner.scenario_ids import POD_DRY_RUN
 from clusterspec.runner.scenario_links import make_linked_record, recall_contacts
 from clusterspec.state import atomic
@@ -70,8 +68,12 @@ def _is_slow(config: pytest.Config, scenario: Scenario, shipped_seconds: float, 
 
     The shipped duration must exceed the limit too, so that one run on a busy machine removes no scenario.
     """
+    from clusterspec.runner.scenario_dependencies import is_journey
+
     if is_journey(scenario) or "smoke" in scenario.tags:
         return False
+    from clusterspec.runner.scenario_dependencies import is_restore_test
+
     if is_restore_test(scenario):
         return True  # It may also start the backup's CronJob, which needs the caller's consent.
     if scenario.chapter == "platform" or scenarios.BROWSER in scenario.tags:
@@ -82,6 +84,9 @@ def _is_slow(config: pytest.Config, scenario: Scenario, shipped_seconds: float, 
 def _select_affected(
     config: pytest.Config, records: dict[pytest.Item, Scenario], files: list[Path]
 ) -> list[pytest.Item]:
+    from clusterspec.changes.admission import affects_admission
+    from clusterspec.runner.scenario_dependencies import ScenarioDependencies
+
     if len(files) != len(("before", "after")):
         raise pytest.UsageError(
             "give --touched twice: first the fingerprint from before the change, then the fingerprint from after it"

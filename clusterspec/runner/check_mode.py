@@ -8,17 +8,19 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import Any, get_args
+from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from clusterspec.health.snapshots.live import SecretDetail
 from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.runner.verdicts import Unsupported
+
+if TYPE_CHECKING:
+    from clusterspec.health.snapshots.live import SecretDetail
 
 _COLLECTION = re.compile(
     r"(?P<group>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)"
@@ -38,7 +40,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
     parser.getgroup("clusterspec").addoption(
         "--read-secrets",
-        choices=get_args(SecretDetail),
+        choices=("none", "names", "keys"),
         help="how much of each Secret the cluster snapshot reads (default: keys, or names with --as-check)",
     )
     parser.getgroup("clusterspec").addoption(

@@ -22,8 +22,6 @@ from urllib.parse import quote
 
 import pytest
 
-from clusterspec.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
-from clusterspec.provisioning.lab.artifacts import cache
 from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import compute_slowdown
 from clusterspec.reports.model import Run, Verdict
@@ -40,7 +38,6 @@ _IDLE_FRACTION = 0.4
 """The rough share of a scenario that is waiting, which a faster machine does not shorten."""
 SNAPSHOT = "snapshot"
 """The group of scenarios that evaluate the same cluster snapshot."""
-_SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values()))
 _SECOND_BOOTSTRAP = "requires:second-bootstrap"
 _NON_MUTATING_TAGS = frozenset({"readonly", scenarios.BROWSER})
 """Tags of scenarios that do not modify the objects that the second bootstrap compares."""
@@ -105,7 +102,11 @@ def make_task(config: pytest.Config, node: str, scenario_id: str, phase: str, ta
     """Create the task for a scenario. ``node`` is its pytest node id."""
     touches, is_conformance = scenarios.get_exclusive_resources(phase, tags), phase == "conformance"
     group = scenarios.BROWSER if touches == {scenarios.BROWSER} else ""
-    if is_conformance and scenario_id.partition("[")[0] in _SNAPSHOT_SCENARIOS:
+    if (
+        is_conformance
+        and options.get_inventory(config).cluster.provider != "none"
+        and _uses_snapshot(scenario_id)
+    ):
         group = SNAPSHOT
     return Task(
         node,
@@ -274,6 +275,14 @@ def pytest_configure_node(node: Any) -> None:
         node.workerinput[_WORKER_INPUT_KEY] = dict(load_durations(node.config))
 
 
+def _uses_snapshot(scenario_id: str) -> bool:
+    from clusterspec.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
+
+    return scenario_id.partition("[")[0] in {
+        subject.id for subject in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values())
+    }
+
+
 def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return the reference durations, scaled to the speed of this machine."""
     timings, factor = reference.load(), compute_slowdown(_IDLE_FRACTION, reference.estimate_slowness())
@@ -283,6 +292,8 @@ def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
 
 
 def _get_cache_file(config: pytest.Config) -> Path:
+    from clusterspec.provisioning.lab.artifacts import cache
+
     return (
         cache.default_root()
         / "durations"

@@ -7,14 +7,17 @@ the memory of one process.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 import pytest
 
-from clusterspec.changes import Fingerprint
-from clusterspec.health.snapshot import Snapshot
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.reports.model import Scenario
 from clusterspec.runner import scenarios
+
+if TYPE_CHECKING:
+    from clusterspec.changes import Fingerprint
+    from clusterspec.health.snapshot import Snapshot
 
 _KEY = pytest.StashKey["SnapshotHandover"]()
 

@@ -10,7 +10,6 @@ import tomllib
 from collections.abc import Iterable
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import pins
 from clusterspec.provisioning.target import Target
 
 TESTED_VERSIONS_FILE = Path(__file__).with_name("tested.toml")
@@ -53,6 +52,8 @@ def describe_vantage_limits(target: Target) -> tuple[str, ...]:
 
 
 def _list_lab_products() -> Iterable[tuple[str, str]]:
+    from clusterspec.provisioning.lab.artifacts import pins
+
     versions = pins.load()
     for product in (
         *versions.conda_pins(),

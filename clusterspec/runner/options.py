@@ -31,7 +31,6 @@ from clusterspec.probes.waiting import pause
 from clusterspec.provisioning import credentials
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
 from clusterspec.provisioning.lab.artifacts import tools as lab_tools
-from clusterspec.provisioning.lab.variants import composition
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.reports import gitignore, store
 from clusterspec.runner import layout
@@ -247,6 +246,8 @@ def _choose_inventory(config: pytest.Config) -> Path:
     file: Path = config.getoption("inventory") or layout.get_default_inventory(config)
     if not (variants := config.getoption("lab_variants")):
         return file
+    from clusterspec.provisioning.lab.variants import composition
+
     try:
         if load(file, note=lambda _: None).cluster.provider != "lab":
             raise pytest.UsageError(

@@ -40,10 +40,12 @@ class RowSource:
 
 
 def _make_application_kind(predicate: Callable[[Application], bool]) -> RowSource:
-    row_values: list[Values] = [
-        {"party": application.name} for application in APPLICATIONS.values() if predicate(application)
-    ]
-    return RowSource(frozenset({"party"}), lambda _inventory: row_values)
+    def list_rows(_inventory: Inventory) -> list[Values]:
+        return [
+            {"party": application.name} for application in APPLICATIONS.values() if predicate(application)
+        ]
+
+    return RowSource(frozenset({"party"}), list_rows)
 
 
 def _list_pool_rows(inventory: Inventory) -> list[Values]:

@@ -15,6 +15,7 @@ from datetime import UTC, datetime, timedelta
 from http import HTTPStatus
 from ipaddress import ip_address
 from pathlib import Path
+from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, then
@@ -22,11 +23,8 @@ from pytest_bdd import given, parsers, then
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
-from clusterspec.probes.nameservers import dns, lookup
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.pki import tls
-from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
@@ -49,8 +47,11 @@ from clusterspec.steps.vocabulary.sentences import (
     capture_argument,
 )
 from clusterspec.steps.wiring import GetHealthSnapshot, Wait
-from clusterspec.websites import checks, promises
-from clusterspec.websites.visitor import WebsiteClient
+
+if TYPE_CHECKING:
+    from clusterspec.probes.pki.tls import Handshake
+    from clusterspec.websites import checks
+    from clusterspec.websites.visitor import WebsiteClient
 
 _DEFAULT_TIMEOUT = "website_answers"
 _POLL_INTERVAL_SECONDS = 10.0
@@ -138,8 +139,12 @@ def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) 
 def _resolve_addresses(
     vantage: Vantage, sentence: Sentence, name: str, server: str | None
 ) -> tuple[str, ...] | NetworkFailure:
+    from clusterspec.probes.nameservers import lookup
+
     if server is None:
         return lookup.addresses(vantage, sentence.text(name))
+    from clusterspec.probes.nameservers import dns
+
     return lookup.resolve_at_server(vantage, sentence.text(name), *sentence.address(server, dns.PORT))
 
 
@@ -161,6 +166,8 @@ def _has_addresses(resolved: tuple[str, ...] | NetworkFailure, expected: str) ->
 
 
 def _is_valid_for(handshake: Handshake | NetworkFailure, days: int) -> bool:
+    from clusterspec.probes.pki.tls import Handshake
+
     return (
         isinstance(handshake, Handshake)
         and handshake.verified
@@ -309,6 +316,8 @@ def certificate_is_valid(
     vantage, (name, port) = sentence.vantage(place), sentence.address(host, PORT)
     validity = f"is valid for {days} more days" if days else "has not expired"
     with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", name)):
+        from clusterspec.probes.pki import tls
+
         eventually(
             lambda: tls.handshake(vantage, name, port, name, trusted_roots),
             lambda handshake: _is_valid_for(handshake, int(days or 0)),
@@ -321,6 +330,8 @@ def certificate_is_valid(
 def _check_host(survey: checks.WebsiteSurvey, name: str) -> tuple[Finding, ...] | str:
     if not survey.hosts:
         return f"no Ingress and no route publishes {name}"
+    from clusterspec.websites import checks, promises
+
     findings = checks.check_all_requirements(survey)
     if not findings and not (answered := checks.check_requirement(survey, promises.HOSTS_RESPOND)).is_decided:
         raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
@@ -342,6 +353,8 @@ def host_works(
     name, visitor = sentence.text(host), replace(website_visitor, roots=trusted_roots)
     limit = sentence.timeouts(within, _DEFAULT_TIMEOUT)
     with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH_ADVICE):
+        from clusterspec.websites import checks
+
         eventually(
             lambda: _check_host(checks.WebsiteSurvey(judged_objects(), visitor, [name]), name),
             lambda findings: findings == (),

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_labels
-from clusterspec.health.nodes.roles import is_control_plane
-from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list
-from clusterspec.kube.conditions import get_condition
+
+if TYPE_CHECKING:
+    from clusterspec.health.snapshot import Snapshot
 
 _FORMS = 'a name such as "laptop-*", "label:KEY[=VALUE]" or "taint:KEY[=VALUE]"'
 # laptop-*, worker-[12].example.org
@@ -41,6 +41,8 @@ def _matches(selector: str, name: str, node: JsonObject) -> bool:
     kind, colon, rest = selector.partition(":")
     if not colon:
         return fnmatchcase(name, selector)
+    from clusterspec.health.fields import get_labels
+
     key, equals, value = rest.partition("=")
     pairs: list[Mapping[str, str]] = [get_labels(node)]
     if kind == "taint":
@@ -61,6 +63,8 @@ def is_offline_optional_node(snapshot: Snapshot, node: Ref | str) -> bool:
         return False
     if ref not in snapshot.objects:
         return snapshot.lacks(ref)
+    from clusterspec.kube.conditions import get_condition
+
     return get_condition(snapshot.get(ref), "Ready").get("status") != "True"
 
 
@@ -69,6 +73,9 @@ def build_node_remediation(snapshot: Snapshot, node: Ref, otherwise: str) -> str
 
     An unresponsive worker may be switched off on purpose, so its advice also mentions `optional_nodes`.
     """
+    from clusterspec.health.nodes.roles import is_control_plane
+    from clusterspec.kube.conditions import get_condition
+
     item = snapshot.get(node)
     if get_condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):
         return otherwise

@@ -23,8 +23,8 @@ import urllib3
 
 from clusterspec.jsonobjects import JsonObject, format_json_excerpt, get_list, get_mapping, parse_json_object
 from clusterspec.probes import deadlines, sent
-from clusterspec.probes.cluster import kubeauth, kubeclient, labs, request_timeout, rights
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
+from clusterspec.probes.cluster import labs, request_timeout, rights
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network import pools
 from clusterspec.probes.network.pools import ConnectionReuse, TimeLimitedVantage
@@ -100,6 +100,8 @@ class Api:
             OutsideTheLab: the kubeconfig belongs to a lab (a local test cluster), but `vantage` is outside its network.
 
         """
+        from clusterspec.probes.cluster import kubeauth, kubeclient
+
         self.vantage = vantage
         try:
             self._limits = request_timeout.resolve_limits(timeout)
@@ -131,6 +133,8 @@ class Api:
 
     def _sign_in(self, *_: object) -> str:
         """Pass the user's current credential to the client. Return the Authorization header, or ""."""
+        from clusterspec.probes.cluster import kubeauth
+
         try:
             credential = kubeauth.get_credential(self._access, self._plugin_wait_seconds)
         except kubeauth.NoCredential as error:
@@ -279,6 +283,8 @@ class Api:
             pause(seconds)
             reply = self._send(method, path, what, body, headers)
         if not isinstance(reply, NetworkFailure) and reply.status == HTTPStatus.UNAUTHORIZED:
+            from clusterspec.probes.cluster import kubeauth
+
             kubeauth.invalidate_credential(self._access)
         return reply
 
@@ -289,6 +295,8 @@ class Api:
             CannotObserve: it could not be opened.
 
         """
+        from clusterspec.probes.cluster import kubeauth, kubeclient
+
         authorization = self._sign_in()
         sent.announce_request({"authorization": authorization}, None)
         try:

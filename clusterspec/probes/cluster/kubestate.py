@@ -6,8 +6,6 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, cast
 
-import kubernetes.utils
-
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -105,6 +103,8 @@ def _parse_node_metrics(item: JsonObject) -> NodeMetrics:
 
 
 def _parse_quantity(text: str) -> Decimal:
+    import kubernetes.utils
+
     return cast("Any", kubernetes.utils).parse_quantity(text)
 
 

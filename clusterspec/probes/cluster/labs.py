@@ -18,9 +18,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from cryptography import x509
-from cryptography.x509.oid import NameOID
-
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import ExecVantage, Limited, LocalVantage, NamespaceVantage
 
@@ -108,6 +105,9 @@ def _read_lab_name(der: bytes) -> str:
     # The parser warns of some certificates of real clusters, such as those with the serial number 0.
     if ORGANIZATION.encode() not in der:
         return ""
+    from cryptography import x509
+    from cryptography.x509.oid import NameOID
+
     issuer = x509.load_der_x509_certificate(der).issuer
     organization, unit = (
         " ".join(str(attribute.value) for attribute in issuer.get_attributes_for_oid(oid))

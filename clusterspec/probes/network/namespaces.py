@@ -18,17 +18,17 @@ from concurrent.futures import Future
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
-import dns.exception
-import dns.message
-import dns.query
-import dns.rcode
-import dns.rdatatype
-
 from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import CannotResolve
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
+
+    import dns.exception
+    import dns.message
+    import dns.query
+    import dns.rcode
+    import dns.rdatatype
 
 T = TypeVar("T")
 _CLONE_NEWNET = 0x40000000
@@ -220,6 +220,12 @@ def _resolve_with_servers(
     namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None
 ) -> list[str]:
     """Ask the name servers in turn; the first answer counts, even a negative one."""
+    import dns.exception
+    import dns.message
+    import dns.query
+    import dns.rcode
+    import dns.rdatatype
+
     last_error = "no name server"
     for server in nameservers:
         try:
@@ -250,6 +256,12 @@ def _query_server(
     timeout: float,
     cgroup: Path | None,
 ) -> list[str]:
+    import dns.exception
+    import dns.message
+    import dns.query
+    import dns.rcode
+    import dns.rdatatype
+
     question = dns.message.make_query(host, rdtype)
     with _connect_socket(namespace, (server, _DNS_PORT), socket.SOCK_DGRAM, timeout, cgroup) as sock:
         reply = dns.query.udp(question, server, timeout=timeout, port=_DNS_PORT, sock=sock)

@@ -1,0 +1,121 @@
+"""Registers the modules of fixtures and shared steps when a run first needs them, because importing all takes seconds.
+
+The source text of a module tells which fixtures it defines, and hints at its steps. A wrong hint only costs time: for
+a step without a definition, every module is loaded in the end.
+"""
+# pyright: reportPrivateUsage=false
+# ruff: noqa: SLF001 - pytest has no hook for a missing fixture
+
+from __future__ import annotations
+
+import itertools
+import re
+import sys
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
+
+import pytest
+
+NAME = "clusterspec-deferred-plugins"
+_HOOK_OR_AUTOUSE = re.compile(r"\ndef pytest_|autouse=")
+_FIXTURE = re.compile(r'\n@pytest\.fixture(?:\([^)]*?name="(\w+)")?.*?\ndef (\w+)', re.DOTALL)
+_STEP = re.compile(r"\n@(?:given|when|then|step|library_step)\(")
+_QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"')
+_BROWSER_STEPS = re.compile(r"\.library\._?browser_")
+"""The modules whose hooks matter only to their own steps and fixtures."""
+
+
+def can_defer(name: str, source: str) -> bool:
+    """Return whether a module has no effect until one of its fixtures or steps is used."""
+    return bool(_BROWSER_STEPS.search(name)) or not _HOOK_OR_AUTOUSE.search(source)
+
+
+def list_fixture_names(source: str) -> list[str]:
+    """Return the names of the fixtures that a module's source defines."""
+    return [explicit_name or function for explicit_name, function in _FIXTURE.findall(source)]
+
+
+def _score_source(sentence: str, source: str) -> float:
+    """Return the share of a step's word pairs that occur in a module. Words within quotes are arguments."""
+    phrases = [
+        " ".join(pair)
+        for part in _QUOTED.split(sentence)
+        for words in [re.findall(r"[A-Za-z']+", part)]
+        for pair in (itertools.pairwise(words) if words[1:] else zip(words))
+    ]
+    return sum(phrase in source for phrase in phrases) / max(1, len(phrases))
+
+
+class DeferredPlugins:
+    """The modules that are not registered yet. `sources` has the text of each, in registration order."""
+
+    def __init__(self, sources: Mapping[str, str], register: Callable[[Iterable[str]], None]) -> None:
+        self._pending, self._register = dict(sources), register
+        self._modules_by_fixture: dict[str, list[str]] = {}
+        for name, source in sources.items():
+            for fixture in list_fixture_names(source):
+                self._modules_by_fixture.setdefault(fixture, []).append(name)
+        self._manager: Any = None
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_sessionstart(self, session: pytest.Session) -> None:
+        """Load a fixture's module whenever pytest looks the fixture up, also for an override."""
+        self._manager = session._fixturemanager
+        look_up = self._manager.getfixturedefs
+
+        def load_and_look_up(argname: str, node: object) -> object:
+            if argname in self._modules_by_fixture:
+                self._load(self._modules_by_fixture.pop(argname))
+            return look_up(argname, node)
+
+        self._manager.getfixturedefs = load_and_look_up
+
+    @property
+    def has_pending(self) -> bool:
+        """Whether any module is not registered yet."""
+        return bool(self._pending)
+
+    def load_all(self) -> None:
+        """Register every remaining module."""
+        self._load(list(self._pending))
+
+    def load_step(self, sentence: str, is_defined: Callable[[], bool], min_score: float = 0.0) -> None:
+        """Register the modules that most likely define a step, until `is_defined` returns true.
+
+        With `min_score`, modules that contain a smaller share of the step's word pairs are not tried.
+        """
+        if not self._pending or is_defined():
+            return
+        scores = {
+            name: _score_source(sentence, source)
+            for name, source in self._pending.items()
+            if _STEP.search(source)
+        }
+        for name in sorted(scores, key=lambda name: (-scores[name], not _is_for_any_application(name))):
+            if scores[name] < min_score:
+                return
+            self._load([name])
+            if is_defined():
+                return
+        if not min_score:
+            self.load_all()
+
+    def _load(self, names: Iterable[str]) -> None:
+        if not (wanted := [name for name in names if self._pending.pop(name, None) is not None]):
+            return
+        registry: dict[str, dict[object, list[object]]] = self._manager._arg2node2fixturedefs
+        session = self._manager.session
+        counts = {fixture: len(by_node.get(session, ())) for fixture, by_node in registry.items()}
+        self._register(wanted)
+        # An imported module may have hooks on which its importer relies.
+        imported = [name for name in self._pending if name in sys.modules and _BROWSER_STEPS.search(name)]
+        self._register(name for name in imported if self._pending.pop(name))
+        # The last definition wins, and the user's plugins must override ours as if ours had been registered first.
+        for fixture, count in counts.items():
+            if 0 < count < len(definitions := registry[fixture].get(session, [])):
+                definitions[:] = [*definitions[count:], *definitions[:count]]
+        registry.update({fixture: registry.pop(fixture) for fixture in counts})
+
+
+def _is_for_any_application(name: str) -> bool:
+    return ".library." in name or ".any_" in name

@@ -1,0 +1,69 @@
+"""Decides whether a run loads all shared steps, or only those that its features use."""
+
+from __future__ import annotations
+
+import re
+from functools import partial
+
+import pytest
+from pytest_bdd.parser import Step
+from pytest_bdd.scenario import find_fixturedefs_for_step
+
+from clusterspec._deferred_plugins import NAME, DeferredPlugins
+from clusterspec.runner import definitions, layout, options, scenarios
+from clusterspec.runner._gherkin import ASTERISK
+from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, LIBRARY
+
+_LISTING_OPTIONS = ("collectonly", "showfixtures", "show_fixtures_per_test", "generate_missing")
+_MIN_SCORE_OF_DESCRIPTION = 0.5
+
+
+def _get_deferred(config: pytest.Config) -> DeferredPlugins:
+    plugin = config.pluginmanager.getplugin(NAME)
+    return plugin if isinstance(plugin, DeferredPlugins) else DeferredPlugins({}, lambda _names: None)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection(session: pytest.Session) -> None:
+    """Load everything, unless this process runs only named scenarios or the user's own."""
+    config = session.config
+    if config.pluginmanager.hasplugin("dsession"):
+        return  # The controller of xdist collects nothing.
+    user_suite = layout.get_suites(config)[-1]
+    is_own_only = user_suite.own and all(
+        path.is_relative_to(user_suite.root) for path in options.list_requested_paths(config)
+    )
+    is_named = config.getoption("scenario") and not options.is_full_collection(config)
+    is_listing = any(config.getoption(name, default=False) for name in _LISTING_OPTIONS)
+    # Forked workers share what the first worker has imported.
+    if is_listing or options.get_settings(config).worker or not (is_own_only or is_named):
+        _get_deferred(config).load_all()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Load the definitions of a scenario's steps, before other plugins inspect them."""
+    deferred = _get_deferred(item.config)
+    if not deferred.has_pending or scenarios.template(item) is None:
+        return
+    for step in scenarios.render_scenario(item).steps:
+        if step.keyword == ASTERISK:  # Its type depends on all definitions.
+            deferred.load_all()
+        deferred.load_step(step.name, partial(_has_definition, item, step))
+        if (sentence := re.sub(f"^{AFTERWARDS}", "", step.name)) != step.name:
+            deferred.load_step(sentence, partial(_is_library_step, sentence))
+
+
+def is_defined(config: pytest.Config, sentence: str) -> bool:
+    """Return whether a line of a description is really a step."""
+    has_definition = partial(definitions.is_defined, sentence)
+    _get_deferred(config).load_step(sentence, has_definition, _MIN_SCORE_OF_DESCRIPTION)
+    return has_definition()
+
+
+def _has_definition(item: pytest.Item, step: Step) -> bool:
+    return any(find_fixturedefs_for_step(step, item.session._fixturemanager, item))  # noqa: SLF001
+
+
+def _is_library_step(sentence: str) -> bool:
+    return any(parser.is_matching(sentence) for parser in LIBRARY)
