@@ -56,6 +56,11 @@ class DeferredPlugins:
             for fixture in list_fixture_names(source):
                 self._modules_by_fixture.setdefault(fixture, []).append(name)
         self._manager: Any = None
+        self._earlier_modules: set[str] = set()
+
+    def pytest_addhooks(self, pluginmanager: pytest.PytestPluginManager) -> None:
+        """Note the plugins that were registered before ours, whose fixtures ours override."""
+        self._earlier_modules = {getattr(plugin, "__name__", "") for plugin in pluginmanager.get_plugins()}
 
     @pytest.hookimpl(trylast=True)
     def pytest_sessionstart(self, session: pytest.Session) -> None:
@@ -103,7 +108,7 @@ class DeferredPlugins:
     def _load(self, names: Iterable[str]) -> None:
         if not (wanted := [name for name in names if self._pending.pop(name, None) is not None]):
             return
-        registry: dict[str, dict[object, list[object]]] = self._manager._arg2node2fixturedefs
+        registry: dict[str, dict[object, list[pytest.FixtureDef[Any]]]] = self._manager._arg2node2fixturedefs
         session = self._manager.session
         counts = {fixture: len(by_node.get(session, ())) for fixture, by_node in registry.items()}
         self._register(wanted)
@@ -113,7 +118,10 @@ class DeferredPlugins:
         # The last definition wins, and the user's plugins must override ours as if ours had been registered first.
         for fixture, count in counts.items():
             if 0 < count < len(definitions := registry[fixture].get(session, [])):
-                definitions[:] = [*definitions[count:], *definitions[:count]]
+                later = [
+                    old for old in definitions[:count] if old.func.__module__ not in self._earlier_modules
+                ]
+                definitions[:] = [*(other for other in definitions if other not in later), *later]
         registry.update({fixture: registry.pop(fixture) for fixture in counts})
 
 

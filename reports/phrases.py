@@ -179,7 +179,8 @@ def _list_shipped_features() -> dict[str, str]:
 
 
 def _phrases_of(scenario: Scenario) -> Sequence[tuple[re.Pattern[str], str]]:
-    return load_phrases().get(_list_shipped_features().get(scenario.feature_file, ""), ())
+    feature = _list_shipped_features().get(scenario.feature_file)
+    return load_phrases().get(feature, ()) if feature else ()
 
 
 def _apply_phrases(

@@ -11,7 +11,7 @@ import re
 from pathlib import Path
 
 from clusterspec import suites
-from clusterspec.cli import check, parsing
+from clusterspec.cli import check, garbage, parsing
 from clusterspec.cli.output import CommandResult, Failure
 
 PROFILES = ("smoke", "readonly", "next-node", "conformance", "disruptive", "bootstrap", "decision", "all")
@@ -191,7 +191,12 @@ def _run_scenarios(args: argparse.Namespace) -> CommandResult:
 
         return preflight.run_preflight(args)
     from clusterspec import paths
-    from clusterspec.cli import session
+
+    with garbage.reduce_collection():
+        # Once pytest runs, its import hook examines every module.
+        import clusterspec.provisioning.credentials
+        import clusterspec.reports.recorder  # noqa: F401 # pyright: ignore[reportUnusedImport]
+        from clusterspec.cli import session
 
     cache = (args.run_dir or paths.default_runs_dir(Path.cwd())).absolute() / ".pytest_cache"
     arguments = [

@@ -285,6 +285,8 @@ def _uses_snapshot(scenario_id: str) -> bool:
 
 def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return the reference durations, scaled to the speed of this machine."""
+    if options.get_inventory(config).cluster.provider == "none":
+        return {}
     timings, factor = reference.load(), compute_slowdown(_IDLE_FRACTION, reference.estimate_slowness())
     if subset := lab_subset.find_subset(config):
         factor *= subset.relative_duration
