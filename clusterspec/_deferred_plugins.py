@@ -69,7 +69,11 @@ class DeferredPlugins:
         look_up = self._manager.getfixturedefs
 
         def load_and_look_up(argname: str, node: object) -> object:
-            if argname in self._modules_by_fixture:
+            # pytest-bdd searches for steps by looking up every fixture, such as pytest's `cache`, which we override.
+            if (
+                argname in self._modules_by_fixture
+                and sys._getframe(2).f_code.co_name != "find_fixturedefs_for_step"
+            ):
                 self._load(self._modules_by_fixture.pop(argname))
             return look_up(argname, node)
 
