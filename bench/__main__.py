@@ -57,7 +57,9 @@ def main() -> int:
     parser.add_argument("--runs", type=int, default=3, help="number of measurements (3)")
     parser.add_argument("--inventory", type=Path, help="inventory of a running lab")
     parser.add_argument("--repository", type=Path, help="a checkout for decisions; the clones for deadlocks")
-    parser.add_argument("--baseline-python", type=Path, help="a Python with pytest-playwright, for journey")
+    parser.add_argument(
+        "--baseline-python", type=Path, help="a Python with pytest-bdd and pytest-playwright, for journey"
+    )
     parser.add_argument("--recorded", type=Path, help="recorded run for fleet (default: the newest)")
     parser.add_argument("--clusters", type=int, default=1000, help="clusters to simulate (default: 1000)")
     parser.add_argument("--nights", type=int, default=90, help="nightly runs to simulate (default: 90)")
