@@ -30,7 +30,7 @@ from typing import NoReturn
 import pytest
 
 ROOT = Path(__file__).parents[1]
-_LATER = ("clusterspec.nightly.__main__", "xdist.remote")
+_LATER = ("clusterspec.nightly.__main__", "clusterspec.probes.cluster.kubeclient", "xdist.remote")
 _PACKAGES = ("changes", "cli", "diagnosis", "discovery", "faults", "health", "nightly", "reports", "verify")
 """Those whose modules are imported only when a command or a run needs them."""
 _UNUSED = {"former", "mcp_server"}
@@ -97,11 +97,20 @@ def _end(server: subprocess.Popen[str]) -> None:
         pass
 
 
+class _DeferredImports:
+    def pytest_configure(self) -> None:
+        from clusterspec import plugin  # noqa: PLC0415 - after pytest
+
+        for name in (*plugin.CORE_PLUGINS, *plugin.SHARED_STEPS, "clusterspec.compat.replaced_steps"):
+            importlib.import_module(name)
+
+
 def _serve() -> None:
     gc.disable()  # all that is imported stays
     # By pytest, which refuses plugins that were imported without its rewriting of assertions.
     with Path(os.devnull).open("w") as nothing, contextlib.redirect_stdout(nothing):
-        pytest.main(["--noconftest", "-p", "clusterspec.plugin", "-p", "no:cacheprovider", "-s", "--markers"])
+        options = ["--noconftest", "-p", "clusterspec.plugin", "-p", "no:cacheprovider", "-s", "--markers"]
+        pytest.main(options, plugins=[_DeferredImports()])
     _prepare()
     subprocess.Popen._execute_child = _start
     gc.freeze()

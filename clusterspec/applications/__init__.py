@@ -4,13 +4,3 @@ import pkgutil
 
 NAMES = tuple(sorted(module.name for module in pkgutil.iter_modules(__path__) if module.ispkg))
 """The subpackage names, which are also the keys of the inventory's ``[relying_parties]`` table."""
-_SESSION_COOKIES = (
-    "_csrf",
-    "gitea_incredible",
-    "grafana_session",
-    "i_like_gitea",
-    "oidc_session",
-    "oidc_session_no_samesite",
-    "sid",
-)
-"""The `cookies` of all adapters. Every run redacts them, and importing the adapters would also import Playwright."""

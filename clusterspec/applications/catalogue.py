@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import ast
 import importlib
+import re
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec import applications
 
 if TYPE_CHECKING:
     from clusterspec.applications.application import Application
+
+_LITERAL_COOKIES = re.compile(r'\bcookies=(\((?:\s*"[^"]+",?)+\s*\)),')
 
 
 class _Adapters(Mapping[str, "Application"]):
@@ -31,3 +36,15 @@ class _Adapters(Mapping[str, "Application"]):
 
 
 APPLICATIONS: Mapping[str, Application] = _Adapters()
+
+
+def _list_session_cookies() -> list[str]:  # pyright: ignore[reportUnusedFunction]
+    """Return the `cookies` of all adapters. Every run redacts them, so they are read without the slow imports."""
+    cookies: list[str] = []
+    for name in applications.NAMES:
+        source = Path(__file__).with_name(name).joinpath("__init__.py").read_text(encoding="utf-8")
+        if literal := _LITERAL_COOKIES.search(source):
+            cookies += ast.literal_eval(literal[1])
+        elif "cookies" in source:
+            cookies += APPLICATIONS[name].cookies
+    return cookies

@@ -296,7 +296,7 @@ def _check_browser_options(config: pytest.Config) -> None:
     if (delay := config.getoption("browser_slowmo") or 0) < 0:
         raise pytest.UsageError(f"the delay of browser actions is {delay} ms; it must be at least 0")
     if config.getoption("browser_headed"):
-        from clusterspec.probes.browser import _launch  # noqa: PLC0415 - only this option needs it
+        from clusterspec.probes.browser import _launch
 
         if obstacle := _launch.describe_obstacle(headed=True):
             raise pytest.UsageError(obstacle)
@@ -371,7 +371,7 @@ def get_inventory(config: pytest.Config) -> Inventory:
 
 
 def _load_for_throwaway(config: pytest.Config) -> Inventory:
-    from clusterspec._throwaway import settings  # noqa: PLC0415 - only this target needs it
+    from clusterspec._throwaway import settings
 
     run_settings = get_settings(config)
     for option in ("kubeconfig", "context", "fault"):
@@ -435,7 +435,7 @@ def is_full_collection(config: pytest.Config) -> bool:
 
 
 def _list_suite_folders(config: pytest.Config) -> list[Path]:
-    return [folder.resolve() for suite in layout._list_active_suites(config) for folder in suite.folders]
+    return [folder.resolve() for suite in layout._list_active_suites(config) for folder in suite.folders]  # noqa: SLF001
 
 
 def list_requested_paths(config: pytest.Config) -> list[Path]:

@@ -159,7 +159,7 @@ class Terminal:
             removed: Whether the run removes the lab at the end.
 
         """
-        from clusterspec.provisioning.lab.artifacts import build_display  # noqa: PLC0415 - only a lab has artifacts
+        from clusterspec.provisioning.lab.artifacts import build_display
 
         stage = UnitsStage("using the running lab", 0.0, {}, total)
         if from_nothing:

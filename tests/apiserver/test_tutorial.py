@@ -113,6 +113,10 @@ class Reader:
         """Return its exit status, its output and its errors."""
         line, _, file = command.partition(" > ")
         program, *words = shlex.split(line)
+        if program == "cd":
+            self.folder = (self.folder / words[0]).resolve()
+            os.chdir(self.folder)
+            return 0, "", ""
         if program == "kubectl":
             done = subprocess.CompletedProcess(words, 0, self.cluster.kubectl(*words), "")
             self.react(self.cluster)
@@ -231,6 +235,7 @@ def publish_notes(reader):
     with notes_app.serve_notes_with_tls(authority.server("*.example.org", days=60)) as (app, port):
         reader.program = ("tests.apiserver.on_loopback", reader.cluster.url.rpartition(":")[2], port)
         reader.environment |= {"SSL_CERT_FILE": str(authority.file), "PYTHONPATH": str(paths.ROOT)}
+        reader.environment["TESTER_PASSWORD"] = notes_app.PASSWORD
         yield app
 
 
@@ -238,7 +243,7 @@ def test_the_tutorial(reader):
     reader.react = run_the_wiki
     with publish_notes(reader) as app:
         reader.follow("docs/tutorial.md")
-    assert (app.logins, len(app.notes)) == (["provider tester"], 1)
+    assert (app.logins, len(app.notes)) == (["app tester"], 1)
 
 
 def test_a_signed_in_journey_takes_at_most_five_commands_and_edits():

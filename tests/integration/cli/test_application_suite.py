@@ -1,0 +1,196 @@
+"""A suite for one application needs no cluster, and a simple run imports little."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from clusterspec import paths
+from tests import warm
+from tests.apiserver.notes_app import NotesApp, reply, serve_notes, serve_notes_with_tls
+from tests.ports import free_port
+from tests.unit.probes.servers import Authority
+
+REQUEST = 'When the client sends GET to "{extra.app.url}"; Then the response status is 200'
+HEAVY_MODULES = re.compile(
+    r"(cryptography|dns|hvac|joserfc|kubernetes|playwright|rich|websocket)\b"
+    r"|clusterspec\.(tracing|changes\.|applications\.gitea|probes\.kubernetes|provisioning\.lab\.(lab|provider)"
+    r"|health\.(analysis|causes|pods|scenarios|snapshots\.live)|diagnosis\.(causes|chapters|snapshot)"
+    r"|faults\.(injection|kinds)|repository\.checking|steps\.vocabulary\.(any_|library\.browser_))"
+)
+
+
+@dataclass
+class Suite:
+    folder: Path
+    app: NotesApp
+    environment: dict[str, str]
+
+    def run(self, *words: str) -> tuple[int, str]:
+        process = warm.run(["clusterspec", *words], cwd=self.folder, env=self.environment)
+        return process.returncode, process.stdout + process.stderr
+
+    def write_feature(self, name: str, steps: str, tags: str = "") -> None:
+        lines = ["@conformance", f"Feature: {name}", "  When this fails, nobody finds the notes.", ""]
+        lines += [
+            f"  @id:{name} {tags}",
+            f"  Scenario: {name}",
+            *(f"    {step}" for step in steps.split("; ")),
+        ]
+        (self.folder / f"features/{name}.feature").write_text("\n".join(lines) + "\n")
+
+    def read_verdicts(self) -> dict[str, str]:
+        results = json.loads((self.folder / "reports/out/results.json").read_text())
+        return {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
+
+
+@pytest.fixture
+def empty(tmp_path):
+    (tmp_path / "suite").mkdir()
+    environment = os.environ | {
+        "KUBECONFIG": str(tmp_path / "absent"),
+        "XDG_STATE_HOME": str(tmp_path / "state"),
+        "CLUSTERSPEC_CACHE": str(tmp_path / "cache"),
+        "PYTHONPATH": str(paths.ROOT),
+        "TESTER_PASSWORD": "a-long-test-password",
+    }
+    with serve_notes() as app:
+        yield Suite(tmp_path / "suite", app, environment)
+
+
+@pytest.fixture
+def suite(empty):
+    assert empty.run("init", empty.app.urls["app"])[0] == 0
+    (empty.folder / "features/app.feature").unlink()
+    return empty
+
+
+def test_a_new_suite_with_a_private_ca_passes_at_once(empty, tmp_path):
+    authority = Authority.made(tmp_path, "notes")
+    with serve_notes_with_tls(authority.server("localhost", days=60)) as (_, port):
+        status, output = empty.run("init", f"https://localhost:{port}/")
+        assert status != 0
+        assert "--ca-file" in output
+        assert not any(empty.folder.iterdir())
+        assert empty.run("init", f"https://localhost:{port}/", "--ca-file", str(authority.file))[0] == 0
+        status, output = empty.run("run")
+    assert (status, empty.read_verdicts()) == (0, {"app-responds": "pass"}), output
+
+
+@pytest.mark.parametrize(
+    ("words", "message"),
+    [
+        (["localhost:3000"], "must begin with http://"),
+        (["http://ada:hunter2@127.0.0.1/"], "no user name, password or query"),
+        (["http://127.0.0.1:{closed}"], "start the application"),
+        (["http://127.0.0.1:{closed}", "--context=home"], "--context cannot be used with a URL"),
+        (["--user=ada"], "--user needs a URL"),
+    ],
+)
+def test_init_with_bad_arguments_writes_nothing(empty, words, message):
+    status, output = empty.run("init", *(word.format(closed=free_port()) for word in words))
+    assert status != 0
+    assert message in output
+    assert "hunter2" not in output
+    assert not any(empty.folder.iterdir())
+
+
+@pytest.mark.parametrize("provider", ['provider = "none"', ""])
+def test_without_a_kubeconfig_only_scenarios_with_a_cluster_step_do_not_run(suite, provider):
+    inventory = suite.folder / "inventory.toml"
+    inventory.write_text(inventory.read_text().replace('provider = "none"', provider))
+    suite.write_feature("request", f'Given "tester" uses basic authentication; {REQUEST}')
+    suite.write_feature("workload", 'Then the Deployment "wiki/wiki" is available', "@readonly")
+    suite.write_feature("source", 'Then port 80 of "wiki" is open from the Pod "wiki/wiki"', "@readonly")
+    status, output = suite.run("run", "request", "workload", "source")
+    assert status != 0
+    assert suite.read_verdicts() == {"request": "pass", "workload": "not-run", "source": "not-run"}, output
+    assert "needs a cluster" in output
+
+
+def test_a_canary_is_recorded_locally_and_its_loss_names_no_cluster(suite):
+    suite.write_feature(
+        "kept",
+        'Given the canary is created once; When the client sends POST to "{extra.app.url}/{unique}"; '
+        'When the canary is checked in every run; When the client sends GET to "{extra.app.url}/{unique}"; '
+        "Then the response status is 200",
+        "@canary",
+    )
+    stored = set()
+
+    def respond(_server, path, *_):
+        is_first = not stored
+        stored.add(path if is_first else "")
+        return reply("", 200 if path in stored else 404)
+
+    suite.app.respond = respond
+    assert suite.run("run", "--create-canaries")[0] == 0
+    assert suite.run("run")[0] == 0
+    suite.app.respond = lambda *_: reply("", 404)
+    status, output = suite.run("run")
+    assert (status, suite.read_verdicts()) == (1, {"kept": "fail"})
+    assert not re.search(r"(?i)cluster(?!spec)|kubectl|roadmap", output.replace(str(suite.folder), ""))
+
+
+@pytest.mark.parametrize("options", [(), ("-n", "2"), ("good", "typo", "garbled")])
+def test_a_mistake_in_one_feature_fails_the_run_but_the_others_run(suite, options):
+    suite.write_feature("good", REQUEST)
+    suite.write_feature("typo", REQUEST.replace("status is", "statsu is"))
+    suite.write_feature("garbled", f"{REQUEST}; this is no step")
+    status, output = suite.run("run", *options)
+    assert (status, suite.read_verdicts()) == (1, {"good": "pass"}), output
+    assert "did you mean “Then the response status is 200”" in output
+    assert "features/garbled.feature" in output
+
+
+def test_fixtures_and_steps_of_a_user_plugin_override_those_that_load_later(suite):
+    (suite.folder / "conftest.py").write_text(
+        """
+import pytest
+from pytest_bdd import parsers, then
+
+pytest_plugins = ["clusterspec.plugin"]
+
+@pytest.fixture
+def timeouts(timeouts):
+    timeouts["mine"] = timeouts["workload"]
+    return timeouts
+
+@then(parsers.parse("the response status is {status:d}"))
+def check_status(request, timeouts, status):
+    assert "mine" in timeouts
+    assert request.getfixturevalue("workstation").name
+    assert request.getfixturevalue("strange_certificate")
+"""
+    )
+    suite.write_feature("own", f'{REQUEST.replace("200", "299")}; And the response body contains "Welcome"')
+    process = warm.run(["pytest"], cwd=suite.folder, env=suite.environment)
+    assert suite.read_verdicts() == {"own": "pass"}, process.stdout
+
+
+def test_a_description_that_is_a_step_of_an_unused_module_is_an_error(suite):
+    suite.write_feature("hidden", REQUEST)
+    feature = suite.folder / "features/hidden.feature"
+    title = "Scenario: hidden\n"
+    feature.write_text(feature.read_text().replace(title, f'{title}    the Deployment "a/b" is available\n'))
+    status, output = suite.run("run")
+    assert status != 0
+    assert "features/hidden.feature:7" in output
+
+
+def test_a_passing_request_imports_no_heavy_package(suite):
+    suite.write_feature("request", REQUEST)
+    suite.write_feature("other", 'Given "tester" is signed in to "{extra.app.url}"; Then she sees "Notes"')
+    (suite.folder / "run_and_list.py").write_text(
+        "import sys\nfrom clusterspec.cli import main\nassert main(['run', 'request']) == 0\n"
+        "print(*sys.modules, file=sys.stderr)\n"
+    )
+    process = warm.run_cold(["run_and_list"], cwd=suite.folder, env=suite.environment)
+    assert process.returncode == 0, process.stdout + process.stderr
+    assert "clusterspec.steps.vocabulary.library.http_responses" in process.stderr.split()
+    assert [name for name in process.stderr.split() if HEAVY_MODULES.match(name)] == []
