@@ -4,6 +4,7 @@ The user must name the cluster on the command line. In addition, the cluster's i
 kube-system namespace) must match ``cluster.identity`` in the inventory. The lab, a disposable local cluster, is
 exempt.
 """
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

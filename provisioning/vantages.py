@@ -3,6 +3,7 @@
 A vantage point is a network location from which scenarios send requests and run commands: the operator's
 workstation, the VPS (the public server in front of the cluster), the internet, a pod or a node.
 """
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

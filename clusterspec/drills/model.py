@@ -1,4 +1,5 @@
 """Data types for the sources and results of a restore test."""
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

@@ -4,6 +4,7 @@ The target is the cluster under test; a lab is a disposable cluster that cluster
 A lab that another process started is recognised by its unique cluster ID (`Target.identity`). Before any
 injection, `provisioning.consent` checks that the user allows the target to be broken.
 """
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

@@ -7,6 +7,7 @@ step arguments and expands inventory references such as `{cluster.domain}`.
 `page.interception` tells whether a login page was served instead of the application: `evidence` is set if that is
 certain, and `doubt` if it is possible. `page.barrier` classifies how the page restricts access.
 """
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
 """Optional nodes, such as laptops, which may be offline without causing a finding."""
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

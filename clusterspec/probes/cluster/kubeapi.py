@@ -6,6 +6,7 @@ The official client makes the connections. Its models are not used, because they
 checks must be able to see. Its dynamic client is not used either, because it would add discovery requests to every
 connection.
 """
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

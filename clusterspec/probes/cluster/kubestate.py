@@ -1,4 +1,5 @@
 """Reads Events, Leases, node metrics and the cluster's unique id. See also `probes.kubernetes`."""
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

@@ -6,6 +6,7 @@ namespace or pod from which a request is sent.
 A lab is therefore recognized by its cluster CA. The CA is in every copy of the kubeconfig, for any user, and in every
 file that the kubeconfig is merged into.
 """
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 

@@ -3,6 +3,7 @@
 A socket stays in the namespace in which it was created, so a short-lived thread enters the namespace, creates the
 socket and exits. The calling thread never switches namespaces, so Ctrl-C cannot leave it in the wrong one.
 """
+# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 
