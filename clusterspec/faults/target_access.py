@@ -4,23 +4,21 @@ The target is the cluster under test; a lab is a disposable cluster that cluster
 A lab that another process started is recognised by its unique cluster ID (`Target.identity`). Before any
 injection, `provisioning.consent` checks that the user allows the target to be broken.
 """
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 
 import os
 import subprocess
 import threading
-from typing import TYPE_CHECKING
 
 from clusterspec.inventory.errors import LeftOut
+from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.lab import LABS_DIR
+from clusterspec.provisioning.lab import network, supervisor, topology
+from clusterspec.provisioning.lab.artifacts.build import RECORD, Artifacts
+from clusterspec.provisioning.lab.lab import LABS_DIR, Lab
+from clusterspec.provisioning.lab.provider import LabPower, LabProcesses
 from clusterspec.provisioning.target import PowerControl, ProcessControl, Target
-
-if TYPE_CHECKING:
-    from clusterspec.probes.kubernetes import Api
-    from clusterspec.provisioning.lab.lab import Lab
 
 NOT_A_LAB_MESSAGE = "the target is not a local lab"
 _CRASH_RECORD_LOCK = threading.Lock()
@@ -31,10 +29,6 @@ def find_lab(target: Target) -> Lab | None:
     """Return the local lab that matches the target's identity and inventory, or None."""
     if not os.access(LABS_DIR, os.R_OK):
         return None
-    from clusterspec.provisioning.lab import topology
-    from clusterspec.provisioning.lab.artifacts.build import RECORD, Artifacts
-    from clusterspec.provisioning.lab.lab import Lab
-
     for folder in sorted(LABS_DIR.iterdir()):
         identity = folder / "identity"
         if os.access(identity, os.R_OK) and identity.read_text() == target.identity:
@@ -63,8 +57,6 @@ def find_power_controller(target: Target) -> PowerControl | None:
     """Return the power controller for the target's machines, or None."""
     if target.power is not None:
         return target.power
-    from clusterspec.provisioning.lab.provider import LabPower
-
     local_lab = find_lab(target)
     return None if local_lab is None else LabPower(local_lab)
 
@@ -73,31 +65,23 @@ def find_process_controller(target: Target) -> ProcessControl | None:
     """Return the process controller for the target's machines, or None."""
     if target.processes is not None:
         return target.processes
-    from clusterspec.provisioning.lab.provider import LabProcesses
-
     local_lab = find_lab(target)
     return None if local_lab is None else LabProcesses(local_lab)
 
 
 def connect_api(target: Target, address: str | None = None, *, timeout: float = 10.0) -> Api:
     """Return an admin API client that connects from the workstation, by default to the API VIP."""
-    from clusterspec.probes.kubernetes import Api
-
     return Api(target.kubeconfig, target.vantages["workstation"], address=address, timeout=timeout)
 
 
 def run_in_netns(target: Target, host: str, *argv: str) -> str:
     """Run a short command in the network namespace of a lab's host. Raises OSError with its output."""
-    from clusterspec.provisioning.lab import network
-
     local_lab = require_lab(target)
     return network.run_in_namespace(network.netns_name(local_lab.name, host), list(argv))
 
 
 def is_on(target: Target, host: str) -> bool:
     """Return whether a lab machine is powered on."""
-    from clusterspec.provisioning.lab.provider import LabPower
-
     return LabPower(require_lab(target)).is_on(host)
 
 
@@ -114,8 +98,6 @@ def await_restart(target: Target, host: str, program: str) -> None:
 
 def is_service_running(target: Target, host: str, program: str) -> bool:
     """Return whether a service is running on a lab machine."""
-    from clusterspec.provisioning.lab import supervisor
-
     states = {state.name: state for state in supervisor.list_program_states(require_lab(target).root(host))}
     return program in states and states[program].up and states[program].wanted
 
@@ -129,8 +111,6 @@ def clear_crash_records(target: Target, *only: str) -> None:
     if local_lab is None:
         return
     with _CRASH_RECORD_LOCK:
-        from clusterspec.provisioning.lab import supervisor
-
         for host in only or tuple(machine.name for machine in local_lab.machines):
             for state in supervisor.list_program_states(local_lab.root(host), died=True):
                 folder = local_lab.root(host) / "run/service" / state.name
