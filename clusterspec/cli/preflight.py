@@ -13,7 +13,7 @@ import sys
 import time
 
 from clusterspec.cli import cluster
-from clusterspec.cli.output import CommandResult, Status
+from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.preflight import checks, table
 from clusterspec.preflight.specification import ScenarioCollector
 from clusterspec.provisioning.credentials import refuse_outside_its_lab
@@ -26,6 +26,10 @@ from clusterspec.runner.options import add_tools_to_path
 def run_preflight(args: argparse.Namespace) -> CommandResult:
     """Test the API, vantage points, programs, credentials and permissions that the inventory requires."""
     inventory = cluster.load_inventory(args, args.inventory)
+    if inventory.cluster.provider == "none":
+        raise Failure(
+            "--preflight tests the access to a cluster, but the inventory has none\n  to do: omit --preflight"
+        )
     if inventory.cluster.provider == "lab":
         provider_for(inventory, ProviderOptions()).check()
         return CommandResult(
