@@ -148,6 +148,12 @@ def test_a_mistake_in_one_feature_fails_the_run_but_the_others_run(suite, option
     assert "features/garbled.feature" in output
 
 
+def test_a_nightly_run_without_a_cluster_is_green(suite):
+    suite.write_feature("request", REQUEST)
+    status, output = suite.run("nightly", "--profile=conformance")
+    assert (status, "is green" in output) == (0, True), output
+
+
 def test_fixtures_and_steps_of_a_user_plugin_override_those_that_load_later(suite):
     (suite.folder / "conftest.py").write_text(
         """
