@@ -21,6 +21,7 @@ OTHER_PROGRAM = re.compile(
 RUNS = ("run", "nightly run", "verify")
 PRINTED_BY = {
     **{f"clusterspec/cli/{module}": (module.replace("_", "-"),) for module in COMMANDS},
+    "clusterspec/cli/_application_suite.py": ("init",),
     "clusterspec/cli/lab.py": ("",),  # it also narrates the commands that a rehearsal runs
     "clusterspec/cli/reference.py": ("check",),
     "clusterspec/changes/data_risks.py": ("verify",),
@@ -37,6 +38,7 @@ PRINTED_BY = {
     "fixtures/controller.py": RUNS,
     "fixtures/repository.py": ("run",),
     "provisioning/lab/": ("lab",),
+    "provisioning/lab/variants/backlog/": ("",),  # command lines of other programs
     "provisioning/lab/layers/": ("rebuild",),
     "provisioning/proxmox.py": ("proxmox",),
     "clusterspec/verify/": ("verify",),
