@@ -106,7 +106,7 @@ def find_suites(explicit_suite: Path | None, inventory: Path | None) -> tuple[Su
     return (Suite(paths.ROOT), *([Suite(user_suite.resolve(), own=True)] if user_suite else []))
 
 
-def _lacks_cluster(inventory: Path) -> bool:
+def _lacks_cluster(inventory: Path) -> bool:  # pyright: ignore[reportUnusedFunction]
     """Whether an inventory has the provider "none". Loading the inventory reports its errors."""
     with contextlib.suppress(OSError, userfiles.Unreadable, LookupError, TypeError):
         document: dict[str, Any] = userfiles.read_toml(inventory)

@@ -194,7 +194,7 @@ def _run_scenarios(args: argparse.Namespace) -> CommandResult:
 
     with garbage.reduce_collection():
         # Once pytest runs, its import hook examines every module.
-        import clusterspec.provisioning.credentials
+        import clusterspec.provisioning.credentials  # pyright: ignore[reportUnusedImport]
         import clusterspec.reports.recorder  # noqa: F401 # pyright: ignore[reportUnusedImport]
         from clusterspec.cli import session
 

@@ -164,8 +164,6 @@ class NightlyConfig:
             self.provider.check()
         if self.inventory.cluster.provider != "existing":
             return ()
-        if self.inventory.cluster.provider == "none":
-            return ()
         try:
             target = self.provider.attach()
         except WrongCluster as error:

@@ -101,8 +101,6 @@ class PreflightResult:
 
 def run(inventory: Inventory) -> tuple[PreflightResult, ...]:
     """Run all checks. Omit the results of checks that depend on a failed one."""
-    if inventory.cluster.provider == "none":
-        return ()
     results = map_concurrently(_run_check, tuple(_build_checks(inventory)))
     failed_names = {check.name for check, result in results.items() if result.wrong}
     return tuple(result for check, result in results.items() if check.after not in failed_names)

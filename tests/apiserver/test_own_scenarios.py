@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import pytest
 
 from clusterspec import paths
+from clusterspec.reports import store
 from tests import warm
 from tests.apiserver import wiki as application
 
@@ -221,6 +222,23 @@ def test_tracing_trusts_the_ca_of_the_scenario(user):
     assert "HTTP 200" in causes
     # Only a repeated request that completes the TLS handshake yields this finding.
     assert "no object behind it shows why" in json.dumps(answer)
+
+
+def test_a_named_scenario_lists_the_cluster_only_if_it_fails_or_has_a_profile(user):
+    def has_fingerprint(*words):
+        answer = user.asks("run", *words)
+        return (user.folder / "reports/out/runs" / answer["run_id"] / store.FINGERPRINT_FILE).exists()
+
+    step = 'Then the Deployment "wiki/absent" is available within 0 seconds'
+    user.write(
+        "features/absent.feature", f"@conformance\nFeature: A\n  @id:absent\n  Scenario: A\n    {step}\n"
+    )
+    try:
+        assert has_fingerprint("absent")
+    finally:
+        (user.folder / "features/absent.feature").unlink()
+    assert not has_fingerprint("example")
+    assert has_fingerprint("example", "--profile=readonly")
 
 
 def test_the_baseline_has_both_suites_and_pytest_itself_misses_a_scenario_of_it(user):

@@ -25,10 +25,6 @@ from clusterspec.probes.outcomes import CannotResolve
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
-    import dns.exception
-    import dns.message
-    import dns.query
-    import dns.rcode
     import dns.rdatatype
 
 T = TypeVar("T")
@@ -222,9 +218,6 @@ def _resolve_with_servers(
 ) -> list[str]:
     """Ask the name servers in turn; the first answer counts, even a negative one."""
     import dns.exception
-    import dns.message
-    import dns.query
-    import dns.rcode
     import dns.rdatatype
 
     last_error = "no name server"
@@ -257,11 +250,9 @@ def _query_server(
     timeout: float,
     cgroup: Path | None,
 ) -> list[str]:
-    import dns.exception
     import dns.message
     import dns.query
     import dns.rcode
-    import dns.rdatatype
 
     question = dns.message.make_query(host, rdtype)
     with _connect_socket(namespace, (server, _DNS_PORT), socket.SOCK_DGRAM, timeout, cgroup) as sock:
