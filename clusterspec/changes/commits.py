@@ -13,12 +13,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.changes import manifests
+from clusterspec.changes import _reverts, manifests
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.manifests import Affected, KustomizeInputs
 from clusterspec.changes.model import SHORT_COMMIT_LENGTH, Difference
 from clusterspec.kube.gitops import commit_of
 
+_CANDIDATES_SHOWN = 5
 _MAX_COMMITS = 300
 """Longer commit ranges are not searched."""
 
@@ -31,7 +32,7 @@ class Blame:
         range: the last revision without the change and the first with it; None if GitOps did not apply it.
         candidates: the commits in the range that changed or may have changed the manifests, newest first.
         commit: the commit that made the change; None if unknown.
-        revert: a command that undoes the change; "" if unknown. It is only displayed, never run.
+        revert: a command that undoes the change; "" unless that is known to be safe. It is never run.
 
     """
 
@@ -45,10 +46,9 @@ class Blame:
             return f"commit {self.commit}"
         if self.range is None:
             return ""
-        revisions = "..".join(_abbreviate_revision(revision) for revision in self.range)
         if self.candidates:
-            return f"within {revisions}, possibly caused by {text.join_with_and([*map(str, self.candidates)], 3)}"
-        return f"within {revisions}"
+            return f"possibly caused by {text.join_with_and([*map(str, self.candidates)], _CANDIDATES_SHOWN)}"
+        return f"within {'..'.join(_abbreviate_revision(revision) for revision in self.range)}"
 
 
 def blame_change(
@@ -63,16 +63,12 @@ def blame_change(
     after, until = changed.range
     if not (commit_of(after) and commit_of(until)):
         return Blame(changed.range)
-    range_blame = Blame(
-        changed.range,
-        revert=f"git revert --no-edit {_abbreviate_revision(after)}..{_abbreviate_revision(until)}",
-    )
     if checkout is not None:
         with suppress(GitFailed):
             history = Checkout(checkout) if isinstance(checkout, Path) else checkout
             commits = history.commits(after, until)
             return _blame_commits(history, commits, changed, changed.revisions[1].path, cleared)
-    return range_blame
+    return Blame(changed.range)
 
 
 def _blame_commits(
@@ -82,6 +78,7 @@ def _blame_commits(
         return Blame(changed.range)
     touches = _classify_commits(checkout, commits, changed, folder)
     touches |= {commit: Affected.NO for commit in commits if commit in ruled_out}
+    touches |= dict.fromkeys(_find_cancelled(checkout, [*filter(touches.get, commits)]), Affected.NO)
     certain_commits = [commit for commit in commits if touches[commit] is Affected.YES]
     candidates = tuple(
         certain_commits or [commit for commit in commits if touches[commit] is Affected.PERHAPS]
@@ -94,9 +91,21 @@ def _blame_commits(
     )
     if not is_known:
         candidates = tuple(commit for commit in commits if touches[commit])
-    return Blame(
-        changed.range, candidates, candidates[0] if is_known else None, format_revert_command(candidates)
-    )
+    return _name_commits(checkout, changed.range, candidates, is_known=is_known)
+
+
+def _find_cancelled(checkout: Checkout, candidates: list[Commit]) -> set[Commit]:
+    """Return the candidates that have no effect together, unless there are no others."""
+    cancelled = _reverts.find_cancelled_commits(checkout, candidates)
+    return cancelled if len(cancelled) < len(candidates) else set()
+
+
+def _name_commits(
+    checkout: Checkout, revisions: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool
+) -> Blame:
+    is_safe = is_known and revisions and _reverts.is_safe_to_revert(checkout, candidates[0], revisions)
+    revert = format_revert_command(candidates[:1]) if is_safe else ""
+    return Blame(revisions, candidates, candidates[0] if is_known else None, revert)
 
 
 def blame_folder(failed: Difference, checkout: Checkout | None) -> Blame:
@@ -107,17 +116,12 @@ def blame_folder(failed: Difference, checkout: Checkout | None) -> Blame:
     try:
         commits = checkout.commits(*failed.range)
         inputs = KustomizeInputs(checkout, failed.revisions[1].path, failed.range)
+        editing = [commit for commit in commits if not inputs.files.isdisjoint(commit.files)]
+        cancelled = _find_cancelled(checkout, editing)
     except GitFailed:
         return range_blame
-    candidates = tuple(commit for commit in commits if not inputs.files.isdisjoint(commit.files))
-    if not candidates:
-        return Blame(failed.range)
-    return Blame(
-        failed.range,
-        candidates,
-        candidates[0] if len(candidates) == 1 else None,
-        format_revert_command(candidates),
-    )
+    candidates = tuple(commit for commit in editing if commit not in cancelled)
+    return _name_commits(checkout, failed.range, candidates, is_known=len(candidates) == 1)
 
 
 def _classify_commits(

@@ -36,6 +36,23 @@ _STORE_SETTING = re.compile(
     r"|(?:data|storage|uploads?|media|repository)[_.-]*(?:dir(?:ectory)?|folder|path|root|type))"
 )
 """Settings that select a data store even if their value is not an absolute path."""
+_PATH_WORDS = frozenset({"path", "dir", "directory", "folder", "root", "location"})
+_DATA_WORD = re.compile(
+    r"(?:data(?:base|store)?|db|tsdb|wal|stor(?:e|age)|filesystem|upload|attachment|media|avatar|lfs|blob|package"
+    r"|artifact|repo(?:sitory|sitories)?|library|photo|document|mail(?:box)?|file|work)s?"
+)
+_OTHER_PATH_WORD = re.compile(
+    r"(?:ur[il]|http|web|api|route|prefix|context|sub|endpoint|redirect|callback|cookie|health|metric|probe|json|vault"
+    r"|static|asset|template|theme|locale|plugin|module|script|bin|exec|config|conf|include|import|export|migration"
+    r"|provisioning|dashboard|rule|cert|certificate|ca|tls|ssl|key|secret|token|password|index|indexer|queue|session)s?"
+)
+_NAME_WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])")
+_PATH_VALUE = re.compile(r"(?!(?i:true|false|yes|no|on|off|null|none|\d+)$)[\w.~/%${}()-]+")
+_UNRESOLVED_PREFIX = "~"
+"""Marks the digest of a path that is relative or outside the volumes, which earlier releases did not record.
+
+All other digests are alphanumeric.
+"""
 _MAX_LINE_LENGTH = 500
 
 
@@ -76,6 +93,7 @@ def read_data_settings(
 ) -> dict[str, str]:
     """Map each setting that selects a data location to a digest of that location. Needs unscrubbed objects."""
     locations: dict[str, set[str]] = {}
+    unresolved: dict[str, set[str]] = {}
     for container in _list_main_containers(workload):
         mounts = _resolve_mounts(ref, workload, container)
         if not any(mounts.values()):
@@ -86,9 +104,26 @@ def read_data_settings(
             resolved = {_resolve_path(path, mounts) for path in _ABSOLUTE_PATH.findall(value)} - {""}
             if not resolved and value and _STORE_SETTING.fullmatch(name):
                 resolved = {posixpath.normpath(value.strip("\"',; "))}
+            label, path = f"{name} in {source}" if source else name, value.strip("\"',; ")
             if resolved:
-                locations.setdefault(f"{name} in {source}" if source else name, set()).update(resolved)
-    return {name: key.digest(ref, *sorted(places)) for name, places in locations.items()}
+                locations.setdefault(label, set()).update(resolved)
+            elif _is_data_path(name, path):
+                unresolved.setdefault(label, set()).add(posixpath.normpath(path))
+    return {
+        **{name: _UNRESOLVED_PREFIX + key.digest(ref, *sorted(paths)) for name, paths in unresolved.items()},
+        **{name: key.digest(ref, *sorted(places)) for name, places in locations.items()},
+    }
+
+
+def _is_data_path(name: str, value: str) -> bool:
+    """Whether a setting looks like a data directory. A relative path has an unknown base, so it may be on a volume."""
+    words = [word.lower() for word in _NAME_WORD.findall(re.sub(r"(?i)(?<=[a-z])(dir|path)$", r"_\1", name))]
+    if not (words and words[-1] in _PATH_WORDS and _PATH_VALUE.fullmatch(value)):
+        return False
+    if any(map(_OTHER_PATH_WORD.fullmatch, words)):
+        return False
+    is_relative = "/" in value and not value.startswith("/") and not _DISPOSABLE.search(value)
+    return is_relative or any(map(_DATA_WORD.fullmatch, words))
 
 
 def _list_main_containers(workload: JsonObject) -> list[JsonObject]:

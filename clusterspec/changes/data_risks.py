@@ -156,9 +156,17 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
         if new is None:
             yield from _check_replacement(ref, old, before, now)
             continue
-        settings = _list_changed_settings(old.data_settings, new.data_settings) if has_digests else []
+        old_settings, new_settings = (
+            {
+                name: digest
+                for name, digest in state.data_settings.items()
+                if before.records_all_paths or digest.isalnum()
+            }
+            for state in (old, new)
+        )
+        settings = _list_changed_settings(old_settings, new_settings) if has_digests else []
         # A volume may move to another path together with the settings that point into it.
-        is_relocated = has_digests and old.data_settings and not settings
+        is_relocated = has_digests and any(map(str.isalnum, old_settings.values())) and not settings
         if moves := _describe_moved_mounts(old, new, ignore_paths=bool(is_relocated)):
             yield Finding.of(DATA_LOCATION_CHANGED, ref, join_with_and(moves, _NAMES_SHOWN), related=(ref,))
         elif settings:

@@ -43,6 +43,7 @@ def save(fingerprint: Fingerprint, file: Path, redactor: Redactor | None = None)
         "key": fingerprint.key,
         "scrubbed": fingerprint.scrubbed,
         "records_volumes": fingerprint.records_volumes,
+        "records_all_paths": fingerprint.records_all_paths,
         "complete": fingerprint.complete,
         "revisions": [
             {**asdict(revision), "applier": str(revision.applier)} for revision in fingerprint.revisions

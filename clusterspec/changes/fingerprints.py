@@ -156,6 +156,7 @@ class _FingerprintBuilder:
             controllers=edges.controllers,
             scrubbed=scrubbed,
             records_volumes=True,
+            records_all_paths=True,
             cluster=str(
                 mapping_or_empty(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
             ),

@@ -119,6 +119,7 @@ class Fingerprint:
         scrubbed: whether the fingerprint was built from a snapshot, from which most values have been removed.
         cluster: the UID of the namespace kube-system; "" if the user cannot read it.
         records_volumes: false for the fingerprints of older releases, which lack `DesiredState.volume`.
+        records_all_paths: false for those whose `DesiredState.data_settings` lack most paths outside a volume.
 
     """
 
@@ -131,6 +132,7 @@ class Fingerprint:
     scrubbed: bool = False
     cluster: str = ""
     records_volumes: bool = False
+    records_all_paths: bool = False
 
     def lacks(self, ref: Ref) -> bool:
         """Whether an object is known not to exist."""

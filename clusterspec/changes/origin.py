@@ -8,9 +8,9 @@ CD Application.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from clusterspec.changes import admission, commits, diff, fields, paths
+from clusterspec.changes import _reverts, admission, commits, diff, fields, paths
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
 from clusterspec.changes.key import HmacKey
@@ -105,9 +105,9 @@ def trace_failed_apply(
 
 
 def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
-    """Blame a change. If several commits edited the manifest, choose the last writer of each field."""
+    """Blame a change. If several commits edited the manifest, choose those whose values remain."""
     blame = commits.blame_change(changed, checkout)
-    if blame.commit or not (checkout and blame.candidates and changed.fields):
+    if blame.commit or not (checkout and blame.range and blame.candidates and changed.fields):
         return blame
     try:
         written = [
@@ -118,6 +118,9 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
             for commit, written_paths in written
             if _is_cosmetic_commit(checkout, commit, changed, written_paths)
         }
+        in_effect = {
+            commit for commit in blame.candidates if _reverts.is_in_effect(checkout, commit, blame.range[1])
+        }
     except GitFailed:
         return blame
     effective_fields = [field for field in changed.fields if not is_inert(changed, field)]
@@ -127,13 +130,20 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
             if effective_fields and cosmetic_commits
             else blame
         )
-    last_writers = (
-        next((commit for commit, written_paths in written if field.path in written_paths), None)
-        for field in effective_fields or changed.fields
-    )
-    # A field that no commit has written is a default of the API.
-    writers = tuple(dict.fromkeys(filter(None, last_writers)))
-    return _build_blame(blame.range, writers, is_known=len(writers) == 1) if writers else blame
+    writers = set[Commit]()
+    for field in effective_fields or changed.fields:
+        # A field that no commit has written is a default of the API.
+        editors = [commit for commit, written_paths in written if field.path in written_paths]
+        # Several commits can each change their own line of a file in a ConfigMap.
+        is_file = field.path.startswith("data.")
+        writers.update(editors[:1], in_effect.intersection(editors) if is_file else ())
+    if len(writers) != 1:
+        return replace(
+            blame, candidates=tuple(filter(writers.__contains__, blame.candidates)) or blame.candidates
+        )
+    (writer,) = writers
+    is_safe = _reverts.is_safe_to_revert(checkout, writer, blame.range)
+    return Blame(blame.range, (writer,), writer, commits.format_revert_command((writer,)) if is_safe else "")
 
 
 def _is_cosmetic_commit(checkout: Checkout, commit: Commit, changed: Difference, written: set[str]) -> bool:
@@ -185,22 +195,11 @@ def _flatten_secret(manifest: JsonObject) -> dict[str, str]:
 def _merge_blames(blames: Sequence[Blame]) -> Blame:
     if len(blames) <= 1:
         return next(iter(blames), Blame())
-    ranges = {blame.range for blame in blames if blame.range}
-    if len(ranges) != 1:
-        return Blame()
-    candidates = tuple(dict.fromkeys(commit for blame in blames for commit in blame.candidates))
+    from_git = [blame for blame in blames if blame.range]
+    candidates = tuple(dict.fromkeys(commit for blame in from_git for commit in blame.candidates))
     if not candidates:
-        return next(blame for blame in blames if blame.range)
-    is_known = len(candidates) == 1 and all(blame.commit for blame in blames)
-    return _build_blame(ranges.pop(), candidates, is_known=is_known)
-
-
-def _build_blame(
-    revision_range: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool
-) -> Blame:
-    return Blame(
-        revision_range,
-        candidates,
-        candidates[0] if is_known else None,
-        commits.format_revert_command(candidates),
-    )
+        return from_git[0] if len({blame.range for blame in from_git}) == 1 else Blame()
+    if len(candidates) == 1 and all(blame.commit for blame in blames):
+        return min(blames, key=lambda blame: blame.revert)
+    # The ranges differ if some changes are from an earlier push, so none of them need contain all candidates.
+    return Blame(from_git[0].range, candidates)

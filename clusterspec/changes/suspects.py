@@ -234,6 +234,8 @@ def _attach_blame(cause: Cause, blame: Blame) -> Cause:
 
 
 def _describe_blame(blame: Blame) -> str:
+    if blame.candidates and not blame.commit:
+        return f"It was {blame}."
     return f"It came {'with ' if blame.commit else ''}{blame}." if blame.range else ""
 
 

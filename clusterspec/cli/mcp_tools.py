@@ -152,7 +152,7 @@ class Verify(Tool):
     """Wait until the cluster has applied a pushed commit and settled, then report whether anything broke.
 
     The verdict is red only for new problems. Unknown does not mean success: read `pending` and `undecided`. Can take
-    minutes. Green covers only what was tested: report the untested objects in `coverage`.
+    minutes. Green covers only what was exercised: report the other objects in `coverage`.
     """
 
     revision: str = Field(
@@ -213,7 +213,7 @@ class Verify(Tool):
             },
             "coverage": {
                 "type": "object",
-                "description": "How each changed object was tested (`evidence`), and how to test it further (`next`).",
+                "description": "What used each changed object (`evidence`), and what would exercise it (`next`).",
             },
             "pending": {**_STRING_ARRAY, "description": "Syncs and rollouts that have not finished."},
         }

@@ -69,7 +69,7 @@ def add(commands: parsing.Commands) -> None:
         nargs="?",
         const="exercised",
         choices=("exercised", "answered", "ready"),
-        help="report unknown unless every changed object was tested to at least this level (default: exercised)",
+        help="report unknown unless every changed object has at least this evidence (default: exercised)",
     )
     parser.add_argument(
         "--allow-data-loss",
@@ -78,6 +78,11 @@ def add(commands: parsing.Commands) -> None:
         type=_parse_pvc,
         metavar="NAMESPACE/NAME",
         help="this PVC was deleted or recreated on purpose (repeatable)",
+    )
+    parser.add_argument(
+        "--accept-changes",
+        action="store_true",
+        help="stop tracking the changed objects that were not exercised, and their warnings",
     )
     run.add_suite(parser)
     parser.add_argument(

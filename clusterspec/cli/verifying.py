@@ -40,7 +40,7 @@ from clusterspec.reports.publish import PAGE
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state.formats import Newer
 from clusterspec.suites import INVENTORY
-from clusterspec.verify import command, delivery, state_file, verdict
+from clusterspec.verify import _relevance, command, delivery, state_file, verdict
 from clusterspec.verify.baseline import Baseline
 from clusterspec.verify.carry_over import CarryOver
 from clusterspec.verify.commit_statuses import Forge, State
@@ -56,6 +56,7 @@ if TYPE_CHECKING:
     from clusterspec.cli.temporary_inventory import TemporaryInventory
 
 _EXIT_STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
+_MAX_VERDICT_LENGTH = 100
 _COMMIT_STATE_BY_VERDICT: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
 
 
@@ -175,13 +176,18 @@ def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig
 
 
 def _format_verification(verification: Verification, style: console.Style) -> list[str]:
-    parts = (verification.headline, verification.coverage.summary, verification.observed, verification.passes)
-    verdict_details = "; ".join(filter(None, parts))
-    verdict_line = [*style.paragraph(f"{verification.colour}: {verdict_details}", verification.colour, "")]
-    report_lines = console.format_digest(replace(verification, passes=verdict_details), style)[
+    summary = "; ".join(filter(None, (verification.headline, verification.coverage.summary)))
+    summary = text.first_line(summary, _MAX_VERDICT_LENGTH - len(f"{verification.colour}: "))
+    verdict_line = [*style.paragraph(f"{verification.colour}: {summary}", verification.colour, "")]
+    gaps = tuple(gap for gap in verification.gaps if style.verbose or gap not in verification.constant_gaps)
+    report_lines = console.format_digest(replace(verification, passes=summary, gaps=gaps), style)[
         : -len(verdict_line)
     ]
-    remarks = [line for remark in verification.remarks() for line in style.paragraph(remark, "", "")]
+    details = [verification.observed] if style.verbose else []
+    details += [verification.passes] if style.verbose or not verification.compared_with else []
+    remarks = [
+        line for remark in (*verification.remarks(), *details) for line in style.paragraph(remark, "", "")
+    ]
     return [*report_lines, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
@@ -219,7 +225,7 @@ def _verify_change(request: _VerifyRequest, check: ClusterCheck) -> tuple[Verifi
         # A completed Job supersedes the CronJob's earlier failure, and may have changed the cluster.
         observation = watch.settle(args.timeout, _make_progress_printer())
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
-        verification, page = _evaluate_change(
+        verification, page, first_run = _evaluate_change(
             request,
             check,
             verdict.Evidence(observation, (), job_results, request.history, target, command_error),
@@ -232,6 +238,8 @@ def _verify_change(request: _VerifyRequest, check: ClusterCheck) -> tuple[Verifi
         request.history,
         check.owner.accepted,
         args.allow_data_loss,
+        first_run,
+        getattr(args, "accept_changes", False),
     )
     return carry_over.complete(verification, check.redactor), page
 
@@ -244,8 +252,11 @@ def _preload_network_modules() -> None:
 
 def _evaluate_change(
     request: _VerifyRequest, check: ClusterCheck, evidence: verdict.Evidence, folder: Path
-) -> tuple[Verification, Path | None]:
-    """Run the network checks, save the run, and run the scenarios. ``folder`` is for temporary files."""
+) -> tuple[Verification, Path | None, str]:
+    """Run the network checks, save the run, and run the scenarios. ``folder`` is for temporary files.
+
+    Return the verdict, its HTML report, and the id of the first run.
+    """
     args, observation = request.given, evidence.look
     comparison = observation.comparison
     network_scenarios, draft = (
@@ -269,34 +280,47 @@ def _evaluate_change(
         scenario_advice=_advise_on_scenarios(request),
     )
     verification = verdict.decide(evidence)
-    # After a red check the scenarios would only wait for their timeouts.
-    should_continue = verification.colour == "green" or (args.all_scenarios and observation.is_final)
+    # After a new problem, the scenarios would only wait for their timeouts.
+    is_blocked = verification.failed_command or verification.unobserved or verification.pending
+    has_only_open_problems = verification.problems and not any(
+        _relevance.stops_scenarios(comparison, entry) for entry in verification.problems
+    )
+    should_continue = verification.colour == "green" or (
+        observation.is_final and (args.all_scenarios or (has_only_open_problems and not is_blocked))
+    )
     # Even if no object seems changed, a commit or command may have changed unread data, such as a Secret's value.
     may_differ = _may_differ(comparison) or evidence.target or args.passed
     inventory = request.inventory if may_differ and args.profile != "none" else None
     if not (should_continue and (inventory or draft)):
-        return verification, recorded.page
+        return verification, recorded.page, recorded.run.id
     from clusterspec.cli import temporary_inventory, verifying_scenarios
     from clusterspec.runner.scenario_dependencies import ScenarioDependencies
 
     scenario_run = verifying_scenarios.ScenarioRun()
+    profile = (args.profile or "conformance") if inventory else "readonly"
+    blamed = _relevance.list_objects_with_open_problems(comparison, verification.problems)
+    selection = _relevance.build_selection_options(comparison, profile, blamed)
     if inventory:
-        scenario_run = verifying_scenarios.run_with_inventory(args, inventory, comparison, folder)
+        scenario_run = verifying_scenarios.run_with_inventory(args, inventory, comparison, folder, selection)
     elif draft:
         results_plugin = temporary_inventory.build_handover(
             check, observation.snapshot, comparison.now, network_scenarios
         )
-        scenario_run = verifying_scenarios.run_with_draft(args, draft, results_plugin, comparison, folder)
-    evidence = replace(evidence, left_out=scenario_run.left_out)
-    if scenario_run.run is None:
-        return verdict.decide(evidence), recorded.page
-    evidence = replace(
-        evidence,
-        digests=[*evidence.digests, build_digest(scenario_run.run, evaluate_run(scenario_run.run))],
-        scenarios=(*evidence.scenarios, *scenario_run.run.scenarios),
-        starts=ScenarioDependencies(comparison.now, scenario_run.run.settings, comparison.before).starts,
-    )
-    return verdict.decide(evidence), store.run_folder(check.out, scenario_run.run.id) / PAGE
+        scenario_run = verifying_scenarios.run_with_draft(
+            args, draft, results_plugin, comparison, folder, selection
+        )
+    evidence, page = replace(evidence, left_out=scenario_run.left_out), recorded.page
+    if run := scenario_run.run:
+        page = store.run_folder(check.out, run.id) / PAGE
+        evidence = replace(
+            evidence,
+            digests=[*evidence.digests, build_digest(run, evaluate_run(run))],
+            scenarios=(*evidence.scenarios, *run.scenarios),
+            starts=ScenarioDependencies(comparison.now, run.settings, comparison.series.rewind()).starts,
+        )
+    verification = verdict.decide(evidence)
+    is_complete = not (scenario_run.has_stopped or verification.unobserved or verification.flaws)
+    return replace(verification, completed_profile=profile if is_complete else ""), page, recorded.run.id
 
 
 def _advise_on_scenarios(request: _VerifyRequest) -> str:
@@ -319,8 +343,9 @@ def _run_changed_cron_jobs(
 
 
 def _may_differ(comparison: Comparison) -> bool:
-    """Return whether objects may have changed since the baseline, or an open problem may have been fixed."""
-    return comparison.before is None or bool(comparison.differences or comparison.scenarios_to_repeat)
+    """Return whether objects may have changed since the baseline, or an earlier change is still open."""
+    is_open = comparison.scenarios_to_repeat or comparison.series.differences
+    return comparison.before is None or bool(comparison.differences or is_open)
 
 
 def _check_network(

@@ -12,6 +12,7 @@ import sys
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -28,7 +29,9 @@ from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import NotJudged, Run, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner import concurrency
-from clusterspec.verify import verdict
+from clusterspec.runner.scenario_dependencies import ScenarioDependencies
+from clusterspec.verify import _relevance, verdict
+from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Comparison
 
 _SLOW_SECONDS = 40
@@ -45,17 +48,23 @@ class ScenarioRun:
     Attributes:
         run: The run record without the scenarios that never started, or None if no scenario was selected.
         left_out: The affected scenarios that were skipped, grouped by reason.
+        has_stopped: Whether a new problem ended the run early.
 
     """
 
     run: Run | None = None
     left_out: tuple[NotJudged, ...] = ()
+    has_stopped: bool = False
 
 
 def run_with_inventory(
-    args: argparse.Namespace, inventory: Inventory, comparison: Comparison, folder: Path
+    args: argparse.Namespace,
+    inventory: Inventory,
+    comparison: Comparison,
+    folder: Path,
+    selection: Sequence[str] = (),
 ) -> ScenarioRun:
-    """Run an inventory's affected scenarios in parallel. ``folder`` is for temporary files."""
+    """Run an inventory's affected scenarios in parallel. See `run_with_draft` for the arguments."""
     run.locate_inventory(args)
     # Most scenarios only wait, so the CPU count does not matter.
     workers = "auto" if inventory.cluster.provider == "lab" else concurrency.MAX_REMOTE_CONCURRENCY
@@ -64,6 +73,7 @@ def run_with_inventory(
         *(f"--numprocesses={workers}", "--with-websites"),
         *session.build_pytest_options(args),
         *run.build_level_options(args),
+        *selection,
     ]
     return _run_scenarios(args, options, comparison, folder, _SLOW_SECONDS)
 
@@ -74,6 +84,7 @@ def run_with_draft(
     handover: object,
     comparison: Comparison,
     folder: Path,
+    selection: Sequence[str] = (),
 ) -> ScenarioRun:
     """Run the affected read-only scenarios with a temporary inventory, as ``check --network`` does.
 
@@ -83,9 +94,10 @@ def run_with_draft(
         handover: The pytest plugin that supplies the snapshot and the results of the finished network checks.
         comparison: The cluster's state before and after the change.
         folder: A directory for temporary files.
+        selection: The pytest options that select further scenarios.
 
     """
-    options = ["-m", "readonly and not health", *draft.options(args)]
+    options = ["-m", "readonly and not health", *draft.options(args), *selection]
     return _run_scenarios(args, options, comparison, folder, _SERIAL_SLOW_SECONDS, [handover])
 
 
@@ -107,7 +119,9 @@ def _run_scenarios(
     if not args.all_scenarios:
         options += [f"--slow-from={slow_seconds}", f"--slow-ones={slow_list}"]
     print("running the scenarios that the change affects", file=sys.stderr)
-    progress_plugin = _ProgressPlugin(comparison, stops=not args.all_scenarios)
+    progress_plugin = _ProgressPlugin(
+        comparison, changes.Checkout(args.repository or Path.cwd()), stops=not args.all_scenarios
+    )
     session_result = temporary_inventory.run_quietly(options, [*plugins, progress_plugin], may_be_empty=True)
     if session_result.status is Status.INTERRUPTED:
         raise KeyboardInterrupt
@@ -132,6 +146,7 @@ def _run_scenarios(
             ),
             *left_out,
         ),
+        has_stopped=True,
     )
 
 
@@ -142,8 +157,8 @@ def _describe_skipped(names: Sequence[str], noun: str, reason: str) -> tuple[Not
 class _ProgressPlugin:
     """A pytest plugin that prints progress and starts no more scenarios after a confirmed new problem."""
 
-    def __init__(self, comparison: Comparison, *, stops: bool) -> None:
-        self._comparison, self._stop_on_problem = comparison, stops
+    def __init__(self, comparison: Comparison, checkout: changes.Checkout, *, stops: bool) -> None:
+        self._comparison, self._checkout, self._stop_on_problem = comparison, checkout, stops
         self._finished: set[str] = set()
         self._start_time = self._last_print_time = time.monotonic()
         self._session: pytest.Session | None = None
@@ -190,8 +205,18 @@ class _ProgressPlugin:
         return next((recorder.run for recorder in recorders if recorder), None)
 
     def _find_confirmed_problem(self, so_far: Run) -> str:
-        verification = verdict.compare(self._comparison, [build_digest(so_far, evaluate_run(so_far))], ())
-        return next((entry.cause.statement for entry in verification.problems if not entry.cause.suspect), "")
+        comparison = self._comparison
+        starts = ScenarioDependencies(comparison.now, so_far.settings, comparison.series.rewind()).starts
+        attribution = Attribution(comparison, self._checkout, so_far.scenarios, starts)
+        digest = build_digest(so_far, evaluate_run(so_far))
+        verification = verdict.compare(
+            comparison, [digest], (), is_unrelated=partial(_relevance.is_unrelated, attribution)
+        )
+        confirmed = (entry for entry in verification.problems if not entry.cause.suspect)
+        return next(
+            (entry.cause.statement for entry in confirmed if _relevance.stops_scenarios(comparison, entry)),
+            "",
+        )
 
     def _stop(self) -> None:
         """Stop scheduling scenarios. Running scenarios finish, so that they remove their objects and accounts."""

@@ -19,12 +19,13 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.waiting import pause
-from clusterspec.regressions.rules import ENDPOINT_LOST, REDIRECT_BROKEN, SIGNAL_LOST
+from clusterspec.regressions.rules import ENDPOINT_LOST, NEW_ERROR_LOGGED, REDIRECT_BROKEN, SIGNAL_LOST
 from clusterspec.regressions.scope import ChangeScope
 from clusterspec.reports.model import Observation, Scenario
 
 SignalState = Literal["works", "broken", "suspect", "unknown"]
-"""A "suspect" signal has become worse in a way that may be intended. It is reported once, as a warning."""
+"""A "suspect" signal has become worse in a way that may be intended. It is only a warning, which is
+repeated if an object that provides the signal had changed."""
 POLL_SECONDS = 3
 _WARNING_PERIOD = timedelta(days=7)
 _Result = TypeVar("_Result")
@@ -71,13 +72,15 @@ def compare_signals(
             # A redirect to a dead address is wrong even if it has never worked.
             if signal.state == "broken" and signal.rule is REDIRECT_BROKEN:
                 message = f"{signal.name}: {signal.detail}"
-                findings.append(Finding.of(signal.rule, signal.objects[0], message, level="warning"))
+                subject = _find_affected(signal, scope) or signal.objects[0]
+                findings.append(Finding.of(signal.rule, subject, message, level="warning"))
         elif signal.state == "unknown":
             stored.append(previous)
         elif now - (text.parse_utc_time(previous.lost) or now) < _WARNING_PERIOD:
             finding = _report_regression(previous, signal, scope)
             findings.append(finding)
-            if signal.state == "broken" or previous.lost:
+            is_lasting = signal.rule is not NEW_ERROR_LOGGED and _find_affected(signal, scope)
+            if signal.state == "broken" or previous.lost or is_lasting:
                 objects = tuple(dict.fromkeys((finding.object, *previous.objects)))
                 memory, lost = (
                     {**signal.memory, **previous.memory},
@@ -89,11 +92,19 @@ def compare_signals(
     return stored, findings
 
 
+def _find_affected(signal: Signal, scope: ChangeScope) -> Ref | None:
+    """Return a provider that has changed or, failing that, one whose dependency has, such as a shared controller."""
+    changed = {difference.object for difference in scope.differences}
+    providers = sorted(signal.objects, key=lambda ref: ref not in changed)
+    return next((ref for ref in providers if scope.find_changes(ref)), None)
+
+
 def _report_regression(previous: Signal, signal: Signal, scope: ChangeScope) -> Finding:
-    affected = next((ref for ref in signal.objects if scope.find_changes(ref)), None)
+    affected = _find_affected(signal, scope)
     # Monitoring data also disappears for reasons that have nothing to do with a change.
     is_confirmed = signal.state == "broken" and (affected is not None or signal.rule is not SIGNAL_LOST)
-    comparison = f"; previously: {previous.detail}" if previous.detail and previous.state == "works" else ""
+    has_worked = previous.state == "works" and signal.rule is not NEW_ERROR_LOGGED
+    comparison = ", although it worked in an earlier run" if has_worked and previous.detail else ""
     return Finding.of(
         signal.rule,
         previous.objects[0] if previous.lost else affected or signal.objects[0],

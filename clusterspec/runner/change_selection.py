@@ -4,6 +4,7 @@
 of the cluster's desired state) from before and after the change. ``--with-websites`` also selects the scenarios that
 check all websites. ``--slow-from`` deselects scenarios expected to take longer than this many seconds, and
 ``--slow-ones`` names a file that receives their ids. ``--also-select`` adds a scenario by its id.
+``--also-touched`` adds an object that an earlier change edited, and ``--journeys-of`` selects only its journeys.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec import changes
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory.write import flatten_inventory
 from clusterspec.provisioning.terminal import reference
 from clusterspec.reports.model import Scenario
@@ -35,6 +37,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     declare("--touched", action="append", type=Path)
     declare("--with-websites", action="store_true")
     declare("--also-select", action="append", default=[])
+    declare("--also-touched", action="append", default=[], type=Ref.read)
+    declare("--journeys-of", action="append", default=[], type=Ref.read)
     declare("--quick-first", action="store_true")
     declare("--slow-from", type=float)
     declare("--slow-ones", type=Path)
@@ -98,11 +102,15 @@ def _select_affected(
     inventory = options.get_inventory(config)
     custom_ids = {scenario.id for scenario in records.values() if scenario.is_custom}
     contacts = recall_contacts(options.get_settings(config).out, inventory.cluster.name, custom_ids)
-    linked = (replace(scenario, contacted=contacts.get(scenario.id, ())) for scenario in records.values())
+    linked = [replace(scenario, contacted=contacts.get(scenario.id, ())) for scenario in records.values()]
     dependencies = ScenarioDependencies(after, flatten_inventory(inventory), before)
     differences = changes.list_differences(before, after)
-    changed = (difference.object for difference in differences)
-    affected_node_ids = {scenario.node for scenario in dependencies.touched(linked, changed)}
+    earlier: list[Ref] = config.getoption("also_touched") or []
+    affected = dependencies.touched(linked, (*(difference.object for difference in differences), *earlier))
+    if with_journeys := config.getoption("journeys_of"):
+        affected += dependencies.touched(filter(is_journey, linked), with_journeys)
+    affected_node_ids = {scenario.node for scenario in affected}
+    differences += tuple(changes.Difference(ref, "added") for ref in earlier)
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
         *((POD_DRY_RUN,) if any(map(affects_admission, differences)) else ()),

@@ -8,6 +8,7 @@ it.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
@@ -17,13 +18,19 @@ from clusterspec.changes.checkout import Checkout
 from clusterspec.changes.paths import PathStart
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.digest import DigestEntry
-from clusterspec.reports.model import Cause, Scenario
+from clusterspec.reports.model import Cause, Scenario, Verdict
+from clusterspec.verify import _records, _undoing, unresolved
+from clusterspec.verify._faults import AttributedEntry
+from clusterspec.verify._records import identify, is_derived
 from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS, has_checked_host
 from clusterspec.websites import promises, served
 from clusterspec.websites.names import is_dns_writer
 
 _CHANGES_SHOWN = 3
 _MAY_BE_OLDER = "no earlier run has looked for this problem, so it may predate the change"
+_OFF_PATH = "no known dependency of the failing object has changed"
+_LOG_ADVICE = re.compile(r"Read the [^`]*\blogs?\b[^`]*")
 _LOGIN_MISMATCH_KINDS = frozenset({"Client", "IdentityProvider"})
 """The kinds of cause that say only that an application and its identity provider disagree."""
 
@@ -47,47 +54,143 @@ class Attribution:
 
     def attribute(self, entry: DigestEntry) -> DigestEntry:
         """Return a problem with its change, its commit, and the command that reverts it."""
-        before, now, cause = self.comparison.before, self.comparison.now, entry.cause
-        if before is None:
+        baseline, now, cause = self.comparison.before, self.comparison.now, entry.cause
+        if baseline is None:
             return entry
-        direct_origin = origin.trace_finding(before, now, cause, self.checkout)
-        if direct_origin.changes and not self._is_plausible(direct_origin.changes):
-            direct_origin = origin.FindingOrigin()
-        nearby_changes = direct_origin.changes or (
-            () if direct_origin else self._find_nearby_changes(before, entry)
+        before = self._rewind(entry) or baseline
+        found = self._trace(before, entry)
+        all_changes = (
+            self.comparison.differences if before is baseline else diff.list_differences(before, now)
         )
-        blame = (
-            direct_origin.blame
-            if direct_origin.blame.commit or not nearby_changes
-            else self._find_commit(nearby_changes)
-        )
-        if nearby_changes or direct_origin:
+        current = {identify(change.object) for change in self.comparison.differences}
+        unchecked = [change for change in all_changes if identify(change.object) not in current]
+        if found and not (unchecked and self._is_repair(found.changes, current)):
             is_known = self._was_checked_before(entry) or self.comparison.has_snapshot_check(entry.scenarios)
-            cause = _with_change(cause, nearby_changes, blame, "" if is_known else _MAY_BE_OLDER)
-            return replace(entry, cause=_blame_changed_side(cause, nearby_changes))
-        if not self._was_checked_before(entry):
+            cause = _with_change(cause, found.changes, found.blame, "" if is_known else _MAY_BE_OLDER)
+            attributed = _attach(entry, _advise(cause, entry, found.changes), before, found)
+            return replace(attributed, is_on_path=True)
+        # The revert or the repair of an earlier change is on the path, but has probably only uncovered the problem.
+        repair = found or (origin.FindingOrigin() if before is baseline else self._trace(baseline, entry))
+        if not (repair or self._was_checked_before(entry)):
             return entry
-        all_changes = _prefer_significant(self._deliberate_changes or self.comparison.differences)
-        blame = self._find_commit(all_changes) if all_changes else self._find_commit_by_revision(before)
-        if not (all_changes or blame.range):
+        others = _prefer_significant(_filter_deliberate(all_changes) or all_changes)
+        changes = [*{change.object: change for change in (*others, *found.changes)}.values()]
+        blame = self._find_commit(changes) if changes else repair.blame
+        if not (changes or repair):
+            blame = self._find_commit_by_revision(baseline)
+        if not (changes or repair or blame.range):
             return entry
-        return replace(
-            entry,
-            cause=_with_change(
-                cause, all_changes, blame, "no known dependency of the failing object has changed"
-            ),
-        )
+        found = origin.FindingOrigin(tuple(changes or repair.changes), blame)
+        cause = _with_change(cause, found.changes, blame, "" if repair else _OFF_PATH)
+        # The revert that is on the path remains a candidate, so another commit is not certain enough to undo.
+        cause = replace(cause, revert="") if repair else cause
+        return _attach(entry, cause, before if changes else baseline, found)
 
     def attribute_warning(self, entry: DigestEntry) -> DigestEntry:
-        """Return a regression warning with its commit, if a dependency has changed. Others are returned as they are."""
-        before = self.comparison.before
-        is_regression = (
-            promises.STILL_SERVED in entry.scenarios
-            and origin.parse_finding_object(entry.cause.object).kind != "Host"
+        """Return a warning with its commit, if it names or depends on a changed object.
+
+        A warning is too uncertain for a revert command.
+        """
+        before, now, cause = self._rewind(entry), self.comparison.now, entry.cause
+        if before is None:
+            return entry
+        changes = self._find_mentioned_changes(cause)
+        if not changes and promises.STILL_SERVED in entry.scenarios:
+            changes = _prefer_significant(origin.find_changes(before, now, cause))
+        if not any(map(unresolved.affects_behaviour, changes)):
+            return entry
+        found = origin.FindingOrigin(tuple(changes), self._find_commit(changes))
+        cause = replace(_with_change(cause, changes, found.blame), revert="")
+        return replace(_attach(entry, cause, before, found), is_on_path=True)
+
+    def _find_mentioned_changes(self, cause: Cause) -> list[Difference]:
+        """Return the changed objects that a finding is about, or that it names. A route is named by its hosts."""
+        words = {*re.findall(r"[\w.-]+/[\w.-]*\w", cause.message), *re.findall(r"[\w.-]*\w", cause.message)}
+        words.update(cause.hosts, cause.affects)
+
+        def is_mentioned(ref: Ref) -> bool:
+            state = self.comparison.now.objects.get(ref)
+            hosts = state.hosts if state and ref.kind != "Service" else ()
+            return ref == cause.object or not words.isdisjoint((f"{ref.namespace}/{ref.name}", *hosts))
+
+        return [change for change in self.comparison.differences if is_mentioned(change.object)]
+
+    def _rewind(self, entry: DigestEntry) -> Fingerprint | None:
+        """Return the baseline without the earlier edits that no result has cleared of this problem.
+
+        Edits that this change reverts are left out too, so that they and their revert cancel out.
+        """
+        series = self.comparison.series
+        if not series.records:
+            return self.comparison.before
+        always = {*_undoing.find_reverted_objects(self.comparison, self.checkout), *series.activated}
+        last_clear = self._find_last_clear_run(entry)
+        return series.rewind(lambda record, edit: edit.run > last_clear or record.object in always)
+
+    def _find_last_clear_run(self, entry: DigestEntry) -> str:
+        """Return the id of the last run that would have shown a finding but did not, or ""."""
+        earlier, cause = self.comparison.earlier, entry.cause
+        hosts, subjects = {*cause.affects, *cause.hosts}, {cause.object, *cause.effects}
+        runs = (
+            []
+            if earlier is None
+            else (run for _, run in earlier.iter_runs())
+            if earlier.folders
+            else [earlier.run]
         )
-        if before and is_regression and origin.find_changes(before, self.comparison.now, entry.cause):
-            return self.attribute(entry)
-        return entry
+        for run in runs:
+            failures = [old for result in run.scenarios for old in unresolved.list_failures(result)]
+            is_hidden = any(
+                not (
+                    hosts.isdisjoint((*old.affects, *old.hosts))
+                    and subjects.isdisjoint((old.object, *old.effects))
+                )
+                for old in failures
+            )
+            for result in () if is_hidden or not unresolved.is_in_run_scope(run, cause) else run.scenarios:
+                # A check covers many objects, whereas a journey ends at its first failure.
+                is_check = (
+                    self.comparison.has_snapshot_check([result.id]) or result.id in promises.HOST_SCENARIOS
+                )
+                verdicts = {*CONCLUSIVE_VERDICTS, Verdict.UNSUPPORTED} if is_check else {Verdict.PASS}
+                if (
+                    result.id in entry.scenarios
+                    and result.verdict in verdicts
+                    and has_checked_host(result, (*hosts,))
+                ):
+                    return run.id
+        return ""
+
+    def _list_blamed_objects(self) -> set[str]:
+        """Return the objects to which an open problem is attributed, unless they have been reverted."""
+        return {
+            name
+            for problem in self.comparison.state.problems
+            if not _undoing.is_reverted(problem, self.comparison.now, self.checkout)
+            for name in _undoing.list_blamed_objects(problem)
+        }
+
+    def _is_repair(self, changes: Sequence[Difference], current: set[Ref]) -> bool:
+        """Whether the current change has made these edits, and only to the objects of open problems."""
+        return (
+            bool(changes)
+            and {identify(change.object) for change in changes} <= current & self._list_blamed_objects()
+        )
+
+    def _trace(self, before: Fingerprint, entry: DigestEntry) -> origin.FindingOrigin:
+        """Return the changes on the nearest dependency path that has any."""
+        cause = entry.cause
+        direct = origin.trace_finding(before, self.comparison.now, cause, self.checkout)
+        if direct.changes and not self._is_plausible(direct.changes):
+            direct = origin.FindingOrigin()
+        changes = direct.changes if direct else tuple(self._find_nearby_changes(before, entry))
+        if not (cause.suspect or cause.blamed) and any(change.object == cause.object for change in changes):
+            # The edit of the failing object is a better explanation than one that already explains another problem.
+            explained = self._list_blamed_objects() - {cause.object}
+            changes = tuple(change for change in changes if identify(change.object) not in explained)
+        if not changes or (direct.blame.commit and changes == direct.changes):
+            return direct
+        return origin.FindingOrigin(changes, self._find_commit(changes))
 
     def _find_nearby_changes(self, before: Fingerprint, entry: DigestEntry) -> Sequence[Difference]:
         for starts in self._iter_start_points(entry):
@@ -99,19 +202,10 @@ class Attribution:
                 return _prefer_significant(on_path)
         return ()
 
-    @property
-    def _deliberate_changes(self) -> list[Difference]:
-        """The changes made by a commit or by hand, excluding the routine writes of controllers."""
-        return [
-            difference
-            for difference in self.comparison.differences
-            if difference.range or difference.is_by_hand
-        ]
-
     def _is_plausible(self, changes: Sequence[Difference]) -> bool:
         """Whether changes are a plausible cause. Label changes count only if nothing significant changed."""
         return not all(map(_is_metadata_only, changes)) or all(
-            map(suspects.is_slight, self._deliberate_changes)
+            map(suspects.is_slight, _filter_deliberate(self.comparison.differences))
         )
 
     def _iter_start_points(self, entry: DigestEntry) -> Iterator[list[PathStart]]:
@@ -165,9 +259,9 @@ class Attribution:
 
     def _find_commit(self, changes: Sequence[Difference]) -> Blame:
         """Find the commit behind changes. Objects that an operator generates have no commit of their own."""
-        declared = [difference for difference in changes if not _is_derived(difference)] or changes
+        declared = [difference for difference in changes if not is_derived(difference)] or changes
         direct_blame = origin.blame_changes(declared, self.checkout)
-        if direct_blame.candidates or not (direct_blame.range or all(map(_is_derived, changes))):
+        if direct_blame.candidates or not (direct_blame.range or all(map(is_derived, changes))):
             return direct_blame
         # Flux variable substitution can change an object whose manifest did not change.
         from_git = [difference for difference in self.comparison.differences if difference.range]
@@ -187,7 +281,11 @@ class Attribution:
             for applier, revisions in moved
             if revisions
         )
-        unique_blames = {blame.candidates: blame for blame in blames if blame.revert}
+        unique_blames = {
+            blame.candidates: blame
+            for blame in blames
+            if blame.range and (blame.candidates or not self.checkout.has(blame.range))
+        }
         return next(iter(unique_blames.values())) if len(unique_blames) == 1 else Blame()
 
     def _was_checked_before(self, entry: DigestEntry) -> bool:
@@ -196,9 +294,32 @@ class Attribution:
         return earlier is not None and any(earlier.last_result(scenario) for scenario in entry.scenarios)
 
 
-def _is_derived(difference: Difference) -> bool:
-    is_generated = len(difference.declared_by) > 1 or difference.object.kind == "Secret"
-    return is_generated and not (difference.range or difference.is_by_hand)
+def _filter_deliberate(changes: Sequence[Difference]) -> list[Difference]:
+    """Return the changes made by a commit or by hand, excluding the routine writes of controllers."""
+    return [difference for difference in changes if difference.range or difference.is_by_hand]
+
+
+def _attach(
+    entry: DigestEntry, cause: Cause, before: Fingerprint, found: origin.FindingOrigin
+) -> AttributedEntry:
+    return replace(
+        AttributedEntry.of(entry),
+        cause=cause,
+        original_values=_records.read_original_values(before, found.changes),
+        commits=tuple(commit.id for commit in found.blame.candidates),
+    )
+
+
+def _advise(cause: Cause, entry: DigestEntry, changes: Sequence[Difference]) -> Cause:
+    """Begin the advice with the change, unless a rule has found the mistake in an object."""
+    if origin.parse_finding_object(cause.object).kind in _LOGIN_MISMATCH_KINDS:
+        return _blame_changed_side(cause, changes)
+    advice = "" if _LOG_ADVICE.fullmatch(cause.remediation) else cause.remediation
+    names = [str(change.object) for change in changes]
+    if not names or (advice and (cause.object in names or Comparison.has_snapshot_check(entry.scenarios))):
+        return cause
+    review = f"Review the change to {text.join_with_and(names, _CHANGES_SHOWN)}"
+    return replace(cause, remediation=f"{review} first. {advice}" if advice else f"{review}.")
 
 
 def _is_metadata_only(difference: Difference) -> bool:
@@ -231,7 +352,7 @@ def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, cave
 
 def _blame_changed_side(cause: Cause, changes: Sequence[Difference]) -> Cause:
     """Point a login mismatch at the side that changed. Adapting the other side would entrench the mistake."""
-    if not changes or origin.parse_finding_object(cause.object).kind not in _LOGIN_MISMATCH_KINDS:
+    if not changes:
         return cause
     names = text.join_with_and([str(difference.object) for difference in changes], _CHANGES_SHOWN)
     advice = (

@@ -18,6 +18,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.verify import state_file
+from clusterspec.verify._records import Series
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import (
     COMPARED_WITH,
@@ -66,6 +67,8 @@ class Baseline:
         committed = target.history.get_commit_time(target.commit) if target else ""
         comparison = Comparison(self._baseline, now, is_of_a_commit=target is not None, committed=committed)
         comparison.state = self._state
+        baseline_id = self._baseline.run.id if self._baseline else ""
+        comparison.series = Series(self._state.records, baseline_id, comparison.before, now, snapshot)
         return comparison
 
     def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> BaselineRun | None:

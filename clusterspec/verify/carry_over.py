@@ -2,23 +2,27 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
+from itertools import islice
 from pathlib import Path
 
-from clusterspec import changes
-from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, origin, suspect_fields
+from clusterspec.changes import Checkout, origin
 from clusterspec.changes.data_risks import VOLUME_DELETED
-from clusterspec.findings.ref import Ref
+from clusterspec.changes.dependencies import CONTROLLER_KINDS
+from clusterspec.diagnosis.website_rules import LOGIN_ADDED, UNPUBLISHED
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.redaction.redactor import Redactor, SecretFound
+from clusterspec.regressions.rules import NEW_ERROR_LOGGED
 from clusterspec.reports import store
 from clusterspec.reports.digest import DigestEntry
-from clusterspec.reports.findings import get_finding_key
+from clusterspec.reports.findings import get_finding_key, is_among
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
-from clusterspec.verify import data_changes, state_file, unresolved
+from clusterspec.verify import _faults, _records, _undoing, data_changes, state_file, unresolved
+from clusterspec.verify._faults import AttributedEntry
+from clusterspec.verify._records import identify
 from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.coverage import Coverage
 from clusterspec.verify.earlier import (
     CONCLUSIVE_VERDICTS,
     get_cluster_uid,
@@ -31,7 +35,14 @@ from clusterspec.verify.watch import ClusterObservation
 from clusterspec.websites import promises
 
 _FROM_EARLIER_CHANGE = "not fixed since an earlier change"
+_NOT_FIXED_BY_REVERT = "not fixed by the revert of an earlier change"
 _EDITED = "the problem already existed, but this change edited the object without fixing it"
+_REPORTED_ONCE = frozenset({LOGIN_ADDED.reason, NEW_ERROR_LOGGED.reason, UNPUBLISHED.reason})
+"""Warnings that only the first check after a change can report."""
+_RECENT_RUNS = 4
+
+_Tracked = tuple[AttributedEntry | None, OpenProblem | None]
+"""An entry to report, and its record for the next verification."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +53,8 @@ class CarryOver:
         out: The directory of the saved runs.
         cluster: The name of the cluster.
         allowed_losses: The PVCs, as "namespace/name", whose data the user intends to delete.
+        first_run: The id of this verification's first run; by default, that of the newest run.
+        accepts_changes: Whether to close the records and warnings of all changes that have no open problem.
 
     """
 
@@ -51,6 +64,8 @@ class CarryOver:
     checkout: Checkout
     accepted: Sequence[Acceptance] = ()
     allowed_losses: Collection[str] = ()
+    first_run: str = ""
+    accepts_changes: bool = False
 
     def complete(self, verification: Verification, redactor: Redactor) -> Verification:
         """Return the final verdict, and update the state file."""
@@ -58,27 +73,43 @@ class CarryOver:
         newest_run = next((folder.name for folder in store.list_run_folders(self.out)), "")
         data = data_changes.review_data(self.observation, self.checkout, self.accepted, self.allowed_losses)
         regressions = (entry for entry in verification.warnings if self._is_open_regression(entry))
-        entries = [
-            *data.problems,
-            *verification.problems,
-            *(replace(entry, cause=replace(entry.cause, warning=False)) for entry in regressions),
+        observed = [
+            AttributedEntry.of(entry)
+            for entry in (
+                *data.problems,
+                *verification.problems,
+                *(replace(entry, cause=replace(entry.cause, warning=False)) for entry in regressions),
+            )
         ]
-        tracked = [self._track(entry, newest_run) for entry in entries]
-        problems = [entry for entry, _ in tracked]
-        still_open = [problem for _, problem in tracked if problem]
-        for problem in comparison.state.problems:
-            if not any(_is_reported(problem, entry) for entry in entries):
-                is_open, cause = self._recheck(problem)
-                still_open += [problem] if is_open else []
-                if cause and not data_changes.is_suppressed(snapshot, cause, self.accepted):
-                    problems.append(
-                        DigestEntry(self._attribute_to_earlier(cause, problem.cause), problem.scenarios)
-                    )
+        problems, open_problems = _split(self._iter_problems(observed, newest_run))
+        reported = {get_finding_key(entry.cause) for entry in problems}
+        new_warnings = [
+            AttributedEntry.of(entry)
+            for entry in (*data.warnings, *verification.warnings)
+            if get_finding_key(entry.cause) not in reported
+        ]
+        warnings, open_warnings = _split(self._iter_warnings(new_warnings, reported, newest_run))
+        outcome = _records.Outcome(
+            self.first_run or newest_run,
+            verification.coverage.objects,
+            blamed={name for problem in open_problems for name in _undoing.list_blamed_objects(problem)},
+            warned={name for warning in open_warnings for name in warning.original_values},
+            failed_scenarios={scenario for entry in problems for scenario in entry.scenarios},
+            profile=verification.completed_profile,
+            is_red=not all(entry.is_carried for entry in problems),
+            accepts_changes=self.accepts_changes,
+        )
+        records = comparison.series.update(comparison.differences, outcome)
+        recorded = {record.object for record in records}
+        repairs = _undoing.Repairs.find(comparison, self.checkout, observed, verification.mended)
         state = VerificationState(
             comparison.state.last_settled if self.observation.pending else newest_run,
-            tuple(still_open),
+            tuple(open_problems),
             data.volumes,
             data.allowed_losses,
+            records,
+            tuple(warning for warning in open_warnings if not recorded.isdisjoint(warning.original_values)),
+            repairs.commits,
         )
         notes = [*verification.notes, *data.notes]
         try:
@@ -87,25 +118,62 @@ class CarryOver:
             )
         except (OSError, SecretFound) as error:
             notes.append(f"The open problems were not saved for the next verification: {error}")
+        warnings = [
+            entry for entry in warnings if not (entry.is_carried and recorded.isdisjoint(entry.objects))
+        ]
+        problems, warnings = (
+            [repairs.guard(entry, comparison.now, self.checkout) for entry in entries]
+            for entries in (problems, warnings)
+        )
+        return self._present(replace(verification, notes=tuple(notes)), problems, warnings)
+
+    def _present(
+        self, verification: Verification, problems: list[AttributedEntry], warnings: list[AttributedEntry]
+    ) -> Verification:
         reported = {get_finding_key(entry.cause) for entry in problems}
+        blamed = {name for entry in problems for name in entry.objects}
 
         def drop_reported(causes: Sequence[Cause]) -> tuple[Cause, ...]:
             return tuple(cause for cause in causes if get_finding_key(cause) not in reported)
 
+        if any(entry.cause.suspect for entry in problems):
+            results = [
+                result for run in islice(self._iter_runs_after(""), _RECENT_RUNS) for result in run.scenarios
+            ]
+            problems = [_faults.dismiss_provoked_suspect(entry, results) for entry in problems]
+        problems, warnings = _faults.merge_by_fault(problems, warnings)
+        carried = sum(entry.is_carried for entry in problems)
         return replace(
             verification,
             colour="red" if problems else verification.colour,
-            problems=tuple(problems),
-            warnings=tuple(
-                entry
-                for entry in (*data.warnings, *verification.warnings)
-                if get_finding_key(entry.cause) not in reported
+            problems=tuple(
+                replace(entry, is_new=not entry.is_carried and (entry.is_new or bool(carried)))
+                for entry in problems
             ),
+            carried=carried,
+            warnings=tuple(warnings),
             still_there=drop_reported(verification.still_there),
             unrelated=drop_reported(verification.unrelated),
             mended=drop_reported(verification.mended),
-            notes=tuple(notes),
+            coverage=self._complete_coverage(verification.coverage, blamed),
         )
+
+    def _complete_coverage(self, coverage: Coverage, blamed: Collection[str]) -> Coverage:
+        objects = (
+            replace(entry, is_blamed=True, next_step=entry.next_step and "Fix its problem, and verify again.")
+            if identify(entry.object) in blamed
+            else entry
+            for entry in coverage.objects
+        )
+        kept = (
+            entry for entry in objects if entry.is_blamed or not (self.accepts_changes and entry.is_earlier)
+        )
+        return replace(coverage, objects=tuple(kept))
+
+    @property
+    def _baseline_id(self) -> str:
+        earlier = self.observation.comparison.earlier
+        return earlier.run.id if earlier else ""
 
     def _is_open_regression(self, entry: DigestEntry) -> bool:
         comparison = self.observation.comparison
@@ -113,63 +181,150 @@ class CarryOver:
             promises.STILL_SERVED, entry.cause
         )
 
-    def _track(self, entry: DigestEntry, newest_run: str) -> tuple[DigestEntry, OpenProblem | None]:
+    def _is_reverted(self, problem: OpenProblem) -> bool:
+        return _undoing.is_reverted(problem, self.observation.comparison.now, self.checkout)
+
+    def _is_suppressed(self, cause: Cause) -> bool:
+        return data_changes.is_suppressed(self.observation.snapshot, cause, self.accepted)
+
+    def _iter_problems(self, observed: Sequence[AttributedEntry], newest_run: str) -> Iterator[_Tracked]:
+        stored = self.observation.comparison.state.problems
+        for entry in observed:
+            known = next((problem for problem in stored if _is_reported(problem, entry)), None)
+            if known and not self._has_new_cause(entry, known):
+                yield self._carry(entry, known), replace(known, last_seen=newest_run)
+            else:
+                yield self._open(entry, newest_run)
+        for problem in stored:
+            if not any(_is_reported(problem, entry) for entry in observed):
+                is_open, cause = self._recheck(problem)
+                is_shown = cause and not self._is_suppressed(cause)
+                entry = (
+                    self._carry(AttributedEntry(cause, problem.scenarios), problem)
+                    if cause and is_shown
+                    else None
+                )
+                yield entry, problem if is_open else None
+
+    def _has_new_cause(self, entry: AttributedEntry, known: OpenProblem) -> bool:
+        """Whether the change behind a known problem has been undone, and the current one has caused it again."""
+        comparison = self.observation.comparison
+        if known.baseline == self._baseline_id or comparison.before is None or not self._is_reverted(known):
+            return False
+        if _undoing.is_reverted(known, comparison.before, self.checkout):
+            return bool(entry.cause.change) and self._is_introduced(entry)
+        edited = entry.objects & {identify(change.object) for change in comparison.differences}
+        # The same symptom can outlast a revert, as in a DNS cache, so an edit nearby does not make it new.
+        is_close = not edited.isdisjoint({entry.cause.object, *_undoing.list_blamed_objects(known)})
+        return entry.is_on_path and bool(edited) and (is_close or not is_among(entry.cause, [known.cause]))
+
+    def _is_introduced(self, entry: DigestEntry) -> bool:
+        comparison = self.observation.comparison
+        return all(comparison.is_introduced(scenario, entry.cause) for scenario in entry.scenarios)
+
+    def _open(self, entry: AttributedEntry, newest_run: str) -> _Tracked:
         """Attribute a problem to the change that began it. Also return its record, unless it may be older."""
         comparison, cause = self.observation.comparison, entry.cause
         earlier, before = comparison.earlier, comparison.before
-        baseline_id = earlier.run.id if earlier else ""
-        is_introduced = all(comparison.is_introduced(scenario, cause) for scenario in entry.scenarios)
-        known = next((problem for problem in comparison.state.problems if _is_reported(problem, entry)), None)
-        if known and known.baseline == baseline_id:
-            cause = replace(
-                cause, change=known.cause.change, commit=known.cause.commit, revert=known.cause.revert
-            )
-            return replace(entry, cause=cause), replace(known, last_seen=newest_run)
-        if known and not (is_introduced and cause.change and self._was_fixed_in_baseline(known)):
-            cause = self._attribute_to_earlier(cause, known.cause)
-            return replace(entry, cause=cause, is_new=False), replace(known, last_seen=newest_run)
         if earlier is None:
             return entry, None
-        if not is_introduced:
+        if not self._is_introduced(entry):
             spans = (comparison.find_unverified_change(scenario, cause) for scenario in entry.scenarios)
             if span := next(filter(None, spans), None):
-                before, source = span[0], origin.trace_finding(*span, cause, self.checkout)
-                cause = data_changes.describe_change(cause, source.changes, source.blame)
-                entry = replace(entry, cause=self._attribute_to_earlier(cause, cause), is_new=False)
-            elif before and unresolved.is_edited(before, comparison.now, cause):
+                source = origin.trace_finding(*span, cause, self.checkout)
+                first = _make_record(
+                    replace(
+                        entry,
+                        cause=data_changes.describe_change(cause, source.changes, source.blame),
+                        original_values=_records.read_original_values(span[0], source.changes),
+                        commits=tuple(commit.id for commit in source.blame.candidates),
+                        is_carried=True,
+                    ),
+                    self._baseline_id,
+                    newest_run,
+                )
+                return self._carry(entry, first), first
+            if before and unresolved.is_edited(before, comparison.now, cause):
                 cause = replace(cause, change=f"{_EDITED}; {cause.change}", revert="")
-                entry = replace(entry, cause=cause, is_new=False)
+                entry = replace(entry, cause=cause, is_carried=True)
         elif not (
             comparison.has_snapshot_check(entry.scenarios)
             or any(map(earlier.last_result, entry.scenarios))
+            or entry.objects
             or any(map(unresolved.affects_behaviour, comparison.differences))
         ):
             return entry, None
-        original_specs = _digest_original_specs(before, comparison.now, cause) if before else {}
-        return entry, OpenProblem(
-            replace(cause, evidence=(), path=()), entry.scenarios, baseline_id, newest_run, original_specs
-        )
+        return entry, _make_record(entry, self._baseline_id, newest_run)
 
-    def _was_fixed_in_baseline(self, problem: OpenProblem) -> bool:
-        """Whether a problem had gone before this change, which has therefore caused it again."""
-        comparison = self.observation.comparison
-        return comparison.before is not None and _is_reverted(problem, comparison.before)
-
-    def _attribute_to_earlier(self, cause: Cause, first: Cause) -> Cause:
-        comparison = self.observation.comparison
-        # After a second edit, reverting only the first commit would conflict.
-        edits = origin.find_changes(comparison.before, comparison.now, cause) if comparison.before else []
-        parts = (
-            _FROM_EARLIER_CHANGE,
-            first.change,
-            *(f"then {edit.object}: {edit.what}" for edit in edits[:1]),
-        )
+    def _carry(self, entry: AttributedEntry, known: OpenProblem) -> AttributedEntry:
+        """Return an observation with the attribution of its open problem."""
+        comparison, first = self.observation.comparison, known.cause
+        is_repeated, change, revert = known.baseline == self._baseline_id, first.change, first.revert
+        if not is_repeated or (known.is_older and not change.startswith(_EDITED)):
+            is_reverted = self._is_reverted(known)
+            edits = (
+                origin.find_changes(comparison.before, comparison.now, entry.cause)
+                if comparison.before
+                else []
+            )
+            later = [] if is_reverted else [f"then {edit.object}: {edit.what}" for edit in edits[:1]]
+            change = "; ".join(
+                filter(None, (_NOT_FIXED_BY_REVERT if is_reverted else _FROM_EARLIER_CHANGE, change, *later))
+            )
+            # A rollback to a Deployment's revision would also discard every edit since.
+            is_outdated = not revert.startswith("git ") and self._has_further_edits(known)
+            revert = "" if is_reverted or is_outdated else revert
         return replace(
-            cause,
-            change="; ".join(filter(None, parts)),
-            commit=first.commit,
-            revert="" if edits else first.revert,
+            entry,
+            cause=replace(entry.cause, change=change, commit=first.commit, revert=revert),
+            original_values={name: {} for name in _undoing.list_blamed_objects(known)},
+            commits=known.commits or tuple(filter(None, [first.commit])),
+            is_on_path=known.is_on_path,
+            is_carried=known.is_older or not is_repeated,
         )
+
+    def _has_further_edits(self, problem: OpenProblem) -> bool:
+        comparison, blamed = self.observation.comparison, _undoing.list_blamed_objects(problem)
+        records = (record for record in comparison.series.records.values() if record.object in blamed)
+        return any(record.edits[-1].baseline > problem.baseline for record in records) or any(
+            identify(change.object) in blamed for change in comparison.differences
+        )
+
+    def _iter_warnings(
+        self, observed: Sequence[AttributedEntry], problems: Collection[tuple[str, str]], newest_run: str
+    ) -> Iterator[_Tracked]:
+        stored = self.observation.comparison.state.warnings
+        for entry in observed:
+            known = next((warning for warning in stored if is_among(entry.cause, [warning.cause])), None)
+            if known and entry.scenarios and not self._is_reverted(known):
+                yield self._carry(entry, known), replace(known, last_seen=newest_run)
+            else:
+                # An application logs many errors once, when it starts.
+                is_noise = entry.reason == NEW_ERROR_LOGGED.reason and (
+                    origin.parse_finding_object(entry.cause.object).kind in CONTROLLER_KINDS
+                )
+                is_tracked = entry.objects and not is_noise
+                yield entry, _make_record(entry, self._baseline_id, newest_run) if is_tracked else None
+        for warning in stored:
+            cause = warning.cause
+            is_replaced = get_finding_key(cause) in problems or is_among(
+                cause, [new.cause for new in observed]
+            )
+            if not (is_replaced or self._is_suppressed(cause) or self._has_warning_ended(warning)):
+                yield self._carry(AttributedEntry(cause, warning.scenarios), warning), warning
+
+    def _has_warning_ended(self, warning: OpenProblem) -> bool:
+        if self._is_reverted(warning):
+            return True
+        if not warning.scenarios or warning.cause.reason in _REPORTED_ONCE:
+            # No check can repeat it. After another edit, the checks compare with a new state.
+            is_edited = warning.baseline != self._baseline_id and self._has_further_edits(warning)
+            return bool(warning.scenarios) and is_edited
+        for run in self._iter_runs_after(warning.last_seen):
+            results = [result for result in run.scenarios if _is_conclusive(result, warning)]
+            if results and unresolved.is_in_run_scope(run, warning.cause):
+                return not any(is_among(warning.cause, result.warnings) for result in results)
+        return False
 
     def _recheck(self, problem: OpenProblem) -> tuple[bool, Cause | None]:
         """Return whether a problem that the verdict lacks is still open, and the finding to report, if any."""
@@ -183,14 +338,14 @@ class CarryOver:
             results = [result for result in run.scenarios if _is_conclusive(result, problem)]
             if results and unresolved.is_in_run_scope(run, cause):
                 current = next(filter(None, (_find_failure(result, problem) for result in results)), None)
-                if current and run.finished < now.taken and _is_reverted(problem, now):
+                if current and run.finished < now.taken and self._is_reverted(problem):
                     return False, None
                 # A deeper failure, such as that of a node, can hide the problem for a while.
                 is_hidden = any(
                     cause.object in other.effects for result in results for other in result.diagnosis
                 )
                 return bool(current) or is_hidden, None if current is None or current.accepted else current
-        if _is_reverted(problem, now):
+        if self._is_reverted(problem):
             return False, None
         advice = (
             f"If the problem is fixed, run the scenario {problem.scenarios[0]} again with the same options."
@@ -203,6 +358,24 @@ class CarryOver:
         uid = get_cluster_uid(self.observation.snapshot)
         folders = (folder for folder in store.list_run_folders(self.out) if folder.name > run_id)
         return filter(None, (load_cluster_run(folder, uid, self.cluster) for folder in folders))
+
+
+def _split(tracked: Iterator[_Tracked]) -> tuple[list[AttributedEntry], list[OpenProblem]]:
+    pairs = [*tracked]
+    return [entry for entry, _ in pairs if entry], [problem for _, problem in pairs if problem]
+
+
+def _make_record(entry: AttributedEntry, baseline: str, newest_run: str) -> OpenProblem:
+    return OpenProblem(
+        replace(entry.cause, evidence=(), path=()),
+        entry.scenarios,
+        baseline,
+        newest_run,
+        original_values=entry.original_values or {},
+        commits=entry.commits,
+        is_on_path=entry.is_on_path,
+        is_older=entry.is_carried,
+    )
 
 
 def _is_reported(problem: OpenProblem, entry: DigestEntry) -> bool:
@@ -235,32 +408,3 @@ def _find_failure(result: Scenario, problem: OpenProblem) -> Cause | None:
     if result.verdict is Verdict.FAIL and is_unconfirmed and not is_check:
         return next(iter(result.diagnosis), problem.cause)
     return None
-
-
-def _digest_original_specs(before: Fingerprint, now: Fingerprint, cause: Cause) -> dict[str, str]:
-    # A Secret is recorded by the time of its last write, which a revert does not restore.
-    edited = [
-        difference.object
-        for difference in changes.list_differences(before, now)
-        if unresolved.affects_behaviour(difference) and difference.object.kind != "Secret"
-    ]
-    blamed = [ref for ref in edited if f"{ref}:" in cause.change]
-    return {str(ref): _digest_spec(before, ref) for ref in blamed or edited}
-
-
-def _is_reverted(problem: OpenProblem, fingerprint: Fingerprint) -> bool:
-    specs = problem.original_specs
-    return bool(specs) and all(
-        _digest_spec(fingerprint, Ref.read(name)) == digest for name, digest in specs.items()
-    )
-
-
-def _digest_spec(fingerprint: Fingerprint, ref: Ref) -> str:
-    if ref not in fingerprint.objects:
-        return ""
-    fields = sorted(
-        (path, value)
-        for path, value in fingerprint.objects[ref].fields.items()
-        if not suspect_fields.is_inert(Difference(ref, "changed"), FieldChange(path, "changed"))
-    )
-    return hashlib.sha256(ascii(fields).encode()).hexdigest()

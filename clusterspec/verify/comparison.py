@@ -14,7 +14,7 @@ from functools import cached_property
 from typing import Literal
 
 from clusterspec import changes, text
-from clusterspec.changes import Difference, Fingerprint, admission
+from clusterspec.changes import Difference, Fingerprint, admission, origin
 from clusterspec.findings.ref import Ref
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports import findings
@@ -23,6 +23,7 @@ from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.runner.scenario_ids import POD_DRY_RUN
 from clusterspec.verify import unresolved
+from clusterspec.verify._records import Series, identify
 from clusterspec.verify.earlier import BaselineRun
 from clusterspec.verify.state_file import VerificationState
 from clusterspec.websites import promises
@@ -46,6 +47,7 @@ class Comparison:
         now: The current fingerprint.
         repeated: The baseline's results, if this run repeats its scenarios. Those that passed then must pass now.
         state: What earlier verifications have left open.
+        series: The changed objects of earlier verifications that are still open.
 
     """
 
@@ -62,6 +64,7 @@ class Comparison:
         self.before = earlier.fingerprint if earlier else None
         self.repeated: RunEvaluation | None = None
         self.state = VerificationState()
+        self.series = Series((), "", self.before, now)
         self._baseline_causes = {
             get_finding_key(cause): cause for cause in (earlier.causes if earlier else ())
         }
@@ -137,7 +140,18 @@ class Comparison:
             return False
         if self.before and not cause.warning and unresolved.is_edited(self.before, self.now, cause):
             return True
-        return self.find_unverified_change(scenario, cause) is not None
+        return self._follows_activation(cause) or self.find_unverified_change(scenario, cause) is not None
+
+    def _follows_activation(self, cause: Cause) -> bool:
+        """Whether a problem began after an earlier change that has only now taken effect, as in a CronJob."""
+        activated, began = self.series.activated, text.parse_utc_time(cause.since)
+        original = self.series.rewind(lambda record, _: record.object in activated)
+        changed_after = text.parse_utc_time(original.taken) if original else None
+        if cause.warning or not (activated and original and began and changed_after) or began < changed_after:
+            return False
+        return any(
+            identify(change.object) in activated for change in origin.find_changes(original, self.now, cause)
+        )
 
     def find_unverified_change(self, scenario: str, cause: Cause) -> tuple[Fingerprint, Fingerprint] | None:
         """Return the states before and after an earlier, unverified change that is responsible for a problem."""

@@ -11,7 +11,7 @@ from clusterspec.findings.ref import Ref
 
 Level = Literal["not-run", "ready", "answered", "exercised"]
 LEVELS: tuple[Level, ...] = ("not-run", "ready", "answered", "exercised")
-"""The levels of evidence, weakest first. Only "exercised" counts as tested."""
+"""The levels of evidence, weakest first."""
 _GROUPS_SHOWN = 10
 _NAMES_SHOWN = 3
 
@@ -22,8 +22,11 @@ class ObjectCoverage:
 
     Attributes:
         detail: What was observed, such as "only became Ready".
-        next_step: What would test the object; "" if it was tested.
+        next_step: What would exercise the object; "" if something has.
         scenarios: The ids of the scenarios that exercised the object.
+        is_dormant: Whether no pod or Job has started with the new version.
+        is_earlier: Whether only an earlier change has edited the object.
+        is_blamed: Whether a reported problem is attributed to the object.
 
     """
 
@@ -32,6 +35,9 @@ class ObjectCoverage:
     detail: str
     next_step: str = ""
     scenarios: tuple[str, ...] = ()
+    is_dormant: bool = False
+    is_earlier: bool = False
+    is_blamed: bool = False
 
     @property
     def strength(self) -> int:
@@ -59,12 +65,12 @@ class Coverage:
 
     @property
     def summary(self) -> str:
-        """A phrase such as "2 of 5 changed objects were not tested"; "" if nothing changed."""
+        """A phrase such as "2 of 5 changed objects were not exercised"; "" if nothing changed."""
         if not self.objects:
             return self.unknown_reason
         count = self.untested_count or len(self.objects)
         total = text.pluralize(len(self.objects), "changed object")
-        outcome = "not tested" if self.untested_count else "tested"
+        outcome = "not exercised" if self.untested_count else "exercised"
         return f"{count:,} of {total} {'was' if count == 1 else 'were'} {outcome}"
 
     def meets(self, level: Level) -> bool:
@@ -84,7 +90,7 @@ class Coverage:
                 {
                     "object": str(entry.object),
                     "evidence": entry.level,
-                    "detail": entry.detail,
+                    "detail": f"from an earlier change; {entry.detail}" if entry.is_earlier else entry.detail,
                     **({"next": entry.next_step} if entry.next_step else {}),
                     **({"scenarios": list(entry.scenarios)} if entry.scenarios else {}),
                 }
@@ -93,12 +99,22 @@ class Coverage:
         }
 
     def format_lines(self) -> Iterator[str]:
-        """Yield one line for each group of objects with the same evidence."""
+        """Yield one line for each group of objects with the same evidence, except those with a problem."""
         groups: dict[tuple[str, str], list[str]] = {}
-        for entry in self.objects:
-            groups.setdefault((entry.detail, entry.next_step), []).append(entry.object)
+        earlier: list[str] = []
+        for entry in (entry for entry in self.objects if not entry.is_blamed):
+            if entry.is_earlier and entry.next_step and not entry.is_dormant:
+                earlier.append(entry.object)
+            else:
+                detail = f"{entry.detail} (an earlier change)" if entry.is_earlier else entry.detail
+                groups.setdefault((detail, entry.next_step), []).append(entry.object)
         for (detail, next_step), names in list(groups.items())[:_GROUPS_SHOWN]:
             statement = f"{text.join_with_and(names, _NAMES_SHOWN)}: {detail}."
-            yield f"not tested: {statement} {next_step}" if next_step else f"tested: {statement}"
+            yield f"not exercised: {statement} {next_step}" if next_step else f"exercised: {statement}"
         if omitted_count := sum(map(len, list(groups.values())[_GROUPS_SHOWN:])):
             yield f"{text.pluralize(omitted_count, 'more changed object')}: use --output json to list them"
+        if earlier:
+            yield (
+                f"not exercised since an earlier change: {text.join_with_and(earlier, 2 * _NAMES_SHOWN)}. "
+                "Once you have checked these objects, pass --accept-changes."
+            )

@@ -13,6 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import Scenario, Verdict
+from clusterspec.verify._records import identify
 from clusterspec.verify.activation import BATCH_KINDS, Activation
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.coverage import Coverage, ObjectCoverage
@@ -34,7 +35,7 @@ def measure_coverage(
     new_failures: Collection[str] = (),
     advice: str = "",
 ) -> Coverage:
-    """Return the coverage of the changed objects.
+    """Return the coverage of the changed objects, including those that earlier verifications left open.
 
     Args:
         snapshot: The cluster's objects after the change.
@@ -58,17 +59,28 @@ def measure_coverage(
                 usage.add_scenario(result, find_starts)
         return usage
 
-    changes = [change for change in comparison.differences if not _is_side_effect(change)]
-    if not changes and has_unread_secrets(snapshot):
-        return Coverage(unknown_reason="no change is visible, but Secrets were not compared")
+    current_changes = [change for change in comparison.differences if not _is_side_effect(change)]
+    still_open = comparison.series.differences
+    changes = [
+        *(change for change in current_changes if identify(change.object) not in still_open),
+        *still_open.values(),
+    ]
+    is_invisible = not current_changes and has_unread_secrets(snapshot)
+    unknown_reason = "no change is visible, but Secrets were not compared" if is_invisible else ""
+    if not changes:
+        return Coverage(unknown_reason=unknown_reason)
     activation = Activation(snapshot, comparison.now)
     current = _Assessor(snapshot, activation, trace_usage(comparison.now), advice)
     entries = {change.object: current.assess(change) for change in changes if change.action != "removed"}
     if removals := [change for change in changes if change.action == "removed"]:
-        former = _Assessor(snapshot, activation, trace_usage(comparison.before), advice)
+        former = _Assessor(
+            snapshot, activation, trace_usage(comparison.series.rewind() or comparison.before), advice
+        )
         entries |= {change.object: former.assess_removal(change) for change in removals}
     _inherit_from_generated(entries, changes)
-    return Coverage(tuple(sorted(entries.values(), key=lambda entry: (entry.strength, entry.object))))
+    edited = {identify(change.object) for change in current_changes}
+    objects = (replace(entry, is_earlier=identify(ref) not in edited) for ref, entry in entries.items())
+    return Coverage(tuple(sorted(objects, key=lambda entry: (entry.strength, entry.object))), unknown_reason)
 
 
 def _is_side_effect(change: Difference) -> bool:
@@ -118,7 +130,7 @@ class _Assessor:
         if used := self._find_use(change.object):
             return replace(used, detail=f"removed; its application: {used.detail}")
         return ObjectCoverage(
-            change.object, "not-run", "removed", "Confirm that nothing still needs the deleted object."
+            change.object, "not-run", "removed", "If nothing still needs it, pass --accept-changes."
         )
 
     def _find_outdated(self, change: Difference) -> ObjectCoverage | None:
@@ -129,7 +141,7 @@ class _Assessor:
         else:
             advice = f"Verify a restart: `clusterspec verify -- {workload.kubectl('rollout restart')}`"
         detail = f"the pods of {workload} have not restarted since the change"
-        return ObjectCoverage(change.object, "not-run", detail, advice)
+        return ObjectCoverage(change.object, "not-run", detail, advice, is_dormant=True)
 
     def _assess_batch(self, change: Difference, workloads: Sequence[Ref]) -> ObjectCoverage:
         ref = change.object
@@ -149,11 +161,17 @@ class _Assessor:
                 "scheduled run."
             )
         subject = "" if workload == ref else f"{workload} "
-        return ObjectCoverage(ref, "not-run", f"{subject}has not run since the change", advice)
+        return ObjectCoverage(
+            ref, "not-run", f"{subject}has not run since the change", advice, is_dormant=True
+        )
 
     def _find_use(self, ref: Ref) -> ObjectCoverage | None:
         if names := self._usage.scenarios.get(ref):
-            detail = f"exercised by {text.join_with_and(names, _SCENARIOS_SHOWN)}"
+            host = self._usage.exercising_hosts.get(ref)
+            target = host or "this object or its workload"
+            detail = f"{text.join_with_and(names, _SCENARIOS_SHOWN)} used {target}"
+            if ref.kind in {"ConfigMap", "Secret"}:
+                detail += ", but not necessarily the changed setting"
             return ObjectCoverage(ref, "exercised", detail, scenarios=tuple(names))
         if host := self._usage.answering_hosts.get(ref):
             detail = f"only responded to an anonymous request to {host}"
@@ -166,5 +184,5 @@ class _Assessor:
         elif ref.kind in {*CONTROLLER_KINDS, "Service"}:
             action = f"sends a request or a command to {ref}"
         else:
-            return "Check the change manually: no website or workload is known to use this object."
-        return f"A passing scenario that {action} would test it. {self._advice}".strip()
+            return "No scenario is known to use it. Check it yourself, and pass --accept-changes."
+        return f"A passing scenario that {action} would exercise it. {self._advice}".strip()

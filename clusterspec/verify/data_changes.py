@@ -6,9 +6,10 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
 
-from clusterspec.changes import Blame, Checkout, Difference, Fingerprint, data_risks, origin
+from clusterspec.changes import Blame, Checkout, Difference, Fingerprint, data_risks, diff, origin
 from clusterspec.changes.model import BoundVolume
 from clusterspec.findings import catalogue
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.acceptance import Acceptance, find_matching_entries
 from clusterspec.health.snapshot import Snapshot
@@ -16,6 +17,8 @@ from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import Cause
+from clusterspec.verify import _records, _undoing
+from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.watch import ClusterObservation
 
@@ -69,23 +72,40 @@ def review_data(
     problems: list[DigestEntry] = []
     warnings: list[DigestEntry] = []
     for finding, differences in {get_finding_key(risk[0]): risk for risk in risks}.values():
-        cause = describe_change(
-            finding_to_cause(finding), differences, origin.blame_changes(differences, checkout)
-        )
-        if finding.rule in {data_risks.VOLUME_DELETED, data_risks.VOLUME_RETAINED}:
-            cause = replace(cause, revert="")  # a revert would start the application on an empty volume
-        elif finding.rule is data_risks.DATA_LOCATION_CHANGED and _has_moved_back(comparison, finding.object):
-            cause = replace(cause, revert="", remediation=_MOVED_BACK_ADVICE)
-        if not is_suppressed(snapshot, cause, accepted):
-            (warnings if cause.warning and not snapshot.expectations.strict else problems).append(
-                DigestEntry(cause, ())
-            )
+        entry = _attribute_risk(finding, differences, comparison, checkout)
+        if not is_suppressed(snapshot, entry.cause, accepted):
+            (warnings if entry.cause.warning and not snapshot.expectations.strict else problems).append(entry)
     return DataReview(
         tuple(problems),
         tuple(warnings),
         tuple(notes),
         tuple(volumes),
         tuple(allowed_losses[-_MAX_ALLOWED_LOSSES:]),
+    )
+
+
+def _attribute_risk(
+    finding: Finding, differences: Sequence[Difference], comparison: Comparison, checkout: Checkout
+) -> DigestEntry:
+    cause, before = finding_to_cause(finding), comparison.before
+    if finding.rule is data_risks.DATA_LOCATION_CHANGED and _has_moved_back(comparison, finding.object):
+        cause = describe_change(cause, differences, origin.blame_changes(differences, checkout))
+        return DigestEntry(replace(cause, revert="", remediation=_MOVED_BACK_ADVICE), ())
+    # An earlier commit and its revert in this push cancel out.
+    reverted = _undoing.find_reverted_objects(comparison, checkout)
+    if before := comparison.series.rewind(lambda record, _: record.object in reverted):
+        net_changes = (diff.diff_object(before, comparison.now, change.object) for change in differences)
+        differences = [*filter(None, net_changes)] or differences
+    blame = origin.blame_changes(differences, checkout)
+    cause = describe_change(cause, differences, blame)
+    if finding.rule in {data_risks.VOLUME_DELETED, data_risks.VOLUME_RETAINED}:
+        cause = replace(cause, revert="")  # a revert would start the application on an empty volume
+    return AttributedEntry(
+        cause,
+        (),
+        original_values=_records.read_original_values(before, differences) if before else None,
+        commits=tuple(commit.id for commit in blame.candidates),
+        is_on_path=True,
     )
 
 

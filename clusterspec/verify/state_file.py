@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field, fields
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 from pydantic import TypeAdapter
 
@@ -20,6 +21,7 @@ from clusterspec.reports import store
 from clusterspec.reports.findings import get_finding_key, is_among
 from clusterspec.reports.model import Cause
 from clusterspec.state.formats import Format
+from clusterspec.verify._records import ObjectRecord, OriginalValues
 
 _FOLDER = "verify"
 FORMAT = Format("verification state")
@@ -27,14 +29,18 @@ FORMAT = Format("verification state")
 
 @dataclass(frozen=True, slots=True)
 class OpenProblem:
-    """A problem that made a verification red and has not been fixed.
+    """A problem or a warning that a change has caused, and that has not been fixed.
 
     Attributes:
         cause: The finding, with the change to which it was first attributed.
         scenarios: The ids of the scenarios that reported it.
         baseline: The id of the run with which that verification compared.
         last_seen: The id of the newest run at the time when the problem was last observed.
-        original_specs: A digest of each responsible object before the change, by which a revert is recognized.
+        original_specs: A digest of each responsible object before the change. Only earlier releases write it.
+        original_values: The values that the responsible changes have replaced, by which a revert is recognized.
+        commits: The ids of the commits that may have made those changes.
+        is_on_path: Whether the failing object is known to depend on those changes.
+        is_older: Whether the problem already existed in the baseline.
 
     """
 
@@ -43,6 +49,10 @@ class OpenProblem:
     baseline: str = ""
     last_seen: str = ""
     original_specs: Mapping[str, str] = field(default_factory=dict[str, str])
+    original_values: OriginalValues = field(default_factory=dict[str, Mapping[str, str]])
+    commits: tuple[str, ...] = ()
+    is_on_path: bool = True
+    is_older: bool = False
 
     def matches(self, scenario: str, cause: Cause) -> bool:
         """Whether a finding is this problem. The reason may differ, as it does for a crashing pod."""
@@ -64,6 +74,9 @@ class VerificationState:
         last_settled: The id of the newest run at the end of the last verification in which the cluster settled.
         volumes: The PVCs that are expected to keep their volumes, including those whose loss is not yet allowed.
         allowed_losses: The PVCs and volumes whose loss the user has allowed.
+        records: The changed objects that have not been exercised, reverted or accepted.
+        warnings: The regressions that are only warnings.
+        fixes: The ids of the latest commits that may have resolved a problem.
 
     """
 
@@ -71,6 +84,9 @@ class VerificationState:
     problems: tuple[OpenProblem, ...] = ()
     volumes: tuple[tuple[str, BoundVolume], ...] = ()
     allowed_losses: tuple[tuple[str, BoundVolume], ...] = ()
+    records: tuple[ObjectRecord, ...] = ()
+    warnings: tuple[OpenProblem, ...] = ()
+    fixes: tuple[str, ...] = ()
 
 
 def locate_state(out: Path, cluster: str) -> Path:
@@ -102,4 +118,9 @@ def _build_adapter() -> TypeAdapter[VerificationState]:
 
 def save_state(file: Path, state: VerificationState, redactor: Redactor) -> None:
     """Replace the state file. Raises OSError or `SecretFound`."""
-    store.write(file, json.dumps(FORMAT.add_version(asdict(state))), redactor, list)
+    store.write(file, json.dumps(FORMAT.add_version(_encode(state)), default=_encode), redactor, list)
+
+
+def _encode(record: Any) -> dict[str, object]:
+    # `dataclasses.asdict` would also convert each `Ref`, which must remain a string.
+    return {member.name: getattr(record, member.name) for member in fields(record)}

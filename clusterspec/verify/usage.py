@@ -38,6 +38,7 @@ class Usage:
 
     Attributes:
         scenarios: For each object, the ids of the scenarios that exercised it.
+        exercising_hosts: For each object, a host through which a scenario exercised it.
         answering_hosts: For each object, a host at which it helped to answer an anonymous request.
 
     """
@@ -53,6 +54,7 @@ class Usage:
             for host in state.hosts
         }
         self.scenarios = defaultdict[Ref, list[str]](list)
+        self.exercising_hosts: dict[Ref, str] = {}
         self.answering_hosts: dict[Ref, str] = {}
 
     def add_scenario(self, scenario: Scenario, find_starts: PathStartFinder) -> None:
@@ -71,6 +73,8 @@ class Usage:
             used &= self._follow_all((*subjects, *(ref for ref in contacted if ref.kind == "CronJob")))
         for ref in used | self._follow_all(self._find_used_controllers(scenario, subjects)):
             self.scenarios[ref].append(scenario.id)
+            if host := next((website.name for website in websites if ref in self._follow(website)), ""):
+                self.exercising_hosts.setdefault(ref, host)
         if scenario.id == promises.HOSTS_RESPOND and not (scenario.diagnosis or scenario.accepted):
             for website in websites:
                 self._add_answer(website.name, self._follow(website))

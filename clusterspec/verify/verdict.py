@@ -10,20 +10,20 @@ is "new", "still there" (also in the baseline) or "older" (not in the baseline, 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, fields, replace
+from functools import partial
 from typing import Any
 
 from clusterspec import text
 from clusterspec.changes.suspects import PathStartFinder
-from clusterspec.findings.ref import Ref
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import brief
 from clusterspec.reports.digest import Digest, DigestEntry
-from clusterspec.reports.findings import CHANGED_REASON, get_finding_key
+from clusterspec.reports.findings import CHANGED_REASON, get_finding_key, is_among
 from clusterspec.reports.model import Cause, NotJudged, Scenario, Verdict
 from clusterspec.reports.run_evaluation import evaluate_scenario
-from clusterspec.verify import applied, observed
+from clusterspec.verify import _relevance, applied, observed
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison
 from clusterspec.verify.coverage import Coverage, Level
@@ -35,12 +35,11 @@ from clusterspec.verify.watch import ClusterObservation
 
 _NAMES_SHOWN = 5
 _REMOVED_SHOWN = 20
-_WEBSITE_KINDS = frozenset({"Host", "Name"})
 
 
 @dataclass(frozen=True, slots=True)
 class Verification(Digest):
-    """A digest whose problems and warnings are only the new ones.
+    """A digest whose problems and warnings are only those that a change has caused.
 
     Attributes:
         revision: the commit that was verified; "" without one.
@@ -55,6 +54,9 @@ class Verification(Digest):
         coverage: the evidence for each changed object.
         lacks_coverage: whether the result is unknown only because the required coverage was not reached.
         removed: the objects that the change removed.
+        carried: how many of the problems, which come last, are from before this change.
+        constant_gaps: the gaps that have nothing to do with this change.
+        completed_profile: the profile whose affected scenarios have all run; "" if there is none.
 
     """
 
@@ -70,12 +72,18 @@ class Verification(Digest):
     coverage: Coverage = field(default_factory=Coverage)
     lacks_coverage: bool = False
     removed: tuple[str, ...] = ()
+    carried: int = 0
+    constant_gaps: tuple[NotJudged, ...] = ()
+    completed_profile: str = ""
 
     @property
     def headline(self) -> str:
         """The verdict in a few words, such as "1 new problem"."""
-        if self.problems:
-            return text.pluralize(len(self.problems), "new problem" if self.compared_with else "problem")
+        if new := len(self.problems) - self.carried:
+            count = text.pluralize(new, "new problem" if self.compared_with else "problem")
+            return f"{count}, {self.carried:,} still open" if self.carried else count
+        if self.carried:
+            return f"{text.pluralize(self.carried, 'problem')} still open"
         if self.failed_command:
             return self.failed_command
         if self.colour == "green" or self.lacks_coverage:
@@ -105,6 +113,8 @@ class Verification(Digest):
             cause = entry.cause
             change_keys = {"change": cause.change, "commit": cause.commit, "revert": cause.revert}
             problem.update((name, value) for name, value in change_keys.items() if value)
+            if cause.effects:
+                problem["effects"] = _shorten_names(cause.effects, _NAMES_SHOWN)
         return {
             **document,
             "revision": self.revision,
@@ -181,12 +191,18 @@ class Evidence:
 def decide(evidence: Evidence) -> Verification:
     """Decide the verdict after the wait for the cluster has ended."""
     observation, target, failed_command = evidence.look, evidence.target, evidence.failed_command
-    verification = compare(observation.comparison, evidence.digests, evidence.scenarios, observation.pending)
     attribution = Attribution(observation.comparison, evidence.history, evidence.scenarios, evidence.starts)
+    verification = compare(
+        observation.comparison,
+        evidence.digests,
+        evidence.scenarios,
+        observation.pending,
+        is_unrelated=partial(_relevance.is_unrelated, attribution),
+    )
     verification = replace(
         verification, warnings=tuple(map(attribution.attribute_warning, verification.warnings))
     )
-    new_problems = _merge_by_change(map(attribution.attribute, verification.problems))
+    new_problems = tuple(map(attribution.attribute, verification.problems))
     outcome = applied.classify_deliveries(observation)
     pending = (
         *(f"{name}: {reason}" for name, reason in observation.pending.items()),
@@ -204,6 +220,7 @@ def decide(evidence: Evidence) -> Verification:
         problems=new_problems,
         flaws=(*verification.flaws, *([failed_command] if new_problems and failed_command else ())),
         gaps=_deduplicate_gaps((*evidence.left_out, *verification.gaps, *outcome.gaps)),
+        constant_gaps=_relevance.filter_constant_gaps(verification.gaps, observation.comparison),
         revision=target.commit if target else "",
         pending=pending,
         failed_command=failed_command,
@@ -226,13 +243,19 @@ def compare(
     digests: Sequence[Digest],
     scenarios: Sequence[Scenario],
     moving: Collection[str] = (),
+    *,
+    is_unrelated: Callable[[DigestEntry], bool] = lambda _: False,
 ) -> Verification:
-    """Compare these runs' findings with the baseline. ``moving`` lists the objects still in progress."""
+    """Compare these runs' findings with the baseline. ``moving`` lists the objects still in progress.
+
+    ``is_unrelated`` identifies the findings that the baseline lacks only because it did not check for them.
+    """
     entries = _deduplicate_entries(
         entry for digest in digests for entry in digest.problems if not entry.cause.accepted
     )
     entries_with_age = [(entry, _classify_age(comparison, entry)) for entry in entries]
-    new_entries = [entry for entry, age in entries_with_age if age == "new"]
+    first_results = [entry for entry, age in entries_with_age if age == "new" and is_unrelated(entry)]
+    new_entries = [entry for entry, age in entries_with_age if age == "new" and entry not in first_results]
     new_problems = tuple(
         entry for entry in new_entries if comparison.would_have_shown(entry.cause, entry.scenarios)
     )
@@ -262,7 +285,10 @@ def compare(
         problems=new_problems,
         unobserved=undecided,
         flaws=flaws,
-        warnings=tuple(entry for entry in warnings if _classify_age(comparison, entry) == "new"),
+        warnings=(
+            *map(_relevance.convert_to_warning, first_results),
+            *(entry for entry in warnings if _is_reported_warning(comparison, entry)),
+        ),
         gaps=_deduplicate_gaps(gaps),
         unsupported=(),
         accepted=(),
@@ -274,27 +300,9 @@ def compare(
     )
 
 
-def _merge_by_change(problems: Iterable[DigestEntry]) -> tuple[DigestEntry, ...]:
-    """Merge websites that fail for the same reason after the same change, if no object is at fault."""
-    groups: dict[object, list[DigestEntry]] = {}
-    for number, entry in enumerate(problems):
-        cause = entry.cause
-        is_of_a_website = cause.change and cause.affects and Ref.read(cause.object).kind in _WEBSITE_KINDS
-        groups.setdefault((cause.reason, cause.change) if is_of_a_website else number, []).append(entry)
-    return tuple(map(_merge_entries, groups.values()))
-
-
-def _merge_entries(entries: Sequence[DigestEntry]) -> DigestEntry:
-    first, *others = entries
-    if not others:
-        return first
-    cause = replace(
-        first.cause,
-        affects=tuple(dict.fromkeys(host for entry in entries for host in entry.cause.affects)),
-        effects=(*first.cause.effects, *(entry.cause.object for entry in others)),
-    )
-    scenarios = tuple(dict.fromkeys(scenario for entry in entries for scenario in entry.scenarios))
-    return replace(first, cause=cause, scenarios=scenarios)
+def _is_reported_warning(comparison: Comparison, entry: DigestEntry) -> bool:
+    is_open = is_among(entry.cause, [warning.cause for warning in comparison.state.warnings])
+    return is_open or _classify_age(comparison, entry) == "new"
 
 
 def _deduplicate_gaps(gaps: Iterable[NotJudged]) -> tuple[NotJudged, ...]:

@@ -39,7 +39,7 @@ from clusterspec.probes.waiting import (
     eventually,
 )
 from clusterspec.reports.model import Cause, Scenario
-from clusterspec.verify import delivery, flux_releases, rollouts
+from clusterspec.verify import _progress, delivery, flux_releases, rollouts
 from clusterspec.verify.change import UNKNOWN_CHANGE, Change
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.delivery import Delivery
@@ -95,12 +95,15 @@ class ClusterObservation:
 class _State:
     pending: Pending
     is_final: bool = False
+    deliveries: Sequence[Delivery] = ()
 
     def __str__(self) -> str:
         reasons = [f"{name}: {reason}" for name, reason in self.pending.items()]
         more = f" (and {len(reasons) - 1} more)" if len(reasons) > 1 else ""
         if self.is_final:
             return "finished waiting"
+        if syncs := _progress.describe_syncs(self.deliveries, self.pending):
+            return syncs
         return (
             f"{reasons[0]}{more}"
             if reasons
@@ -183,11 +186,16 @@ class SettleWatcher:
         # Reading all objects is the slow part, so it is put off until its result can be the verdict.
         is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not in_progress))
         if not is_due and age < _SNAPSHOT_INTERVAL_SECONDS + (0 if in_progress else HOLD_SECONDS):
-            return _State(in_progress or (observation.pending if observation else {}))
+            deliveries = (
+                self._list_deliveries(polled, observation.stuck if observation else ()) if in_progress else ()
+            )
+            return _State(in_progress or (observation.pending if observation else {}), deliveries=deliveries)
         self._observation = observation = self._take_observation({})
         self._observed_at = self._clock.now()
         # A large cluster is never quiet; there, two consecutive snapshots must agree.
-        return _State(observation.pending, observation.is_final and (is_quiet or was_final))
+        return _State(
+            observation.pending, observation.is_final and (is_quiet or was_final), observation.deliveries
+        )
 
     def _progress_of(self, polled: Snapshot) -> object:
         """Return a value that changes whenever a delivery or a workload does."""

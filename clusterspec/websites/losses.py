@@ -250,12 +250,12 @@ class _HostComparison:
         if previous.part == "login":
             return Finding.of(LOGIN_GONE, route, f"{latest.seen}; previously it led to {previous.seen}")
         subject = f"the login callback of {url}" if previous.part == "callback" else f"the files of {url}"
-        message = f"{subject}: {latest.seen}; previously: {previous.seen}"
+        message = f"{subject} worked in an earlier run; now {latest.seen}"
         return Finding.of(NO_LONGER_SERVED, route, message, affects=(previous.host,))
 
     def _compare_page(self, previous: Served, latest: Served, route: Ref) -> Finding | None:
         url, is_declared = self._endpoint.url(previous.path), previous.path in self._routed_paths
-        message = f"{url} returns {latest.seen}; previously: {previous.seen}"
+        message = f"{url} returns {latest.seen} instead of {previous.seen}"
         down = (previous.host,) if previous.path == self._front_page_path else ()
         if latest.state in _WORSE_STATES.get(previous.state, ()):
             if is_declared:
@@ -267,7 +267,7 @@ class _HostComparison:
             return Finding.of(
                 LOGIN_GONE,
                 route,
-                f"{url} returns {latest.seen} to an anonymous user; previously: {previous.seen}",
+                f"{url} returns {latest.seen} to an anonymous user instead of {previous.seen}",
             )
         if (previous.state, latest.state) == ("open", "login") and is_declared:
             return Finding.of(LOGIN_ADDED, route, message)

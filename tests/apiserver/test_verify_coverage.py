@@ -88,7 +88,7 @@ def test_an_anonymous_request_and_old_pods_are_gaps(home):
     result = home.verify("--network=websites")
     assert (result["exit_status"], result["coverage"]["summary"]) == (
         0,
-        "3 of 3 changed objects were not tested",
+        "3 of 3 changed objects were not exercised",
     )
     coverage = index_coverage(result)
     assert coverage["HTTPRoute shop/wiki"]["evidence"] == "answered"
@@ -126,10 +126,10 @@ def test_a_pod_security_level_that_rejects_the_next_pod_is_red(home):
         return home.run("verify", "--network=websites", "--inventory=plain.toml")
 
     rejected, admitted = verify_level("restricted"), verify_level("baseline")
-    reasons = {problem["object"]: problem["reason"] for problem in rejected["problems"]}
-    reasons.pop("CronJob shop/report", None)  # another test may have created it
-    assert reasons == {"Deployment shop/auth": "NextPodRefused", "Deployment shop/wiki": "NextPodRefused"}
-    assert all("Namespace shop" in problem["change"] for problem in rejected["problems"])
+    (problem,) = rejected["problems"]
+    assert (problem["reason"], "Namespace shop" in problem["change"]) == ("NextPodRefused", True)
+    rejected_workloads = {problem["object"], *(effect.partition(" (")[0] for effect in problem["effects"])}
+    assert rejected_workloads >= {"Deployment shop/auth", "Deployment shop/wiki"}
     assert admitted["verdict"] == "green", admitted
 
 
@@ -145,7 +145,7 @@ def test_the_journey_of_the_changed_application_tests_it_and_gets_the_commit(hom
     options = "--network=websites", "--inventory=suite/inventory.toml", "--profile=smoke"
     home.push(replace(HEALTHY, paths=("/", "/api")), "add an API")
     home.server.kubectl("-n", "shop", "label", "deployment/wiki", "team=docs")
-    result = home.verify(*options, "--require-coverage")
+    result = home.verify(*options, "--require-coverage", "--accept-changes")
     assert result["verdict"] == "green", result
     assert [entry["scenarios"] for entry in result["coverage"]["objects"]] == [["wiki-journey"]] * 2
     results = json.loads(Path(result["report"]).with_name("run.json").read_text())

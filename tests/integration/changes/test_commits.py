@@ -171,7 +171,7 @@ def test_what_a_chart_renders_is_laid_on_the_commit_of_its_release(repository):
 def test_of_two_commits_that_change_the_object_neither_is_named(repository):
     ids = [repository.commit("Update", {"base/web.yaml": deployment("web", image)}) for image in ("a", "b")]
     found = changes.blame_change(repository.new_image(), repository.folder)
-    assert (found.commit, found.revert) == (None, f"git revert --no-edit {ids[1][:10]} {ids[0][:10]}")
+    assert (found.commit, found.revert) == (None, "")
 
 
 def test_no_commit_is_named_or_reverted_if_none_has_touched_the_object(repository):
@@ -197,7 +197,7 @@ def test_without_a_checkout_that_has_the_revisions_only_the_range_is_known(repos
     revisions = f"{repository.first[:10]}..{head[:10]}"
     for folder in (None, tmp_path_factory.mktemp("empty"), repository.folder / "absent"):
         found = changes.blame_change(repository.new_image(), folder)
-        assert (str(found), found.revert) == (f"within {revisions}", f"git revert --no-edit {revisions}")
+        assert (str(found), found.revert) == (f"within {revisions}", "")
 
 
 def test_an_edit_by_hand_is_laid_on_no_commit(repository):

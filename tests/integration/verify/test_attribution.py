@@ -9,7 +9,7 @@ import yaml
 from clusterspec.reports.digest import DigestEntry, build_digest
 from clusterspec.reports.model import Cause
 from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.verify import verdict
+from clusterspec.verify import _faults, verdict
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import BaselineRun
@@ -85,7 +85,7 @@ def test_a_regression_warning_gets_a_commit_only_if_its_object_is_affected(tmp_p
     assert not unrelated.cause.change
 
 
-def test_websites_that_fail_alike_by_one_change_are_one_problem(tmp_path):
+def test_websites_that_fail_by_one_change_are_one_problem(tmp_path):
     comparison, snapshot = pushed(["elsewhere"], tmp_path)
     run = recorded(snapshot)
     failures = {
@@ -102,8 +102,7 @@ def test_websites_that_fail_alike_by_one_change_are_one_problem(tmp_path):
     seen = replace(build_digest(run, evaluate_run(run)), problems=problems)
     look = ClusterObservation(snapshot, comparison, run.scenarios, is_final=True)
     found = verdict.decide(verdict.Evidence(look, [seen], run.scenarios, GitHistory(tmp_path)))
-    assert [entry.cause.affects for entry in found.problems] == [
-        ("a.example.org", "b.example.org"),
-        ("c.example.org",),
-    ]
-    assert all(entry.cause.commit for entry in found.problems)
+    [problem], _ = _faults.merge_by_fault(found.problems, [])
+    assert problem.cause.affects == ("a.example.org", "b.example.org")
+    assert problem.cause.effects[-1] == "Name c.example.org (c.example.org is down)"
+    assert problem.cause.commit

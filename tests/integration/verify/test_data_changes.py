@@ -134,6 +134,18 @@ def build_application(
         ('{\n  "db": "sqlite:////data/@.db",\n}', [MOVED]),
         ("dir /data/@", [MOVED]),
         ("[database]\nNAME = @", [MOVED]),
+        ("[attachment]\nPATH = data/@", [MOVED]),
+        ("[lfs]\nPATH = @", [MOVED]),
+        ("[picture]\nAVATAR_UPLOAD_PATH = /var/lib/@", [MOVED]),
+        ("media_store_path: ./@", [MOVED]),
+        ('{\n  "uploadDir": "../@",\n}', [MOVED]),
+        ("dir ./@", [MOVED]),
+        ("[server]\nSTATIC_ROOT_PATH = public/@", []),
+        ("[indexer]\nISSUE_INDEXER_PATH = indexers/@", []),
+        ("[repository.upload]\nTEMP_PATH = data/@", []),
+        ("metrics_path: stats/@", []),
+        ("ingress:\n  path: /@", []),
+        ("[storage]\nPATH = https://example.org/@", []),
         ("[log]\nROOT_PATH = /data/@", []),
         ("cache_dir: /data/@", []),
         ("# ROOT = /data/@", []),
@@ -154,6 +166,9 @@ def test_a_configuration_file_that_moves_data_is_a_warning(template, warnings, t
     [
         ({}, {"env": {"PGDATA": "/data/pgdata"}}, [MOVED]),
         ({"args": ["--store", "/data/a"]}, {"args": ["--store", "/srv/a"]}, [MOVED]),
+        ({}, {"config": "[attachment]\nPATH = data/attachments"}, [MOVED]),
+        ({}, {"env": {"GITEA__attachment__PATH": "files"}}, [MOVED]),
+        ({}, {"args": ["--storage.tsdb.path=data/"]}, [MOVED]),
         ({}, {"mount": {"subPath": "app"}}, [MOVED]),
         ({}, {"mount": {"mountPath": "/srv"}}, [MOVED]),
         ({}, {"volume": {"name": "data", "emptyDir": {}}}, [MOVED]),
@@ -174,6 +189,24 @@ def test_a_configuration_file_that_moves_data_is_a_warning(template, warnings, t
 def test_a_pod_template_that_endangers_data_is_a_warning(before, after, warnings, tmp_path):
     result = verify_change(tmp_path, build_application(**before), build_application(**after))
     assert named(entry for entry in result.warnings if not entry.scenarios) == warnings
+
+
+def test_a_relative_path_that_an_older_release_did_not_record_has_not_changed(tmp_path):
+    workstation, config = Workstation(tmp_path), "[lfs]\nPATH = lfs\n[ui]\nTITLE = "
+    file = workstation.check(build_application(f"{config}old")).folders[0] / "fingerprint.json.gz"
+    stored = json.loads(gzip.decompress(file.read_bytes()))
+    del stored["records_all_paths"], stored["objects"]["Deployment shop/web"]["data_settings"]
+    file.write_bytes(gzip.compress(json.dumps(stored).encode()))
+    assert not workstation.verify(build_application(f"{config}new")).warnings
+
+
+@pytest.mark.parametrize(("path", "accepts", "count"), [("b", False, 1), ("b", True, 0), ("a", False, 0)])
+def test_the_warning_stays_until_it_is_reverted_or_accepted(path, accepts, count, tmp_path):
+    workstation = Workstation(tmp_path)
+    workstation.check(build_application("ROOT = /data/a"))
+    workstation.verify(build_application("ROOT = /data/b"))
+    workstation.verify(build_application(f"ROOT = /data/{path}", env={"TZ": "UTC"}), accepts_changes=accepts)
+    assert named(workstation.verify(build_application(f"ROOT = /data/{path}")).warnings) == [MOVED] * count
 
 
 def test_the_warning_names_the_setting_and_its_commit(tmp_path):

@@ -117,7 +117,8 @@ def test_the_commit_of_a_finding(cause, edits, commit, candidates, tmp_path):
     blame = origin_of(cause, edits, tmp_path).blame
     assert (blame.commit and blame.commit.subject) == commit
     assert sorted(found.subject for found in blame.candidates) == candidates
-    assert bool(blame.revert) == bool(candidates)
+    # Reverting "command again" would restore a command that has never worked either.
+    assert bool(blame.revert) == (commit not in {None, "command again"})
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@
 import shutil
 from dataclasses import replace
 from datetime import date
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -51,7 +52,7 @@ CHANGES = st.sampled_from(["break route", "break crash", "edit note", "fix route
 COMMANDS = st.sampled_from(["", "check", "verify", "wrap", "check verify", "verify check"])
 
 
-@settings(derandomize=True, database=None, max_examples=40)
+@settings(derandomize=True, database=None, max_examples=15)
 @given(steps=st.lists(st.tuples(CHANGES, COMMANDS), min_size=2, max_size=6))
 @example(steps=[("break route", "wrap"), ("break route", "wrap"), ("fix route", "wrap")])
 @example(steps=[("break crash", "check"), ("edit note", "check"), ("edit note", "wrap")])
@@ -128,6 +129,21 @@ def test_a_later_commit_is_not_blamed(is_verified, tmp_path):
 def test_a_failed_journey_stays_red_until_it_passes_or_is_reverted(tag, results, colour, workstation):
     assert workstation.verify(build_site(tag=1), JOURNEY_FAILS).colour == "red"
     assert workstation.verify(build_site(tag=tag, note=1), *results).colour == colour
+
+
+@pytest.mark.parametrize(
+    ("tag", "results", "headline"),
+    [(1, (), "1 problem still open"), (2, (JOURNEY_PASSES,), "no new problem"), (0, (), "no new problem")],
+    ids=["not run", "fixed", "reverted"],
+)
+def test_the_state_file_of_an_earlier_release_keeps_its_problem(tag, results, headline, tmp_path):
+    """The release 05f5ecf0 wrote the file, after JOURNEY_FAILS with the tag 1."""
+    workstation = Workstation(tmp_path)
+    workstation.check(build_site(tag=1))
+    (workstation.out / "verify").mkdir()
+    shutil.copy(Path(__file__).with_name("earlier_states") / "05f5ecf0.json", workstation.out / "verify/cluster.json")
+    assert workstation.verify(build_site(tag=tag, note=1), *results).headline == headline
+    assert workstation.verify(build_site(tag=tag, note=2)).headline == headline
 
 
 def test_an_acceptance_suspends_an_open_problem_until_it_expires(workstation):

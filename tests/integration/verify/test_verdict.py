@@ -47,7 +47,7 @@ def test_a_further_crash_is_red_although_its_scenario_was_red_already(tmp_path):
     assert seconds < 60, "it has not waited for the end of the rollout"
     cause = found.problems[0].cause
     assert f"image: example.org/app:1 → {NEXT}" in cause.change
-    assert (cause.commit, cause.revert) == ("", f"git revert --no-edit {OLD[:10]}..{NEW[:10]}")
+    assert (cause.commit, cause.revert) == ("", ""), "the range may also contain a fix"
 
 
 def test_an_image_that_does_not_exist_ends_the_wait_at_once(tmp_path):

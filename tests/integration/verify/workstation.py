@@ -12,7 +12,8 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import codec, store
 from clusterspec.reports.digest import build_digest
 from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.verify import verdict
+from clusterspec.runner.scenario_dependencies import ScenarioDependencies
+from clusterspec.verify import _relevance, verdict
 from clusterspec.verify.baseline import Baseline
 from clusterspec.verify.carry_over import CarryOver
 from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, BaselineRun
@@ -45,22 +46,50 @@ class Workstation:
             tuple(store.list_run_folders(self.out)),
         )
 
-    def verify(self, site, *results, before=None, commit=None, accepted=(), allowed=()):
-        """`before` is the check that precedes a wrapped command; `results` are those of further scenarios."""
+    def verify(self, site, *results, before=None, commit=None, journeys=None, **options):
+        """`before` is the check that precedes a wrapped command; `results` are those of further scenarios.
+
+        `journeys` returns the results for the selected objects and scenario ids, unless the check stops the run.
+        """
         snapshot, fingerprint = observe(site)
+        self.history = GitHistory(self.history.folder)
         target = commit and TargetCommit(commit, self.history)
         comparison = Baseline(self.out, "home", target, before).compare(snapshot, fingerprint)
         facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
-        run = self._save(snapshot, fingerprint, results, facts)
-        observation = ClusterObservation(snapshot, comparison, run.scenarios, is_final=True)
-        evidence = verdict.Evidence(
-            observation, [build_digest(run, evaluate_run(run))], run.scenarios, self.history, target
-        )
-        carry_over = CarryOver(observation, self.out, "home", self.history, accepted, allowed)
-        return carry_over.complete(verdict.decide(evidence), Redactor())
+        runs = [self._save(snapshot, fingerprint, results, facts)]
+        observation = ClusterObservation(snapshot, comparison, runs[0].scenarios, is_final=True)
 
-    def _save(self, snapshot, fingerprint, results, facts):
-        run = recorded(snapshot)
+        def decide():
+            digests = [build_digest(run, evaluate_run(run)) for run in runs]
+            scenarios = [result for run in runs for result in run.scenarios]
+            starts = ScenarioDependencies(fingerprint, {}).starts
+            return verdict.decide(
+                verdict.Evidence(observation, digests, scenarios, self.history, target, starts=starts)
+            )
+
+        found = decide()
+        if journeys and not any(_relevance.stops_scenarios(comparison, entry) for entry in found.problems):
+            blamed = _relevance.list_objects_with_open_problems(comparison, found.problems)
+            selected = {change.object for change in comparison.differences}.union(
+                *comparison.series.list_selected("conformance", blamed), comparison.scenarios_to_repeat
+            )
+            if selected_results := journeys(selected):
+                runs.append(self._save(None, fingerprint, selected_results, {}, like=runs[0]))
+            found = replace(decide(), completed_profile="conformance")
+        carry_over = CarryOver(
+            observation,
+            self.out,
+            "home",
+            self.history,
+            options.get("accepted", ()),
+            options.get("allowed", ()),
+            runs[0].id,
+            options.get("accepts_changes", False),
+        )
+        return carry_over.complete(found, Redactor())
+
+    def _save(self, snapshot, fingerprint, results, facts, like=None):
+        run = replace(like, scenarios=()) if like else recorded(snapshot)
         run = replace(
             run,
             id=store.new_run_id(),

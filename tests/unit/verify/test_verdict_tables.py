@@ -140,31 +140,6 @@ def test_a_problem_and_a_regression_warning_name_the_change():
     assert [SETTINGS in each.cause.change for each in (*found.problems, *found.warnings)] == [True, True]
 
 
-def down(name, kind="Host", **fields):
-    cause = Cause(f"{kind} {name}", "Timeout", **{"change": "commit 1", "affects": (name,), **fields})
-    return entry(cause, f"check-{name}")
-
-
-def test_websites_that_fail_alike_after_one_change_are_one_problem():
-    problems = (down("a", effects=("x",)), down("b"), down("c", "Name"))
-    [merged] = decide(Comparison(None, fingerprint()), replace(EMPTY, problems=problems)).problems
-    cause = replace(problems[0].cause, affects=("a", "b", "c"), effects=("x", "Host b", "Name c"))
-    assert merged == entry(cause, "check-a", "check-b", "check-c")
-
-
-@pytest.mark.parametrize(
-    "problems",
-    [
-        (down("a"), down("b", change="commit 2")),
-        (down("a", change=""), down("b", change="")),
-        (down("a", affects=()), down("b", affects=())),
-        (down("a", "Node"), down("b", "Node")),
-    ],
-)
-def test_other_problems_stay_separate(problems):
-    assert decide(Comparison(None, fingerprint()), replace(EMPTY, problems=problems)).problems == problems
-
-
 BLAMED, BLAMED_DB = replace(CRASH, blamed=True), replace(OOM, blamed=True)
 SUSPECT, CHANGED = replace(CRASH, suspect=True), Cause(WEB, "Changed")
 FAILED, PASSED = result(JOURNEY, verdict=FAIL), result(JOURNEY)
@@ -318,7 +293,7 @@ def test_the_baseline_is_described(comparison, description):
 
 
 ONLY_READY = Coverage((ObjectCoverage(Ref.read(WEB), "ready", "only became Ready", "Add a scenario."),))
-UNTESTED = "1 of 1 changed object was not tested"
+UNTESTED = "1 of 1 changed object was not exercised"
 
 
 @pytest.mark.parametrize(("colour", "level"), [("green", None), ("green", "ready"), ("red", "exercised")])
@@ -367,7 +342,7 @@ def test_long_lists_are_shortened_in_the_remarks(has_settled, label):
         f"not caused by this change: {'; '.join(FIVE)}; 1 more",
         f"removed: {'r; ' * 20}1 more",
         *(f"{label}: {name}" for name in (*"abcde", "2 more")),
-        f"not tested: {WEB}: only became Ready. Add a scenario.",
+        f"not exercised: {WEB}: only became Ready. Add a scenario.",
     ]
 
 

@@ -1,0 +1,136 @@
+"""Reports the problems that one change has caused as one entry, with the others as its effects."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from datetime import timedelta
+
+from clusterspec import text
+from clusterspec.changes.data_risks import VOLUME_DELETED
+from clusterspec.findings.slugs import format_reason
+from clusterspec.reports.digest import DigestEntry
+from clusterspec.reports.findings import CHANGED_REASON
+from clusterspec.reports.model import Cause, Scenario, Verdict
+from clusterspec.verify._records import OriginalValues
+
+_NEGATIVE_TEST = re.compile(r"(?i)\b(?:rejects?|rejected|refuses?|refused|denies|denied|cannot|forged)\b")
+
+
+@dataclass(frozen=True, slots=True)
+class AttributedEntry(DigestEntry):
+    """A problem or a warning with the changes to which it is attributed.
+
+    Attributes:
+        original_values: The values that the changes have replaced.
+        commits: The ids of the commits that may have made the changes.
+        is_on_path: Whether the failing object is known to depend on the changes.
+        is_carried: Whether the problem is from before the current change.
+
+    """
+
+    original_values: OriginalValues | None = None
+    commits: tuple[str, ...] = ()
+    is_on_path: bool = False
+    is_carried: bool = False
+
+    @classmethod
+    def of(cls, entry: DigestEntry) -> AttributedEntry:
+        """Return an entry as this class."""
+        return (
+            entry if isinstance(entry, cls) else cls(entry.cause, entry.scenarios, entry.root, entry.is_new)
+        )
+
+    @property
+    def objects(self) -> set[str]:
+        """The changed objects."""
+        return set(self.original_values or ())
+
+
+def _is_unconfirmed(cause: Cause) -> bool:
+    return cause.suspect or cause.blamed or not cause.object
+
+
+def _has_same_fault(first: AttributedEntry, other: AttributedEntry) -> bool:
+    if VOLUME_DELETED.reason in {first.reason, other.reason}:
+        return False
+    if first.objects.isdisjoint(other.objects):
+        # A commit can be known without its objects, as when it changes a Secret's value.
+        return (
+            not (first.objects or other.objects)
+            and len(first.commits) == 1
+            and first.commits == other.commits
+        )
+    is_vague = _is_unconfirmed(other.cause) or not other.is_on_path
+    if is_vague and not set(first.commits).isdisjoint(other.commits):
+        return True
+    # With several candidates, two confirmed problems may each have their own cause.
+    is_one_change = len(first.commits) == 1 or len(first.objects | other.objects) == 1 or is_vague
+    is_same_symptom = first.reason == other.reason and first.objects == other.objects
+    return set(first.commits) == set(other.commits) and (is_one_change or is_same_symptom)
+
+
+def _rank(entry: AttributedEntry) -> tuple[bool, ...]:
+    cause = entry.cause
+    return cause.suspect, not cause.object, cause.blamed, not entry.is_carried, not cause.affects
+
+
+def merge_by_fault(
+    problems: Sequence[AttributedEntry], warnings: Sequence[AttributedEntry]
+) -> tuple[list[AttributedEntry], list[AttributedEntry]]:
+    """Return one problem for each fault, new ones first, and the warnings that are not effects of a problem."""
+    groups: list[list[AttributedEntry]] = []
+    for entry in sorted(problems, key=_rank):
+        if group := next((group for group in groups if _has_same_fault(group[0], entry)), None):
+            group.append(entry)
+        else:
+            groups.append([entry])
+    groups.sort(key=lambda group: min(map(problems.index, group)))
+    merged = [replace(group[0], is_carried=any(entry.is_carried for entry in group)) for group in groups]
+    separate: list[AttributedEntry] = []
+    for warning in warnings:
+        # A warning about data has no scenario, and its advice must stay visible.
+        matching = (group for group in groups if warning.scenarios and _has_same_fault(group[0], warning))
+        next(matching, separate).append(warning)
+    entries = (_add_effects(first, group[1:]) for first, group in zip(merged, groups, strict=True))
+    return sorted(entries, key=lambda entry: entry.is_carried), separate
+
+
+def _add_effects(first: AttributedEntry, others: Sequence[AttributedEntry]) -> AttributedEntry:
+    alike = (entry for entry in (first, *others) if entry.reason == first.reason)
+    effects = [effect for entry in others for effect in _describe_effects(entry)]
+    cause = replace(
+        first.cause,
+        affects=tuple(dict.fromkeys(host for entry in alike for host in entry.cause.affects)),
+        effects=tuple(dict.fromkeys((*effects, *first.cause.effects))),
+        evidence=(*first.cause.evidence, *(f"It causes: {entry.cause.headline}" for entry in others)),
+    )
+    scenarios = tuple(dict.fromkeys(scenario for entry in (first, *others) for scenario in entry.scenarios))
+    return replace(first, cause=cause, scenarios=scenarios)
+
+
+def _describe_effects(entry: AttributedEntry) -> list[str]:
+    cause = entry.cause
+    if cause.suspect or not cause.object:
+        return [f"the failure of {scenario}" for scenario in entry.scenarios]
+    return [f"{cause.object} ({entry.outage or format_reason(cause.reason)})"]
+
+
+def dismiss_provoked_suspect(entry: AttributedEntry, results: Iterable[Scenario]) -> AttributedEntry:
+    """Report only the failure if its suspect, such as a logged error, began during one of our negative tests."""
+    cause, began = entry.cause, text.parse_utc_time(entry.cause.since)
+    if not (cause.suspect and began) or cause.reason == CHANGED_REASON or cause.affects:
+        return entry
+    for result in results:
+        started = text.parse_utc_time(result.started)
+        is_negative = result.verdict is Verdict.PASS and _NEGATIVE_TEST.search(result.name)
+        if (
+            is_negative
+            and started
+            and timedelta() <= began - started <= timedelta(seconds=result.seconds + 1)
+        ):
+            message = "" if entry.observations else "The scenario failed, and no cause was found."
+            failure = Cause("", "", message, change=cause.change, commit=cause.commit, revert=cause.revert)
+            return replace(entry, cause=failure)
+    return entry

@@ -1,0 +1,311 @@
+"""Keeps one record for each changed object, until the object is exercised, reverted or accepted.
+
+A record holds the object's state before each of its open edits. `Series.rewind` puts those states back into the
+baseline, so that selection, coverage and blame treat the edits like those of the current change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from functools import cached_property
+
+from clusterspec import text
+from clusterspec.changes import Difference, FieldChange, Fingerprint, diff, suspect_fields
+from clusterspec.changes.model import DesiredState, strip_kustomize_hash
+from clusterspec.findings.ref import Ref
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.verify.activation import Activation, changes_behaviour
+from clusterspec.verify.coverage import ObjectCoverage
+
+_MAX_EDITS = 10
+_MAX_AGE = timedelta(days=30)
+"""An object that has been in use for this long without a problem counts as accepted."""
+_ABSENT = "(absent)"
+_EXISTENCE = ""
+"""The key in `OriginalValues` for an object that was added or removed."""
+
+OriginalValues = Mapping[str, Mapping[str, str]]
+"""For each object, the values that a change has replaced, by field path."""
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """One verified change to an object.
+
+    Attributes:
+        baseline: The id of the run with which its verification compared.
+        run: The id of the first run of its verification.
+        taken: The time at which the baseline read the cluster.
+        key: The digest key of `state`.
+        name: The object's name before the edit, which differs for a generated ConfigMap.
+        state: The object before the edit; None if it did not exist.
+        applier: The Kustomization or Application that applied the edit, if any.
+        revisions: The revision that each source of the applier had before the edit.
+        was_red: Whether its verification found a new problem, which may have hidden another one.
+
+    """
+
+    baseline: str
+    run: str
+    taken: str
+    key: str
+    name: Ref
+    state: DesiredState | None = None
+    applier: Ref | None = None
+    revisions: tuple[str, ...] = ()
+    was_red: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ObjectRecord:
+    """A changed object that nothing has exercised, or to which an open problem is attributed.
+
+    Attributes:
+        object: The object, without the hash suffix of a generated name.
+        edits: Its edits, oldest first.
+        is_dormant: Whether the last verification found that no pod or Job had started with the new version.
+        profile: The profile whose affected scenarios have all run since the last edit; "" if there is none.
+
+    """
+
+    object: Ref
+    edits: tuple[Edit, ...]
+    is_dormant: bool = False
+    profile: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """What a verification has established.
+
+    Attributes:
+        run: The id of its first run.
+        blamed: The objects to which an open problem is attributed.
+        warned: The objects to which an open warning is attributed.
+        profile: The profile whose affected scenarios have all run, if any.
+        is_red: Whether it has found a new problem.
+
+    """
+
+    run: str
+    coverage: Sequence[ObjectCoverage]
+    blamed: Collection[str] = ()
+    warned: Collection[str] = ()
+    failed_scenarios: Collection[str] = ()
+    profile: str = ""
+    is_red: bool = False
+    accepts_changes: bool = False
+
+
+def identify(ref: Ref) -> Ref:
+    """Return the name that all generations of an object share."""
+    return Ref(ref.kind, ref.namespace, strip_kustomize_hash(ref.name))
+
+
+def is_derived(difference: Difference) -> bool:
+    """Whether a controller made a change without a commit or a person behind it."""
+    is_generated = len(difference.declared_by) > 1 or difference.object.kind == "Secret"
+    return is_generated and not (difference.range or difference.is_by_hand)
+
+
+def _find_generation(fingerprint: Fingerprint, identity: Ref) -> Ref | None:
+    """Return the newest object with this name, with or without a hash suffix."""
+    if identity in fingerprint.objects:
+        return identity
+    refs = (ref for ref in fingerprint.objects if ref.startswith(identity) and identify(ref) == identity)
+    return max(refs, key=lambda ref: fingerprint.objects[ref].written, default=None)
+
+
+def read_original_values(before: Fingerprint, differences: Sequence[Difference]) -> OriginalValues:
+    """Return the values that some changes have replaced."""
+    values: dict[str, Mapping[str, str]] = {}
+    for difference in differences:
+        ref = difference.object
+        old_ref = ref if ref in before.objects else _find_generation(before, identify(ref))
+        old = before.objects[old_ref].fields if old_ref else {}
+        paths = [field.path for field in difference.fields] if difference.action == "changed" else [*old]
+        values[identify(ref)] = {
+            _EXISTENCE: _ABSENT if difference.action == "added" else "",
+            **{
+                path: old.get(path, _ABSENT)
+                for path in paths
+                if not suspect_fields.is_inert(difference, FieldChange(path, "changed"))
+            },
+        }
+    return values
+
+
+def has_original_values(fingerprint: Fingerprint, values: OriginalValues) -> bool:
+    """Whether all replaced values are back. A Secret's values are not recorded, so they are never known to be."""
+
+    def is_restored(identity: Ref, original: Mapping[str, str]) -> bool:
+        ref = _find_generation(fingerprint, identity)
+        if original[_EXISTENCE] == _ABSENT:
+            return ref is None and fingerprint.lacks(identity)
+        fields = {path: value for path, value in original.items() if path != _EXISTENCE}
+        return (
+            ref is not None
+            and identity.kind != "Secret"
+            and bool(fields)
+            and all(
+                fingerprint.objects[ref].fields.get(path, _ABSENT) == value for path, value in fields.items()
+            )
+        )
+
+    return bool(values) and all(is_restored(Ref.read(name), original) for name, original in values.items())
+
+
+class Series:
+    """The open records as of one verification.
+
+    Args:
+        records: The stored records.
+        baseline: The id of the baseline run. Edits since then are part of the current change, and are ignored.
+        before: The fingerprint of the baseline run.
+        now: The current fingerprint.
+        snapshot: The current objects, which show whether pods have restarted.
+
+    """
+
+    def __init__(
+        self,
+        records: Sequence[ObjectRecord],
+        baseline: str,
+        before: Fingerprint | None,
+        now: Fingerprint,
+        snapshot: Snapshot | None = None,
+    ) -> None:
+        self._baseline, self._before, self._now, self._snapshot = baseline, before, now, snapshot
+        self._stored = {record.object: record for record in records}
+        self.records: dict[Ref, ObjectRecord] = {}
+        for record in records if before else ():
+            edits = tuple(edit for edit in record.edits if edit.baseline < baseline and edit.key == now.key)
+            if edits:
+                self.records[record.object] = replace(record, edits=edits)
+
+    def rewind(self, is_open: Callable[[ObjectRecord, Edit], bool] = lambda *_: True) -> Fingerprint | None:
+        """Return the baseline as it would be without each record's first such edit and those that followed."""
+        edits = {
+            identity: edit
+            for identity, record in self.records.items()
+            if (edit := next((edit for edit in record.edits if is_open(record, edit)), None))
+        }
+        if self._before is None or not edits:
+            return self._before
+        objects = {ref: state for ref, state in self._before.objects.items() if identify(ref) not in edits}
+        objects |= {edit.name: edit.state for edit in edits.values() if edit.state}
+        newest_first = sorted(edits.values(), key=lambda edit: edit.baseline, reverse=True)
+        oldest = {edit.applier: iter(edit.revisions) for edit in newest_first if edit.revisions}
+        revisions = tuple(
+            replace(revision, applied=old, attempted=old)
+            if (old := next(oldest.get(revision.applier, iter(())), ""))
+            else revision
+            for revision in self._before.revisions
+        )
+        return replace(self._before, taken=newest_first[-1].taken, objects=objects, revisions=revisions)
+
+    @cached_property
+    def differences(self) -> Mapping[Ref, Difference]:
+        """For each record whose object has not been reverted, the sum of its edits and of the current change."""
+        original = self.rewind()
+        if original is None:
+            return {}
+        differences = (
+            diff.diff_object(
+                original, self._now, _find_generation(self._now, identity) or record.edits[0].name
+            )
+            for identity, record in self.records.items()
+        )
+        return {
+            identify(difference.object): difference
+            for difference in differences
+            if difference and changes_behaviour(difference)
+        }
+
+    @cached_property
+    def activated(self) -> set[Ref]:
+        """The objects whose earlier change may have taken effect only after the last verification."""
+        dormant = [identity for identity in self.differences if self.records[identity].is_dormant]
+        if not dormant or self._snapshot is None:
+            return set(dormant)
+        activation = Activation(self._snapshot, self._now)
+        return {ref for ref in dormant if activation.find_outdated_workload(self.differences[ref]) is None}
+
+    def list_selected(self, profile: str, blamed: Collection[str]) -> tuple[list[Ref], list[Ref]]:
+        """Return the objects that select all scenarios that they affect, and those that select only journeys.
+
+        Scenarios that have run without exercising an object would not do so in another run, but the user may have
+        added a journey. A ``blamed`` object, whose problem persists, selects nothing: its scenarios would time out.
+        """
+        unblamed = [identity for identity in self.differences if identity not in blamed]
+        complete = [
+            identity
+            for identity in unblamed
+            if identity in self.activated or self.records[identity].profile not in {profile, "conformance"}
+        ]
+        with_all = [self.differences[identity].object for identity in complete]
+        return with_all, [self.differences[ref].object for ref in unblamed if ref not in complete]
+
+    def update(self, differences: Sequence[Difference], outcome: Outcome) -> tuple[ObjectRecord, ...]:
+        """Return the records that remain open after the current change."""
+        if self._before is None:
+            return () if outcome.accepts_changes else tuple(self._stored.values())
+        return tuple(
+            record
+            for record in self._iter_open_records(self._before, differences, outcome)
+            if record.object in outcome.blamed or not (outcome.accepts_changes or self._has_expired(record))
+        )
+
+    def _iter_open_records(
+        self, before: Fingerprint, differences: Sequence[Difference], outcome: Outcome
+    ) -> Iterator[ObjectRecord]:
+        changed = {identify(change.object): change for change in differences if changes_behaviour(change)}
+        evidence = {identify(entry.object): entry for entry in outcome.coverage}
+        for identity in dict.fromkeys((*self._stored, *changed)):
+            record, change, entry = self.records.get(identity), changed.get(identity), evidence.get(identity)
+            if not (_find_generation(self._now, identity) or self._now.lacks(identity) or change):
+                yield self._stored[identity]  # This run did not read the object.
+            elif entry and (identity in self.differences if record else change and not is_derived(change)):
+                edits = record.edits if record else ()
+                if change:
+                    edits = (*edits, self._make_edit(before, change, outcome))
+                if identity in {*outcome.blamed, *outcome.warned} or not _is_exercised(entry, outcome):
+                    completed = "" if identity in outcome.blamed else outcome.profile
+                    profile = _choose_profile(record if change is None else None, completed)
+                    yield ObjectRecord(
+                        identity, (edits[0], *edits[1:][-_MAX_EDITS:]), entry.is_dormant, profile
+                    )
+
+    def _make_edit(self, before: Fingerprint, change: Difference, outcome: Outcome) -> Edit:
+        ref = change.object
+        name = ref if ref in before.objects else _find_generation(before, identify(ref)) or ref
+        revisions = tuple(old.applied for old in before.revisions if old.applier == change.applier)
+        return Edit(
+            self._baseline,
+            outcome.run,
+            before.taken,
+            before.key,
+            name,
+            before.objects.get(name),
+            change.applier,
+            revisions or (change.range or ())[:1],
+            outcome.is_red,
+        )
+
+    def _has_expired(self, record: ObjectRecord) -> bool:
+        now, edited = text.parse_utc_time(self._now.taken), text.parse_utc_time(record.edits[-1].taken)
+        is_earlier = record.edits[-1].baseline != self._baseline
+        return is_earlier and not record.is_dormant and bool(now and edited and now - edited > _MAX_AGE)
+
+
+def _is_exercised(entry: ObjectCoverage, outcome: Outcome) -> bool:
+    """Whether a passing scenario or a Job used an object, in a run that a problem did not cut short."""
+    has_passed = not entry.scenarios or any(name not in outcome.failed_scenarios for name in entry.scenarios)
+    return entry.level == "exercised" and has_passed and bool(outcome.profile or not outcome.is_red)
+
+
+def _choose_profile(unchanged: ObjectRecord | None, completed: str) -> str:
+    earlier = unchanged.profile if unchanged else ""
+    return earlier if earlier == "conformance" or not completed else completed

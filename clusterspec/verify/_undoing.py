@@ -1,0 +1,144 @@
+"""Recognizes the reverts and repairs of open problems, and withholds a revert command that would undo one."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, _reverts, commits, origin
+from clusterspec.changes.suspect_fields import is_inert
+from clusterspec.findings.ref import Ref
+from clusterspec.reports.model import Cause
+from clusterspec.verify._faults import AttributedEntry
+from clusterspec.verify._records import has_original_values, identify
+from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.state_file import OpenProblem
+
+_MAX_FIXES = 100
+
+
+def is_reverted(problem: OpenProblem, fingerprint: Fingerprint, checkout: Checkout) -> bool:
+    """Whether the change behind a problem has been undone, according to the objects or to Git."""
+    specs = problem.original_specs
+    return (
+        has_original_values(fingerprint, problem.original_values)
+        or bool(specs and all(_digest_spec(fingerprint, Ref.read(name)) == specs[name] for name in specs))
+        or bool(
+            problem.cause.commit
+            and _reverts.is_reverted(checkout, problem.cause.commit, _list_revisions(fingerprint))
+        )
+    )
+
+
+def _digest_spec(fingerprint: Fingerprint, ref: Ref) -> str:
+    """Return the digest of `OpenProblem.original_specs`."""
+    if ref not in fingerprint.objects:
+        return ""
+    fields = sorted(
+        (path, value)
+        for path, value in fingerprint.objects[ref].fields.items()
+        if not is_inert(Difference(ref, "changed"), FieldChange(path, "changed"))
+    )
+    return hashlib.sha256(ascii(fields).encode()).hexdigest()
+
+
+def _list_revisions(fingerprint: Fingerprint) -> list[str]:
+    return [revision.attempted for revision in fingerprint.revisions]
+
+
+def list_blamed_objects(problem: OpenProblem) -> set[str]:
+    """Return the changed objects to which a problem is attributed."""
+    return {*problem.original_values, *(identify(Ref.read(name)) for name in problem.original_specs)}
+
+
+def find_reverted_objects(comparison: Comparison, checkout: Checkout) -> set[str]:
+    """Return the objects whose change caused an open problem or warning, and has been undone."""
+    return {
+        name
+        for problem in (*comparison.state.problems, *comparison.state.warnings)
+        if is_reverted(problem, comparison.now, checkout)
+        for name in list_blamed_objects(problem)
+    }
+
+
+@dataclass(frozen=True, slots=True)
+class Repairs:
+    """The changes that have resolved a problem, or may have.
+
+    Attributes:
+        commits: The ids of such commits, including those of earlier verifications.
+        objects: The objects that the current change has edited in this way.
+
+    """
+
+    commits: tuple[str, ...]
+    objects: frozenset[str]
+
+    @classmethod
+    def find(
+        cls,
+        comparison: Comparison,
+        checkout: Checkout,
+        problems: Sequence[AttributedEntry],
+        mended: Sequence[Cause],
+    ) -> Repairs:
+        """Find the repairs in the current change. ``problems`` are those that were observed after it."""
+        changes = [*_iter_repairs(comparison, checkout, problems, mended)]
+        ids = (
+            commit.id for change in changes for commit in commits.blame_change(change, checkout).candidates
+        )
+        all_ids = [*dict.fromkeys((*comparison.state.fixes, *ids))]
+        return cls(tuple(all_ids[-_MAX_FIXES:]), frozenset(identify(change.object) for change in changes))
+
+    def guard(self, entry: AttributedEntry, now: Fingerprint, checkout: Checkout) -> AttributedEntry:
+        """Remove a revert command that would undo a repair, or that no longer applies."""
+        cause = entry.cause
+        if cause.commit in self.commits and not entry.is_carried:
+            note = "it may also have fixed an earlier problem, so a revert is not safe"
+            return replace(entry, cause=replace(cause, change=f"{cause.change}; {note}", revert=""))
+        if cause.revert.startswith("git "):
+            is_safe = cause.commit not in self.commits and _reverts.can_still_revert(
+                checkout, cause.commit, _list_revisions(now)
+            )
+        else:
+            is_safe = self.objects.isdisjoint(entry.objects)
+        return entry if is_safe else replace(entry, cause=replace(cause, revert=""))
+
+
+def _iter_repairs(
+    comparison: Comparison, checkout: Checkout, problems: Sequence[AttributedEntry], mended: Sequence[Cause]
+) -> Iterator[Difference]:
+    before, now, state = comparison.before, comparison.now, comparison.state
+    if before is None or comparison.earlier is None:
+        return
+    stored = [
+        problem
+        for problem in (*state.problems, *state.warnings)
+        if problem.baseline != comparison.earlier.run.id
+    ]
+    untracked = [cause for cause in mended if all(cause.object != problem.cause.object for problem in stored)]
+    for problem in (*stored, *map(OpenProblem, untracked)):
+        # A commit that undoes another one is recognized by its lines, so the rest of the push is not a repair.
+        if problem.cause.commit and _reverts.is_reverted(
+            checkout, problem.cause.commit, _list_revisions(now)
+        ):
+            continue
+        blamed = list_blamed_objects(problem)
+        related = [change for change in comparison.differences if identify(change.object) in blamed]
+        is_observed = problem.cause.warning or any(
+            problem.matches(scenario, entry.cause)
+            for entry in problems
+            for scenario in entry.scenarios or ("",)
+        )
+        yield from (
+            related
+            if is_observed or related
+            else origin.find_changes(before, now, problem.cause) or comparison.differences
+        )
+    # An edit from a red verification may have had a problem that was never seen.
+    explained = {name for entry in problems for name in entry.objects}
+    for change in comparison.differences:
+        record = comparison.series.records.get(identify(change.object))
+        if record and record.edits[-1].was_red and not record.profile and record.object not in explained:
+            yield change
