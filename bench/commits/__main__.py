@@ -17,7 +17,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from bench.blind.lab import Failed, RunningLab
-from bench.commits import cases, repositories, results, unseen_table
+from bench.commits import cases, repositories, results, series, unseen_table
 from bench.commits.trials import Options, Trials
 from bench.commits.unseen_trials import UnseenTrials
 from bench.commits.workstation import Workstation
@@ -83,6 +83,9 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
         if args.results.exists() and not args.resume:
             timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(args.results.stat().st_mtime))
             args.results.rename(args.results.with_stem(f"{args.results.stem}-{timestamp}"))
+        if args.series:
+            series.measure(next(shop for shop in all_repositories if shop.name == cases.SHOP), args.results)
+            return True
         completed = {result.name for result in results.read(args.results)}
         for repository in all_repositories:
             pending_cases = [
@@ -114,7 +117,7 @@ def _build_parser() -> argparse.ArgumentParser:
         type=lambda name: Path(name).absolute(),
         metavar="FILE",
         help="file to append results to; an existing file is renamed "
-        "(default: commits.jsonl, unseen.jsonl or unseen-witnesses.jsonl in reports/out)",
+        "(default: commits.jsonl, series.jsonl, unseen.jsonl or unseen-witnesses.jsonl in reports/out)",
     )
     add("--resume", action="store_true", help="run only the commits that have no result yet")
     add(
@@ -131,6 +134,7 @@ def _build_parser() -> argparse.ArgumentParser:
     )
     add("--harmless", type=int, metavar="N", help="push this many harmless commits for each harmful one")
     add("-v", "--verbose", action="store_true", help="print the full output of each run")
+    add("--series", action="store_true", help="run the 20 consecutive pushes of cases/series.yaml")
     add("--unseen", action="store_true", help="run the blind set, cases/unseen.yaml, in both modes")
     add(
         "--witness-only",
@@ -155,7 +159,10 @@ def _parse_arguments(arguments: Sequence[str] | None) -> argparse.Namespace:
         parser.error("--unseen cannot be combined with --shared or --scenarios=none")
     if args.against and not (args.against / "clusterspec/__main__.py").is_file():
         parser.error(f"{args.against} is not a checkout of clusterspec")
+    if args.series and (args.only or args.list or args.resume or args.shared or args.unseen):
+        parser.error("--series can only be combined with --results and --table")
     name = "unseen-witnesses" if args.witness_only else "unseen" if args.unseen else "commits"
+    name = "series" if args.series else name
     args.results = args.results or paths.ROOT / f"reports/out/{name}.jsonl"
     return args
 
@@ -177,7 +184,12 @@ def main(arguments: Sequence[str] | None = None) -> int:
             is_complete = _measure(selected, args)
     except (UserError, Failed) as problem:
         print(f"error: {problem}", file=sys.stderr)
-        return 1
+        is_complete = False
+        if not args.series:
+            return 1
+    if args.series:
+        print("\n".join(series.format_table(args.results)))
+        return 0 if is_complete else 1
     saved_results = results.read(args.results)
     if args.witness_only:
         print("\n".join(map(str, saved_results)))

@@ -99,6 +99,7 @@ shop() { storefront shop; }
 outlet() { storefront outlet; }
 items() { shows "https://shop.$DOMAIN/api/items" teapot; }
 basket() { shows "https://shop.$DOMAIN/cgi-bin/basket" teapot; }
+help_page() { shows "https://outlet.$DOMAIN/help/" "Opening hours"; }
 
 # The depot, whose commits turn spring into autumn. Each takes the name of a ConfigMap.
 

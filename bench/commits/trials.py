@@ -200,7 +200,11 @@ class Trials:
 def forget_open_problems(runs: Path) -> None:
     """Keep cases independent: a problem that outlasts a revert counts against that revert, but no later push."""
     for file in state_file.list_state_files(runs):
-        state_file.save_state(file, replace(state_file.load_state(file), problems=(), volumes=()), Redactor())
+        state_file.save_state(
+            file,
+            replace(state_file.load_state(file), problems=(), volumes=(), records=(), warnings=(), fixes=()),
+            Redactor(),
+        )
 
 
 def _parse_output(output: str) -> dict[str, Any]:

@@ -17,6 +17,7 @@ _DIFF_OPTIONS = (
     *("--unified=0", "--inter-hunk-context=0", "--diff-algorithm=histogram"),
     *("--no-color", "--no-ext-diff", "--no-textconv", "--no-renames", "--no-relative"),
 )
+_COMMENT = re.compile(r"[+-]\s*(?:#.*)?")
 _WHOLE_FILE = range(sys.maxsize)
 _MAX_FILES = 500
 _MAX_COMMITS = 20
@@ -89,7 +90,8 @@ def _is_absent_at(checkout: Checkout, commit: Commit, revision: str) -> bool:
         _read_own_hunks(checkout, commit),
         _read_hunks(checkout, commit.parents[0], revision, commit),
     )
-    return bool(own) and not any(
+    is_effective = not all(_COMMENT.fullmatch(line) for hunk in own for line in hunk.lines)
+    return is_effective and not any(
         hunk.file == other.file and _overlap(hunk.old, other.old) for hunk in own for other in remaining
     )
 
@@ -167,6 +169,7 @@ def is_safe_to_revert(checkout: Checkout, commit: Commit, revisions: tuple[str, 
             hunk.file == other.file and _overlap(hunk.old, other.new)
             for hunk in _read_own_hunks(checkout, commit)
             for other in earlier
+            if not all(map(_COMMENT.fullmatch, other.lines))
         )
         return not (
             rewrites_earlier_commit

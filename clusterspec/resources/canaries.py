@@ -28,10 +28,12 @@ from clusterspec.provisioning.canaries import format_data_name
 from clusterspec.provisioning.identity import administration as identity
 from clusterspec.provisioning.secret import Secret
 from clusterspec.resources import kv
+from clusterspec.resources._gitea_stores import GiteaStores
 from clusterspec.resources.accounts import EMAIL_DOMAIN
 from clusterspec.resources.images import Images
 from clusterspec.resources.vault import VaultServers
 from clusterspec.resources.zones import Zones
+from clusterspec.text import join_with_and
 
 _ZONE_RECORDS = 2
 _VICTORIA_LOGS_PREFIX = "/insert"
@@ -83,7 +85,7 @@ class CanaryData(ABC):
 
 @dataclass(frozen=True, slots=True)
 class GiteaRepository(CanaryData):
-    """A private repository. Reading its README needs both the database and the Git objects."""
+    """A private repository, whose README needs the database and the Git objects, and a file in each other store."""
 
     admin_session: Session
 
@@ -93,13 +95,22 @@ class GiteaRepository(CanaryData):
             "create a repository", "POST", "/api/v1/user/repos", settings
         )
         self.values["repository"] = repository["full_name"]
+        self.values["files"] = self._stores.write()
+
+    @property
+    def _stores(self) -> GiteaStores:
+        return GiteaStores(self.admin_session, self.values["repository"], self._name)
 
     def _describe_loss(self) -> str | None:
         repository = self.values["repository"]
         path = f"/api/v1/repos/{quote(repository)}/raw/README.md"
         response = self.admin_session.send_request("read a file", "GET", path)
         if response.status == HTTPStatus.OK and self._name in response.text:
-            return None
+            # The canary of an earlier release has no files.
+            losses = [*self._stores.list_losses(self.values.get("files", {}))]
+            return (
+                f"Gitea has the repository {repository}, but not {join_with_and(losses)}" if losses else None
+            )
         # An outage or a rejected password is not a loss of data.
         self.admin_session.request_json("open the account", "GET", "/api/v1/user")
         return f"Gitea does not return README.md of the repository {repository} (HTTP {response.status})"

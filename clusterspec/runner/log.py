@@ -7,6 +7,7 @@ step's polling for a condition.
 
 from __future__ import annotations
 
+import re
 import time
 import traceback
 from collections.abc import Callable
@@ -277,6 +278,9 @@ def make_initial_record(item: pytest.Item) -> Scenario:
     )
 
 
+_CLAUSE = re.compile(r"\A(?:[\w./-]+ ){1,5}(?:is|are|has|have|does|do|was|were|cannot|returns) ")
+
+
 def _is_failed_wait(step: Step) -> bool:
     return step.error.startswith("expected: ") and bool(step.observed)
 
@@ -285,9 +289,9 @@ def _summarize_step(step: Step) -> str:
     """Summarise the observed and expected values of a failed step in one line."""
     if not _is_failed_wait(step):
         return text.first_line(step.error)
-    # A network failure is a clause, such as "TLS failed: …", and cannot be the object of a verb.
+    # A network failure or a sentence, such as "Matrix does not return …", cannot be the object of a verb.
     is_clause = str(mapping_or_empty(step.fact).get("type")).startswith("probes.outcomes.")
-    verb = "observed " * (step.verdict is Verdict.FAIL and not is_clause)
+    verb = "observed " * (step.verdict is Verdict.FAIL and not (is_clause or _CLAUSE.search(step.observed)))
     return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
 
 

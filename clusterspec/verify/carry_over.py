@@ -191,10 +191,12 @@ class CarryOver:
         stored = self.observation.comparison.state.problems
         for entry in observed:
             known = next((problem for problem in stored if _is_reported(problem, entry)), None)
-            if known and not self._has_new_cause(entry, known):
-                yield self._carry(entry, known), replace(known, last_seen=newest_run)
-            else:
+            if known is None:
                 yield self._open(entry, newest_run)
+            elif self._has_new_cause(entry, known):
+                yield entry, _make_record(entry, self._baseline_id, newest_run)
+            else:
+                yield self._carry(entry, known), replace(known, last_seen=newest_run)
         for problem in stored:
             if not any(_is_reported(problem, entry) for entry in observed):
                 is_open, cause = self._recheck(problem)

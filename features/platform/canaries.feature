@@ -10,7 +10,7 @@ Feature: Applications keep their existing data
   @needs:accounts=gitea @needs:acme @needs:internet
   Scenario: Gitea still serves an existing repository
     Given the canary is created once
-    And Gitea stores a private repository with one commit
+    And Gitea stores a private repository, and a file in each of its other stores
     When the canary is checked in every run
     Then Gitea still has the canary
 

@@ -171,7 +171,9 @@ def test_a_verification_names_what_is_new_since_the_check_and_tells_its_progress
 
 
 def test_a_verification_names_its_gaps_and_blind_spots(session):
-    assert evidence(session, "verify", "red")["coverage"]["summary"] == "1 of 1 changed object was not exercised"
+    assert (
+        evidence(session, "verify", "red")["coverage"]["summary"] == "1 of 1 changed object was not exercised"
+    )
     secrets, scenarios = session.results["verify"].structured_content["blind_spots"]
     assert "--secrets keys" in secrets
     assert "never run through MCP" in scenarios

@@ -11,6 +11,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from clusterspec.reports.model import Cause, Scenario, Step, Verdict
+from clusterspec.verify import state_file
 from clusterspec.websites import promises
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended
@@ -140,8 +141,9 @@ def test_the_state_file_of_an_earlier_release_keeps_its_problem(tag, results, he
     """The release 05f5ecf0 wrote the file, after JOURNEY_FAILS with the tag 1."""
     workstation = Workstation(tmp_path)
     workstation.check(build_site(tag=1))
-    (workstation.out / "verify").mkdir()
-    shutil.copy(Path(__file__).with_name("earlier_states") / "05f5ecf0.json", workstation.out / "verify/cluster.json")
+    file = state_file.locate_state(workstation.out, "cluster")
+    file.parent.mkdir()
+    shutil.copy(Path(__file__).with_name("earlier_states") / "05f5ecf0.json", file)
     assert workstation.verify(build_site(tag=tag, note=1), *results).headline == headline
     assert workstation.verify(build_site(tag=tag, note=2)).headline == headline
 

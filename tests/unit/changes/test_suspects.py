@@ -77,7 +77,6 @@ def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
             "  containers[main].args[--policy]=sync removed; at 2030-01-02 12:00:00 UTC by kustomize-controller. "
             "It came within aaaaaaaaaa..bbbbbbbbbb."
         ),
-        "  To revert it: git revert --no-edit aaaaaaaaaa..bbbbbbbbbb",
         "  Next: Inspect the object:",
         "    kubectl -n shop describe deployment/web",
     ]
@@ -111,10 +110,8 @@ def test_what_came_after_the_failure_is_neither_its_suspect_nor_its_revision(nig
     broken = edited(shop(), "Deployment shop/db", "b", image="db:2")
     night(broken, FAILS)
     cause = night(edited(broken, str(WEB), "c", day=3, args=[]), FAILS).problems[0].cause
-    assert (cause.object, cause.revert) == (
-        "Deployment shop/db",
-        "git revert --no-edit aaaaaaaaaa..bbbbbbbbbb",
-    )
+    assert (cause.object, cause.revert) == ("Deployment shop/db", "")
+    assert "within aaaaaaaaaa..bbbbbbbbbb" in cause.message
     assert "web" not in cause.message
 
 
@@ -123,9 +120,7 @@ def test_checks_between_two_nights_narrow_the_range(night):
     night(shop("b" * 40), PASSES, target="check")
     broken = edited(shop(), str(WEB), "c", day=3, args=[])
     night(broken, PASSES, target="check")
-    assert (
-        night(at_commit(broken, "d" * 40), FAILS).problems[0].cause.revert.endswith("bbbbbbbbbb..cccccccccc")
-    )
+    assert "bbbbbbbbbb..cccccccccc" in night(at_commit(broken, "d" * 40), FAILS).problems[0].cause.message
 
 
 def test_an_edit_from_before_the_last_pass_is_not_named(night):
@@ -137,7 +132,7 @@ def test_an_edit_from_before_the_last_pass_is_not_named(night):
 def test_a_further_finding_of_a_red_scenario_is_new_and_has_its_own_change(night):
     night(shop(), failing_by(BLOG_CRASH), starts=[])
     found = night(edited(shop(), str(WEB), "b", image="app:2"), failing_by(BLOG_CRASH, CRASH), starts=[])
-    assert [(entry.is_new, bool(entry.cause.revert)) for entry in found.problems] == [
+    assert [(entry.is_new, bool(entry.cause.change)) for entry in found.problems] == [
         (False, False),
         (True, True),
     ]
@@ -214,4 +209,4 @@ def test_a_revision_that_cannot_be_applied_is_the_one_of_the_first_red_run(night
     night(shop(), PASSES)
     night(failing_at("b"), failing_by(Cause(str(APPS), "BuildFailed")))
     cause = night(failing_at("c"), failing_by(Cause(str(APPS), "BuildFailed"))).problems[0].cause
-    assert cause.revert == "git revert --no-edit aaaaaaaaaa..bbbbbbbbbb"
+    assert cause.change.endswith("within aaaaaaaaaa..bbbbbbbbbb.")

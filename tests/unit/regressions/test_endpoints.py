@@ -72,7 +72,7 @@ def test_an_api_keeps_its_class_of_response(world, response, findings):
     assert run(*site("registry:2")) == []
     responses["/v2/"] = response
     assert run(*site("registry:3")) == findings
-    assert run(*site("registry:3")) == [f"{LOST} (warning)"] * (findings == [LOST])
+    assert run(*site("registry:3")) == [f"{LOST} (warning)"] * len(findings)
     assert run(*site("another-product")) == []
 
 

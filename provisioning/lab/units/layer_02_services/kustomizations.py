@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.probes.kubernetes import node_metrics
 from clusterspec.probes.web import http
-from clusterspec.provisioning.lab.units import first_run, kustomization, publishing
+from clusterspec.provisioning.lab.units import _first_repository, first_run, kustomization, publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import registry_mirrors
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ def ingress_vip_problems(lab: Lab) -> tuple[str, ...]:
 
 MORE: Mapping[str, Callable[[Lab], tuple[str, ...]]] = {
     "etcd-snapshot": lambda lab: first_run.poll_first_job(lab, "kube-system", "etcd-snapshot"),
-    "gitea-backup": lambda lab: first_run.poll_first_job(lab, "gitea", "gitea-backup"),
+    "gitea-backup": _first_repository.poll_first_backup,
     "harbor": lambda lab: publishing.http_problems(
         lab, "registry", f"{registry_mirrors.PREFIX}/v2/", vantage=lab.vantage(lab.nodes[-1].name)
     ),

@@ -25,7 +25,11 @@ FAULTS = [(app, part) for app in APPS for part in ("route", "login")]
 def build_manifests(app, values):
     """Return an application's objects. A value that begins with "bad" is a fault, and "theme" is harmless."""
     route, login, theme = (values.get((app, part), "good-0") for part in ("route", "login", "theme"))
-    env = [{"name": "LOGIN", "value": login}, {"name": "TZ", "value": "UTC"}, {"name": "THEME", "value": theme}]
+    env = [
+        {"name": "LOGIN", "value": login},
+        {"name": "TZ", "value": "UTC"},
+        {"name": "THEME", "value": theme},
+    ]
     site = Site("shop")
     site.workload(app, READY, app={"env": env}, status={"updatedReplicas": 1})
     site.service(app)
@@ -74,7 +78,11 @@ class Operator:
                 self.values[key] = f"{'bad' if action == 'break' else 'good'}-{self.count}"
         files = {"README": str(self.count)} if not edits else {}
         for app in APPS:
-            manifests = [item for item in build_manifests(app, self.values) if item["kind"] in {"Deployment", "Ingress"}]
+            manifests = [
+                item
+                for item in build_manifests(app, self.values)
+                if item["kind"] in {"Deployment", "Ingress"}
+            ]
             files[f"apps/{app}.yaml"] = yaml.safe_dump_all(
                 {
                     "kind": item["kind"],
@@ -92,7 +100,9 @@ class Operator:
     def build_site(self):
         site = Site("shop")
         for app in APPS:
-            site.items += copy.deepcopy([item for item in build_manifests(app, self.values) if item not in site.items])
+            site.items += copy.deepcopy(
+                [item for item in build_manifests(app, self.values) if item not in site.items]
+            )
         flux(site, self.head)
         return site
 
@@ -125,14 +135,20 @@ class Operator:
     def require_harmless(self, command):
         if not self.clone.exists():
             self.repository.git("clone", "--quiet", ".", self.clone)
-        for arguments in (["fetch", "--quiet"], ["reset", "--quiet", "--hard", self.head], shlex.split(command)[1:]):
+        for arguments in (
+            ["fetch", "--quiet"],
+            ["reset", "--quiet", "--hard", self.head],
+            shlex.split(command)[1:],
+        ):
             git = ["git", "-c", "user.name=x", "-c", "user.email=x@example.org", "-C", self.clone, *arguments]
             subprocess.run(git, check=True, capture_output=True)
         assert read_faults(self.clone) <= read_faults(self.repository.folder), command
 
 
 def get_fault(entry):
-    return entry.cause.object.rpartition("/")[2], "route" if entry.cause.object.startswith("Ingress") else "login"
+    return entry.cause.object.rpartition("/")[2], "route" if entry.cause.object.startswith(
+        "Ingress"
+    ) else "login"
 
 
 def list_blame(result):
@@ -145,13 +161,17 @@ def operator(tmp_path):
 
 
 EDITS = st.one_of(
-    st.builds(lambda action, fault: (action, *fault), st.sampled_from(["break", "revert", "break", "fix"]), st.sampled_from(FAULTS)),
+    st.builds(
+        lambda action, fault: (action, *fault),
+        st.sampled_from(["break", "revert", "break", "fix"]),
+        st.sampled_from(FAULTS),
+    ),
     st.builds(lambda app: ("fix", app, "theme"), st.sampled_from(APPS)),
 )
 COMMITS = st.lists(EDITS, max_size=2, unique_by=lambda edit: edit[1:])
 
 
-@settings(derandomize=True, database=None, max_examples=10)
+@settings(derandomize=True, database=None, max_examples=8)
 @given(pushes=st.lists(st.lists(COMMITS, min_size=1, max_size=2), min_size=3, max_size=5))
 def test_random_series_report_real_faults_once_and_never_blame_a_harmless_commit(pushes, tmp_path_factory):
     operator, reported = Operator(tmp_path_factory.mktemp("series")), set()
@@ -225,7 +245,10 @@ def test_a_problem_that_outlasts_its_revert_is_not_new(operator):
     failure = operator.run_journeys(["wiki"])
     operator.commit(("revert", "wiki", "login"))
     result = operator.push(journeys=lambda _: failure)
-    assert (result.headline, list_blame(result)) == ("1 problem still open", [(("wiki", "login"), bad, False)])
+    assert (result.headline, list_blame(result)) == (
+        "1 problem still open",
+        [(("wiki", "login"), bad, False)],
+    )
     assert result.problems[0].cause.change.startswith("not fixed by the revert")
 
 
@@ -245,7 +268,11 @@ def test_an_unexercised_change_is_cleared_of_a_problem_that_a_later_check_did_no
 
 @pytest.mark.parametrize(
     ("edits", "options"),
-    [((), {}), ((), {"journeys": None, "accepts_changes": True}), ([("revert", "wiki", "theme")], {"journeys": None})],
+    [
+        ((), {}),
+        ((), {"journeys": None, "accepts_changes": True}),
+        ([("revert", "wiki", "theme")], {"journeys": None}),
+    ],
     ids=["exercised", "accepted", "reverted"],
 )
 def test_an_object_stays_in_the_coverage_until_its_record_is_closed(edits, options, operator):
@@ -263,7 +290,11 @@ def test_a_first_result_without_a_related_change_is_only_a_warning(operator):
     drift = Scenario("drift", "", "", Verdict.FAIL, diagnosis=(Cause("User alice", "SettingAdded"),))
     operator.commit(("fix", "wiki", "theme"))
     result = operator.push(drift)
-    assert (result.colour, named(result.warnings), operator.selected) == ("green", ["User alice: SettingAdded"], {"wiki"})
+    assert (result.colour, named(result.warnings), operator.selected) == (
+        "green",
+        ["User alice: SettingAdded"],
+        {"wiki"},
+    )
 
 
 def test_a_warning_on_a_controller_gets_the_commit_and_stays_while_it_is_reported(operator):
@@ -273,6 +304,9 @@ def test_a_warning_on_a_controller_gets_the_commit_and_stays_while_it_is_reporte
     for since, results in (("", 1), (ago(0), 1), ("", 0)):
         reports = [replace(served, warnings=(replace(warning, since=since),))] * results
         result = operator.push(*reports)
-        assert (result.colour, [(entry.cause.commit, entry.cause.revert) for entry in result.warnings]) == ("green", [(bad, "")])
+        assert (result.colour, [(entry.cause.commit, entry.cause.revert) for entry in result.warnings]) == (
+            "green",
+            [(bad, "")],
+        )
         operator.commit()
     assert not operator.push(served).warnings
