@@ -347,7 +347,8 @@ class CarryOver:
                     cause.object in other.effects for result in results for other in result.diagnosis
                 )
                 return bool(current) or is_hidden, None if current is None or current.accepted else current
-        if self._is_reverted(problem):
+        # The records of the other candidates stay open, so a later run would find the problem again.
+        if self._is_reverted(problem) or _undoing.has_reverted_candidate(problem, now, self.checkout):
             return False, None
         advice = (
             f"If the problem is fixed, run the scenario {problem.scenarios[0]} again with the same options."

@@ -145,7 +145,7 @@ def build_application(
         ("[repository.upload]\nTEMP_PATH = data/@", []),
         ("metrics_path: stats/@", []),
         ("ingress:\n  path: /@", []),
-        ("[storage]\nPATH = https://example.org/@", []),
+        ("[attachment]\nPATH = https://example.org/@", []),
         ("[log]\nROOT_PATH = /data/@", []),
         ("cache_dir: /data/@", []),
         ("# ROOT = /data/@", []),
@@ -166,7 +166,7 @@ def test_a_configuration_file_that_moves_data_is_a_warning(template, warnings, t
     [
         ({}, {"env": {"PGDATA": "/data/pgdata"}}, [MOVED]),
         ({"args": ["--store", "/data/a"]}, {"args": ["--store", "/srv/a"]}, [MOVED]),
-        ({}, {"config": "[attachment]\nPATH = data/attachments"}, [MOVED]),
+        ({"config": "[ui]"}, {"config": "[attachment]\nPATH = data/attachments"}, [MOVED]),
         ({}, {"env": {"GITEA__attachment__PATH": "files"}}, [MOVED]),
         ({}, {"args": ["--storage.tsdb.path=data/"]}, [MOVED]),
         ({}, {"mount": {"subPath": "app"}}, [MOVED]),
