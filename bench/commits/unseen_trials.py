@@ -157,7 +157,9 @@ class UnseenTrials(Trials):
     def _verify(self, mode: str, commit: str) -> Verdict:
         self._repository.pull()
         options = (f"--revision={commit}", f"--repository={self._repository.folder}", "--timeout=5m")
-        return self._run_in_mode(mode, "verify", *options, "--network")
+        # Each case is scored alone, although the harmless ones stay.
+        independent = () if mode == REFERENCE else ("--accept-changes",)
+        return self._run_in_mode(mode, "verify", *options, *independent, "--network")
 
     def _check(self, mode: str, network_option: str) -> str:
         """Record a baseline, and return its headline. Raises `Failed`."""

@@ -110,7 +110,9 @@ def _select_affected(
     if with_journeys := config.getoption("journeys_of"):
         affected += dependencies.touched(filter(is_journey, linked), with_journeys)
     affected_node_ids = {scenario.node for scenario in affected}
-    differences += tuple(changes.Difference(ref, "added") for ref in earlier)
+    # The fields of an earlier change are not known here, so assume that they include a Namespace's labels.
+    labels = (changes.FieldChange("metadata.labels", "changed"),)
+    differences += tuple(changes.Difference(ref, "changed", labels) for ref in earlier)
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
         *((POD_DRY_RUN,) if any(map(affects_admission, differences)) else ()),

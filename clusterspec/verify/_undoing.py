@@ -33,7 +33,9 @@ def is_reverted(problem: OpenProblem, fingerprint: Fingerprint, checkout: Checko
 
 def has_reverted_candidate(problem: OpenProblem, fingerprint: Fingerprint, checkout: Checkout) -> bool:
     """Whether one of the commits that may have caused a problem has been undone."""
-    return any(_reverts.is_reverted(checkout, commit, _list_revisions(fingerprint)) for commit in problem.commits)
+    return any(
+        _reverts.is_reverted(checkout, commit, _list_revisions(fingerprint)) for commit in problem.commits
+    )
 
 
 def _digest_spec(fingerprint: Fingerprint, ref: Ref) -> str:

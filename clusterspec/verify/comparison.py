@@ -7,7 +7,7 @@ the objects that it depends on. A snapshot check is a scenario that only evaluat
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from datetime import timedelta
 from functools import cached_property
@@ -140,18 +140,19 @@ class Comparison:
             return False
         if self.before and not cause.warning and unresolved.is_edited(self.before, self.now, cause):
             return True
-        return self._follows_activation(cause) or self.find_unverified_change(scenario, cause) is not None
+        return (
+            not cause.warning and self._follows_open_change(cause, self.series.activated)
+        ) or self.find_unverified_change(scenario, cause) is not None
 
-    def _follows_activation(self, cause: Cause) -> bool:
-        """Whether a problem began after an earlier change that has only now taken effect, as in a CronJob."""
-        activated, began = self.series.activated, text.parse_utc_time(cause.since)
-        original = self.series.rewind(lambda record, _: record.object in activated)
+    def _follows_open_change(self, cause: Cause, objects: Collection[Ref]) -> bool:
+        """Whether a problem depends on one of these objects, and began after an earlier change to it."""
+        began = text.parse_utc_time(cause.since)
+        original = self.series.rewind(lambda record, _: record.object in objects) if objects else None
         changed_after = text.parse_utc_time(original.taken) if original else None
-        if cause.warning or not (activated and original and began and changed_after) or began < changed_after:
+        if not (original and began and changed_after) or began < changed_after:
             return False
-        return any(
-            identify(change.object) in activated for change in origin.find_changes(original, self.now, cause)
-        )
+        changes_on_path = origin.find_changes(original, self.now, cause)
+        return any(identify(change.object) in objects for change in changes_on_path)
 
     def find_unverified_change(self, scenario: str, cause: Cause) -> tuple[Fingerprint, Fingerprint] | None:
         """Return the states before and after an earlier, unverified change that is responsible for a problem."""
@@ -174,7 +175,10 @@ class Comparison:
         # An alert fires minutes after its cause.
         if scenario == promises.URGENT_ALERTS:
             return "new" if is_on_a_changed_path and not self._began_before_the_change(cause) else "older"
-        if is_on_a_changed_path:
+        # A scenario may run for the first time since an earlier change, whereas the baseline had every snapshot check.
+        if is_on_a_changed_path or (
+            scenario not in _SNAPSHOT_SCENARIOS and self._follows_open_change(cause, self.series.differences)
+        ):
             return "new"
         # The dry run covers the whole cluster, so it also finds old rejections far from the change.
         is_out_of_reach = scenario == POD_DRY_RUN and not self._may_have_caused_rejection(cause)
@@ -206,7 +210,8 @@ class Comparison:
     def _may_have_caused_rejection(self, cause: Cause) -> bool:
         # Without a difference, the change is to something that no fingerprint records, so it cannot be ruled out.
         return not self.differences or any(
-            admission.may_cause_rejection(difference, cause) for difference in self.differences
+            admission.may_cause_rejection(difference, cause)
+            for difference in (*self.differences, *self.series.differences.values())
         )
 
     def _rejects_more_pods(self, scenario: str, cause: Cause) -> bool:

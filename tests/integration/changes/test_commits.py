@@ -172,6 +172,7 @@ def test_of_two_commits_that_change_the_object_neither_is_named(repository):
     ids = [repository.commit("Update", {"base/web.yaml": deployment("web", image)}) for image in ("a", "b")]
     found = changes.blame_change(repository.new_image(), repository.folder)
     assert (found.commit, found.revert) == (None, "")
+    assert [commit.id for commit in found.candidates] == ids[::-1]
 
 
 def test_no_commit_is_named_or_reverted_if_none_has_touched_the_object(repository):

@@ -18,13 +18,32 @@ from clusterspec.verify.state_file import OpenProblem, VerificationState
 from clusterspec.websites import checks
 from clusterspec.websites.promises import STILL_SERVED
 from tests.unit.reports.made import at
-from tests.unit.verify.states import CHECK, CRASH, DB, ELSEWHERE, JOURNEY, SETTINGS, WEB, compare_with, fingerprint, result
-from tests.unit.verify.test_verdict_tables import EMPTY, OOM, ONLY_READY, compare, decide, entry, make_verification
+from tests.unit.verify.states import (
+    CHECK,
+    CRASH,
+    DB,
+    ELSEWHERE,
+    JOURNEY,
+    SETTINGS,
+    WEB,
+    compare_with,
+    fingerprint,
+    result,
+)
+from tests.unit.verify.test_verdict_tables import (
+    EMPTY,
+    ONLY_READY,
+    OOM,
+    compare,
+    decide,
+    entry,
+    make_verification,
+)
 
 DAY = 24 * 3600
 
 
-def update(records, baseline, before, now, level="ready", is_dormant=False, **outcome):
+def update(records, baseline, before, now, *, level="ready", is_dormant=False, **outcome):
     comparison, series = compare_with(now=now), Series(records, baseline, before, now)
     comparison.before = before
     refs = {*series.differences, *(change.object for change in comparison.differences)}
@@ -121,9 +140,22 @@ def test_a_problem_is_new_if_it_began_when_an_earlier_change_took_effect(name, i
     assert comparison.age(CHECK, cause) == age
 
 
+@pytest.mark.parametrize(
+    ("scenario", "name", "age"),
+    [(JOURNEY, SETTINGS, "new"), (JOURNEY, DB, "older"), (CHECK, SETTINGS, "older")],
+)
+def test_a_scenario_finds_the_problem_of_an_open_change_that_began_before_this_one(scenario, name, age):
+    comparison = compare_with(now=fingerprint([name, ELSEWHERE]))
+    comparison.before = fingerprint([name])
+    comparison.series = Series(open_record(name), "2", comparison.before, comparison.now)
+    assert comparison.age(scenario, replace(CRASH, since=at(5))) == age
+
+
 def blame(cause, objects=(SETTINGS,), commits="a", scenario=JOURNEY, **fields):
     values = {name: {} for name in objects}
-    return AttributedEntry(cause, (scenario,), original_values=values, commits=(*commits,), **{"is_on_path": True, **fields})
+    return AttributedEntry(
+        cause, (scenario,), original_values=values, commits=(*commits,), **{"is_on_path": True, **fields}
+    )
 
 
 SUSPECT = replace(OOM, suspect=True)
@@ -152,11 +184,23 @@ def test_problems_are_one_entry_only_if_they_share_their_change(first, second, c
 
 def test_one_refused_login_is_one_entry_with_its_effects():
     login = Cause("Host git", "LoginRefused", affects=("git",))
-    problems = [blame(SUSPECT, scenario="admin"), blame(Cause("Application git", "LoginFails", blamed=True)), blame(login)]
+    problems = [
+        blame(SUSPECT, scenario="admin"),
+        blame(Cause("Application git", "LoginFails", blamed=True)),
+        blame(login),
+    ]
     data_warning = replace(blame(replace(CRASH, warning=True)), scenarios=())
     [problem], warnings = _faults.merge_by_fault(problems, [blame(replace(OOM, warning=True)), data_warning])
-    assert (problem.cause.object, problem.scenarios, warnings) == ("Host git", (JOURNEY, "admin"), [data_warning])
-    assert problem.cause.effects == ("Application git (LoginFails)", "the failure of admin", f"{DB} (OOMKilled)")
+    assert (problem.cause.object, problem.scenarios, warnings) == (
+        "Host git",
+        (JOURNEY, "admin"),
+        [data_warning],
+    )
+    assert problem.cause.effects == (
+        "Application git (LoginFails)",
+        "the failure of admin",
+        f"{DB} (OOMKilled)",
+    )
 
 
 def test_a_further_symptom_of_an_open_problem_is_not_new_and_new_problems_come_first():
@@ -167,11 +211,18 @@ def test_a_further_symptom_of_an_open_problem_is_not_new_and_new_problems_come_f
 
 @pytest.mark.parametrize(
     ("name", "began", "subject"),
-    [("Gitea rejects an altered state", 12, ""), ("Gitea rejects an altered state", 9, DB), ("A user signs in", 12, DB)],
+    [
+        ("Gitea rejects an altered state", 12, ""),
+        ("Gitea rejects an altered state", 9, DB),
+        ("A user signs in", 12, DB),
+    ],
 )
 def test_an_error_from_our_own_negative_test_is_no_suspect(name, began, subject):
     test = replace(result("forgery"), name=name, started=at(10), seconds=5)
-    assert _faults.dismiss_provoked_suspect(blame(replace(SUSPECT, since=at(began))), [test]).cause.object == subject
+    assert (
+        _faults.dismiss_provoked_suspect(blame(replace(SUSPECT, since=at(began))), [test]).cause.object
+        == subject
+    )
 
 
 DRIFT = Cause("User alice", "SettingAdded")
@@ -188,7 +239,10 @@ DRIFT = Cause("User alice", "SettingAdded")
 )
 def test_a_finding_without_an_earlier_result_is_new_only_with_a_related_change(before, problem, colour):
     found = decide(compare_with(*before, now=fingerprint([SETTINGS])), replace(EMPTY, problems=(problem,)))
-    assert (found.colour, [each.cause.warning for each in found.warnings]) == (colour, [True] * (colour == "green"))
+    assert (found.colour, [each.cause.warning for each in found.warnings]) == (
+        colour,
+        [True] * (colour == "green"),
+    )
 
 
 def test_a_warning_of_the_baseline_is_reported_while_it_is_open():
@@ -215,18 +269,31 @@ def test_only_gaps_that_are_new_or_concern_the_change_are_shown_by_default():
     visitor = SimpleNamespace(internet=None, workstation=SimpleNamespace(name="this machine"))
     names = {WEB: SimpleNamespace(vantage=visitor.workstation, internal=False)}
     (internet,) = checks.list_internet_gaps(SimpleNamespace(names=names, hosts=names, visitor=visitor))
-    old, affected, new = NotJudged(1, "1 log", "old", (DB,)), NotJudged(1, "1 log", "near", (WEB,)), NotJudged(1, "1 log", "new")
+    old, affected, new = (
+        NotJudged(1, "1 log", "old", (DB,)),
+        NotJudged(1, "1 log", "near", (WEB,)),
+        NotJudged(1, "1 log", "new"),
+    )
     comparison = compare_with(result(CHECK, not_judged=(old, affected)), now=fingerprint([SETTINGS]))
     found = decide(comparison, replace(EMPTY, gaps=(internet, old, affected, new)))
     assert found.constant_gaps == (internet, old)
-    brief, verbose = ("\n".join(verifying._format_verification(found, console.Style(verbose=flag))) for flag in (False, True))
-    assert (brief.count("not checked:"), verbose.count("not checked:"), len(found.document()["not_judged"])) == (2, 4, 4)
+    brief, verbose = (
+        "\n".join(verifying._format_verification(found, console.Style(verbose=flag)))
+        for flag in (False, True)
+    )
+    assert (
+        brief.count("not checked:"),
+        verbose.count("not checked:"),
+        len(found.document()["not_judged"]),
+    ) == (2, 4, 4)
     assert ("observed 0 objects" in brief, "observed 0 objects" in verbose) == (False, True)
 
 
 @pytest.mark.parametrize("command", ["", "x" * 300])
 def test_the_verdict_line_has_at_most_100_characters(command):
-    verification = make_verification(colour="unknown", pending=("x",), failed_command=command, coverage=ONLY_READY)
+    verification = make_verification(
+        colour="unknown", pending=("x",), failed_command=command, coverage=ONLY_READY
+    )
     line = verifying._format_verification(verification, console.Style())[-1]
     assert line.startswith("unknown: ")
     assert len(line) <= 100
@@ -251,4 +318,7 @@ def test_progress_counts_the_syncs_instead_of_naming_one(kind, pending, line):
 def test_only_a_problem_of_an_earlier_change_lets_the_scenarios_run(baseline, stops):
     comparison = compare_with()
     comparison.state = VerificationState(problems=(OpenProblem(CRASH, (CHECK,), baseline),))
-    assert (_relevance.stops_scenarios(comparison, entry(CRASH)), _relevance.stops_scenarios(comparison, entry(OOM))) == (stops, True)
+    assert (
+        _relevance.stops_scenarios(comparison, entry(CRASH)),
+        _relevance.stops_scenarios(comparison, entry(OOM)),
+    ) == (stops, True)
