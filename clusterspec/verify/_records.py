@@ -275,7 +275,7 @@ class Series:
                     completed = "" if identity in outcome.blamed else outcome.profile
                     profile = _choose_profile(record if change is None else None, completed)
                     yield ObjectRecord(
-                        identity, (edits[0], *edits[1:][-_MAX_EDITS:]), entry.is_dormant, profile
+                        identity, (*edits[:1], *edits[1:][-_MAX_EDITS:]), entry.is_dormant, profile
                     )
 
     def _make_edit(self, before: Fingerprint, change: Difference, outcome: Outcome) -> Edit:
