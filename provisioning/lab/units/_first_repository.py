@@ -8,7 +8,6 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from clusterspec import text
-from clusterspec.drills.comparison.starts import MARGIN_SECONDS
 from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes.oidc.relying_party import Access, basic_auth_header
 from clusterspec.probes.web import http
@@ -23,8 +22,8 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
 
 _NAME = "handbook"
-_MIN_AGE_SECONDS = MARGIN_SECONDS + 3
-"""A restore test ignores what is newer than the backup's start, less a margin. Timestamps have whole seconds."""
+_MIN_AGE_SECONDS = 8
+"""A restore test ignores what is newer than the backup's start, less 5 s. Timestamps have whole seconds."""
 
 
 def poll_first_backup(lab: Lab) -> tuple[str, ...]:
