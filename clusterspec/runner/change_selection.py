@@ -89,7 +89,7 @@ def _select_affected(
     config: pytest.Config, records: dict[pytest.Item, Scenario], files: list[Path]
 ) -> list[pytest.Item]:
     from clusterspec.changes.admission import affects_admission
-    from clusterspec.runner.scenario_dependencies import ScenarioDependencies
+    from clusterspec.runner.scenario_dependencies import ScenarioDependencies, is_journey
 
     if len(files) != len(("before", "after")):
         raise pytest.UsageError(
