@@ -27,7 +27,7 @@ COMMAND_GROUPS = {
         "mcp",
     ),
     "that need an inventory, which init writes": ("run", "nightly", "drift", "rebuild", "faults", "proxmox"),
-    "that need no cluster": ("explain", "report", "decisions"),
+    "that need no cluster": ("_record", "explain", "report", "decisions"),
     "that need root, on Linux": ("lab",),
 }
 """The subcommand modules, grouped by prerequisite, in the order in which ``--help`` lists them."""
@@ -43,7 +43,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         argcomplete.autocomplete(parser(), always_complete_options=False)
     argv = sys.argv[1:] if arguments is None else list(arguments)
     # Register only the requested subcommand, because registering all of them would dominate short commands.
-    requested_modules = [name for name in COMMANDS if argv[:1] == [name.replace("_", "-")]]
+    requested_modules = [name for name in COMMANDS if argv[:1] == [name.lstrip("_").replace("_", "-")]]
     try:
         args = _build_parser(requested_modules or COMMANDS).read(argv)
     except SystemExit as system_exit:

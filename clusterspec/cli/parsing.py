@@ -216,7 +216,7 @@ def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequenc
     sections.clear()
     for title, modules in groups.items():
         group_actions = parser.add_argument_group(f"commands {title}")._group_actions  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
-        group_actions += (rows[name] for name in modules if name in rows)
+        group_actions += (rows[name] for module in modules if (name := module.lstrip("_")) in rows)
     sections += options
 
 

@@ -20,10 +20,11 @@ OTHER_PROGRAM = re.compile(
 )
 RUNS = ("run", "nightly run", "verify")
 PRINTED_BY = {
-    **{f"clusterspec/cli/{module}": (module.replace("_", "-"),) for module in COMMANDS},
     "clusterspec/cli/_application_suite.py": ("init",),
+    **{f"clusterspec/cli/{module}": (module.lstrip("_").replace("_", "-"),) for module in COMMANDS},
     "clusterspec/cli/lab.py": ("",),  # it also narrates the commands that a rehearsal runs
     "clusterspec/cli/reference.py": ("check",),
+    "clusterspec/cli/_recording.py": ("record",),
     "clusterspec/changes/data_risks.py": ("verify",),
     "clusterspec/verify/gate.py": ("nightly run",),
     "clusterspec/discovery/scope.py": ("check", "verify", "backups", "snapshot"),

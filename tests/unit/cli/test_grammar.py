@@ -48,7 +48,7 @@ def test_every_command_answers_in_json_and_has_no_other_spelling_of_a_shared_opt
 
 @pytest.mark.parametrize("module", COMMANDS)
 def test_a_command_that_is_declared_alone_has_the_same_help(module, capsys):
-    word = module.replace("_", "-")
+    word = module.lstrip("_").replace("_", "-")
     assert main([word, "--help"]) == 0
     alone = capsys.readouterr().out
     with pytest.raises(SystemExit):

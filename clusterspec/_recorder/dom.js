@@ -1,0 +1,56 @@
+// Helpers that listen.js and replica.js share. They follow the rendered tree, which includes open shadow roots.
+const CONTROL = `button, a[href], summary, input, select, textarea, label, [contenteditable]:not([contenteditable=false]),
+    [role=button], [role=link], [role=tab], [role^=menuitem], [role=option], [role=checkbox], [role=radio], [role=switch],
+    [role=combobox], [role=textbox]`;
+const UNTYPED = ["button", "submit", "reset", "image", "checkbox", "radio", "file"];
+const tidy = text => (text ?? "").replace(/\s+/g, " ").trim();
+const getParent = node => node.assignedSlot ?? node.parentElement ?? node.getRootNode().host ?? null;
+const listChildren = node => [...node.shadowRoot?.childNodes
+    ?? (node.assignedNodes?.().length ? node.assignedNodes() : node.childNodes)];
+const listAncestors = node => node ? [node, ...listAncestors(getParent(node))] : [];
+const findClosest = (node, selector) => listAncestors(node).find(each => each.matches(selector));
+const isInside = (node, outer) => listAncestors(node).includes(outer);
+const isTextField = node => node.localName === "textarea" || (node.localName === "input" && !UNTYPED.includes(node.type));
+const isShown = node => node.checkVisibility({visibilityProperty: true}) || getComputedStyle(node).display === "contents";
+
+// Returns the visible texts below an element, one for each text node.
+const listTexts = node => {
+    if (node.nodeType === Node.TEXT_NODE) return tidy(node.data) ? [tidy(node.data)] : [];
+    const isRead = node.nodeType === Node.ELEMENT_NODE && isShown(node) && !node.matches("textarea, select, svg");
+    return isRead ? listChildren(node).flatMap(listTexts) : [];
+};
+
+// Identifiers such as "token_name" describe a secret, and hold none.
+const isSecretField = node => node.type === "password"
+    || /password|one-time-code|cc-number|cc-csc/.test(node.getAttribute("autocomplete") ?? "")
+    || [node.name, node.id, node.ariaLabel, node.placeholder, node.labels?.[0]?.innerText].some(hint =>
+        /pass(word|wd|phrase|code)|secret|token|(api|private|access)[ _-]?key|(\b|_)(t?otp|pin)(\b|_)/i.test(hint ?? "")
+        && !/(name|description|label|title|url|expiry)\W*$/i.test(hint));
+
+// Copies the document as data: its elements, their visibility, and the icons that are part of a control's name.
+// `marks` maps an element to the value of its `data-clusterspec-mark` attribute. Field values are left out.
+const copyDocument = marks => {
+    const copy = (node, isHidden, inControl) => {
+        if (node.nodeType === Node.TEXT_NODE) return [node.data];
+        if (node.nodeType !== Node.ELEMENT_NODE || node.matches("script, style, template, noscript, clusterspec-help")) return [];
+        const attributes = Object.fromEntries([...node.attributes].map(({name, value}) => [name, value.slice(0, 2000)]));
+        if (isTextField(node)) delete attributes.value;
+        if (marks.has(node)) attributes["data-clusterspec-mark"] = marks.get(node);
+        const element = {tag: node.localName, attributes, isModal: node.matches("dialog:modal")};
+        if (!isHidden) {
+            const {display, visibility, cursor} = getComputedStyle(node), box = node.getBoundingClientRect();
+            Object.assign(element, {display, visibility, cursor, hasBox: box.width > 0 && box.height > 0});
+            isHidden = display === "none";
+            inControl ||= node.matches(CONTROL);
+            for (const side of inControl && !isHidden ? ["before", "after"] : []) {
+                const content = /^"([^"\\]+)"$/.exec(getComputedStyle(node, `::${side}`).content);
+                if (content) attributes[`data-clusterspec-${side}`] = content[1];
+            }
+        }
+        const copyAll = parent => [...parent.childNodes].flatMap(child => copy(child, isHidden, inControl));
+        element.children = node.localName === "textarea" ? [] : copyAll(node);
+        if (node.shadowRoot) element.shadow = copyAll(node.shadowRoot);
+        return [element];
+    };
+    return JSON.stringify(document.body ? copy(document.body, false, false) : []);
+};

@@ -1,0 +1,139 @@
+"""Finds the name by which a step reaches an element, and no other.
+
+Names are tried with the steps' own search, on a replica of the page: a copy without scripts in a hidden browser.
+The page itself has usually changed by then, as a result of the click.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+
+from clusterspec._recorder.sentences import Reference, Writer
+from clusterspec.probes.browser import elements
+from clusterspec.probes.browser.errors import BrowserError
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Frame, Locator, Page
+
+_MAX_NAME_LENGTH = 80
+_MAX_NEIGHBOURS = 8
+_CHANGING_TEXT = re.compile(r"\b\d+\b|\b(?:ago|now|today|yesterday)\b", re.IGNORECASE)
+"""Counters and times, which are different in the next run."""
+_ARIA_NAME = re.compile(r"""- '?\w+ "([^"\\]+)\"""")
+
+
+def wrap_script(script: str) -> str:
+    """Return one expression that runs a script with the helpers of `dom.js`."""
+    return f"(() => {{\n{read_script('dom.js')}\n{script}\n}})()"
+
+
+def read_script(name: str) -> str:
+    """Return a JavaScript file of this package."""
+    return Path(__file__).with_name(name).read_text(encoding="utf-8")
+
+
+class ListedControl(NamedTuple):
+    """A marked element. The `text` is that of a heading, or the first option of a list."""
+
+    mark: str
+    kind: elements.Kind | Literal["text"]
+    text: str
+
+
+class Replica:
+    """An empty page in which the copy of a frame's document is rebuilt."""
+
+    def __init__(self, page: Page, writer: Writer) -> None:
+        self._page, self._writer = page, writer
+        self._source: Frame | None = None
+        self._is_loaded = False
+        self._proposal: dict[str, Any] = {}
+        page.evaluate(wrap_script(read_script("replica.js")))
+
+    def load(self, document: str, source: Frame | None = None) -> None:
+        """Rebuild a copied document, unless it is "". `source` is the frame that it came from."""
+        self._source, self._is_loaded = source, bool(document)
+        if document:
+            self._page.evaluate("copy => replica.rebuild(copy)", document)
+
+    def wait(self, milliseconds: float) -> None:
+        """Let Playwright deliver the events of all browsers for a while."""
+        self._page.wait_for_timeout(milliseconds)
+
+    def list_controls(self) -> list[ListedControl]:
+        """Mark and return the controls and headings."""
+        return [ListedControl(**control) for control in self._page.evaluate("replica.markControls()")]
+
+    def choose(self, mark: str, *, exact: bool = False) -> bool:
+        """Choose the control that contains a marked element, or `exact`ly that element. False if there is none."""
+        script = "([mark, exact]) => replica.propose(mark, exact)"
+        self._proposal = (self._is_loaded and self._page.evaluate(script, [mark, exact])) or {}
+        return bool(self._proposal)
+
+    @property
+    def is_secret_field(self) -> bool:
+        """Whether the chosen element takes a password or a token."""
+        return self._proposal["is_secret"]
+
+    @property
+    def is_option(self) -> bool:
+        """Whether the chosen element belongs to the options of a list."""
+        return self._proposal["is_option"]
+
+    def find_name(self, kind: elements.Kind) -> Reference | None:
+        """Return an unambiguous name of the chosen element, with a neighbouring text if it needs one."""
+        ambiguous: list[str] = []
+        for name in self._list_names():
+            if matches := elements.find_elements(self._page, kind, name):
+                if self._is_chosen(matches) and not self._is_found_in_another_frame(kind, name):
+                    return Reference(name)
+                ambiguous.append(name)
+        neighbours = self._rank(self._proposal["neighbours"])[:_MAX_NEIGHBOURS]
+        for name in ambiguous[:2]:
+            for near in neighbours:
+                matches = elements.find_elements(self._page, kind, name, near)
+                if self._is_chosen(matches) and not self._is_found_in_another_frame(kind, name, near):
+                    return Reference(name, near)
+        return None
+
+    def find_selector(self) -> Reference | None:
+        """Return a CSS selector that matches only the chosen element."""
+        for selector in self._proposal["selectors"]:
+            with suppress(BrowserError):  # an unusual tag name
+                if self._is_chosen(self._page.locator(f"css={selector}").all()) and not self._writer.has_secret(selector):
+                    return Reference(selector=selector)
+        return None
+
+    def find_reference(self, kind: elements.Kind) -> Reference | None:
+        """Return the chosen element's name, or else a selector."""
+        return self.find_name(kind) or self.find_selector()
+
+    def _list_names(self) -> Iterator[str]:
+        names = self._rank(self._proposal["names"])
+        yield from names
+        # The computed name also covers nested images and the titles of icons.
+        tree = self._page.locator("[data-clusterspec-chosen]").aria_snapshot()
+        yield from self._rank([name for name in _ARIA_NAME.findall(tree.partition("\n")[0]) if name not in names])
+
+    def _rank(self, texts: Sequence[str]) -> list[str]:
+        cleaned = (re.sub(r"^[\s\ue000-\uf8ff]+|[\s:*\ue000-\uf8ff]+$", "", text) for text in texts)
+        usable = [text for text in dict.fromkeys(cleaned) if 0 < len(text) <= _MAX_NAME_LENGTH]
+        usable.sort(key=lambda text: (not self._writer.is_unique(text), bool(_CHANGING_TEXT.search(text))))
+        return list(filter(self._writer.can_name, usable))
+
+    @staticmethod
+    def _is_chosen(matches: Sequence[Locator]) -> bool:
+        return len(matches) == 1 and matches[0].evaluate("found => replica.isChosen(found)")
+
+    def _is_found_in_another_frame(self, kind: elements.Kind, name: str, near: str = "") -> bool:
+        """Return whether a step would stop at a frame that comes before the source."""
+        if self._source is None or self._source.parent_frame is None:
+            return False
+        with suppress(BrowserError):  # the page has moved on
+            matches = elements.find_elements(self._source.page, kind, name, near)
+            return bool(matches) and matches[0].element_handle(timeout=1000).owner_frame() != self._source
+        return False

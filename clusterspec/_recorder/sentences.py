@@ -1,0 +1,165 @@
+"""Writes steps whose arguments come from a page or a user, so that they stay text and contain no secret."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Callable, Collection
+from dataclasses import dataclass, replace
+from typing import Literal
+from urllib.parse import parse_qsl, unquote, urlsplit
+
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.steps.vocabulary.library.placeholders import PLACEHOLDER
+from clusterspec.text import sanitize_text
+
+_UNQUOTABLE = re.compile(r'(?<!\\)((?:\\\\)*\\)(?="|$)')
+"""An odd number of backslashes before a quote or the end, which a quoted argument cannot express."""
+_SECRET_PARAMETER = re.compile(r"token|secret|passw|key|code|state|sig|auth|session|csrf|nonce|ticket", re.IGNORECASE)
+_RANDOM_WORD = re.compile(r"(?=[\w-]*\d)(?=[\w-]*[A-Za-z])[\w-]{20,}")
+
+
+@dataclass(frozen=True, slots=True)
+class Value:
+    """Text that the user has typed. The `field` names the credential that replaces a secret."""
+
+    text: str
+    field: str = ""
+    is_secret: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Reference:
+    """The way in which a step names an element: by `name`, by `name` and `near`, or by a CSS `selector`."""
+
+    name: str = ""
+    near: str = ""
+    selector: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """A step that is not written yet. Each `{}` of the `template` stands for one of the `arguments`.
+
+    A step without a template is only a `note`, which becomes a comment.
+    """
+
+    template: str
+    arguments: tuple[str | Value | Reference, ...] = ()
+    keyword: Literal["When", "Then"] = "When"
+    note: str = ""
+    is_cleanup: bool = False
+
+
+def make_identifier(text: str) -> str:
+    """Return the ASCII words of a text, in lower case and joined by hyphens; "" if it has none."""
+    return "-".join(re.findall("[a-z0-9]+", unicodedata.normalize("NFKD", text.lower()).encode("ascii", "ignore").decode()))[:60].strip("-")
+
+
+class Writer:
+    """Formats steps. Each of the `unique_words` is written as `{unique}`."""
+
+    def __init__(
+        self,
+        redactor: Redactor,
+        unique_words: Collection[str] = (),
+        credentials: Collection[str] = (),
+        list_typed_secrets: Callable[[], Collection[str]] = tuple,
+    ) -> None:
+        self._redactor, self._unique_words, self._credentials = redactor, unique_words, credentials
+        self._list_typed_secrets = list_typed_secrets
+
+    def has_secret(self, text: str) -> bool:
+        """Return whether a text contains a secret of the run, or one that the user has typed."""
+        return (
+            self._redactor.text(text) != sanitize_text(text)
+            or bool(self._redactor.leaks(text.encode("utf-8", "backslashreplace")))
+            or any(
+                re.search(rf"(?<!\w){re.escape(secret)}(?!\w)" if len(secret) < 8 else re.escape(secret), text)  # noqa: PLR2004
+                for secret in self._list_typed_secrets()
+                if secret
+            )
+        )
+
+    def can_name(self, text: str) -> bool:
+        """Return whether a page's text can identify an element. A long random word may be a token, and will change."""
+        stable_text = self._replace_unique(text, " ")
+        return (
+            sanitize_text(text) == text
+            and not _UNQUOTABLE.search(text)
+            and not _RANDOM_WORD.search(stable_text)
+            and not self.has_secret(text)
+        )
+
+    def is_unique(self, text: str) -> bool:
+        """Return whether a text belongs to data that this recording has created."""
+        return self._replace_unique(text, "") != text or "{unique}" in text
+
+    def make_open_step(self, url: str, base_url: str) -> Step:
+        """Return the step that opens a URL, without the parameters that may be secrets."""
+        parts = urlsplit(url)
+        query, fragment = (
+            "&".join(pair for pair in text.split("&") if not self._is_secret_parameter(pair))
+            for text in (parts.query, parts.fragment)
+        )
+        kept = parts._replace(netloc=parts.netloc.rpartition("@")[2], query=query, fragment=fragment).geturl()
+        if self.has_secret(unquote(kept)):
+            return Step("", note="a page was opened whose URL contains a secret")
+        base_url = base_url.rstrip("/")
+        path = kept.removeprefix(base_url) if base_url and kept.startswith(f"{base_url}/") else kept
+        is_complete = (query, fragment) == (parts.query, parts.fragment)
+        note = "" if is_complete else "parameters that may be secrets were removed from this URL"
+        return Step("opens {}", (path.replace("%7Bunique%7D", "{unique}"),), note=note)
+
+    def _is_secret_parameter(self, pair: str) -> bool:
+        return any(
+            _SECRET_PARAMETER.search(name.rpartition("?")[2]) or not self.can_name(value)
+            for name, value in parse_qsl(pair)
+        )
+
+    def format_step(self, step: Step) -> tuple[list[str], str]:
+        """Return a step's comments, and its text without the keyword."""
+        notes = [step.note] if step.note else []
+        arguments = [self._format_argument(argument, notes) for argument in step.arguments]
+        text = f"{'afterwards, ' if step.is_cleanup else ''}she {step.template.format(*arguments)}"
+        return [f"# To do: {' '.join(sanitize_text(note).split())}." for note in notes], step.template and text
+
+    def _format_argument(self, argument: str | Value | Reference, notes: list[str]) -> str:
+        if isinstance(argument, Reference):
+            if argument.selector:
+                return f"the element {self._format_argument(argument.selector, notes)}"
+            texts = filter(None, (argument.name, argument.near))
+            return " next to ".join(self._format_argument(text, notes) for text in texts)
+        value = argument if isinstance(argument, Value) else Value(argument)
+        if value.text and (value.is_secret or self.has_secret(value.text)):
+            return self._format_credential(value, notes)
+        if _UNQUOTABLE.search(value.text):
+            notes.append("a backslash was doubled, because a step cannot have one before a quote")
+            value = replace(value, text=_UNQUOTABLE.sub(r"\1\\", value.text))
+        text = PLACEHOLDER.sub(
+            lambda match: match[0] if match[0] == "{unique}" else f"{{{match[0]}}}", sanitize_text(value.text)
+        )
+        return '"{}"'.format(self._replace_unique(text, "{unique}").replace('"', r"\"").replace("\n", " "))
+
+    def _format_credential(self, value: Value, notes: list[str]) -> str:
+        known = self._redactor.leaks(value.text.encode("utf-8", "backslashreplace"))
+        label = "" if self.has_secret(value.field) else value.field
+        name = next((name for name in known if name in self._credentials), "")
+        name = name or make_identifier(label) or "secret"
+        notes.append(f"this step needs [credentials.{name}] in the inventory, with the `hosts` that may receive it")
+        return f'"{{credentials.{name}}}"'
+
+    def _replace_unique(self, text: str, replacement: str) -> str:
+        for word in self._unique_words:
+            text = re.sub(re.escape(word), replacement, text, flags=re.IGNORECASE)
+        return text
+
+    def format_steps(self, steps: Collection[Step], previous_keyword: str = "") -> list[str]:
+        """Return the lines of consecutive steps, in which `And` replaces a repeated keyword."""
+        lines: list[str] = []
+        for step in steps:
+            comments, text = self.format_step(step)
+            keyword = "And" if step.is_cleanup or step.keyword == previous_keyword else step.keyword
+            lines += [*comments, *([f"{keyword} {text}"] if text else [])]
+            previous_keyword = previous_keyword if keyword == "And" or not text else keyword
+        return lines

@@ -1,0 +1,193 @@
+"""Runs ``clusterspec record``: a temporary scenario signs in, and its last step hands the browser to the recorder."""
+
+from __future__ import annotations
+
+import argparse
+import io
+import itertools
+import os
+import re
+import sys
+import tempfile
+from collections.abc import Sequence
+from contextlib import redirect_stdout
+from dataclasses import dataclass
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from clusterspec import inventory as inventories
+from clusterspec import suites
+from clusterspec._recorder import listing, plugin
+from clusterspec._recorder.sentences import make_identifier
+from clusterspec.cli import parsing, run, session
+from clusterspec.cli.output import CommandResult, Failure, Status
+from clusterspec.inventory.users import is_allowed
+from clusterspec.inventory.write import flatten_inventory
+from clusterspec.probes.browser import _launch
+from clusterspec.state import atomic
+from clusterspec.text import pluralize
+
+_DEFAULT_TITLE = "Recorded journey"
+_KEYWORD = re.compile(r"(?:Given|When|Then|And|But|\*) +")
+_SIGN_IN = re.compile(r'"[^"]+" (?:is signed|signs) in to "')
+_VISITOR_INVENTORY = '[cluster]\nname = "app"\nprovider = "none"\n'
+
+
+@dataclass(frozen=True, slots=True)
+class _Scenario:
+    """A scenario, and the steps that precede the recorded ones."""
+
+    title: str
+    id: str
+    subject: str
+    opening: Sequence[str]
+
+    def format_feature(self, lines: Sequence[str]) -> str:
+        steps = "".join(f"    {line}\n" for line in (*self.opening, *lines))
+        return (
+            f"@conformance @browser\nFeature: {self.subject} works for its users\n\n"
+            f"  @id:{self.id}\n  Scenario: {self.title}\n{steps}"
+        )
+
+
+def record_journey(args: argparse.Namespace) -> CommandResult:
+    """Record a journey into a new feature file, or list the controls of a page. Raises ``Failure``."""
+    is_listing = args.list or not _launch.has_display()
+    _validate_arguments(args)
+    if obstacle := _launch.describe_obstacle(headed=not is_listing):
+        raise Failure(obstacle, Status.UNKNOWN)
+    with tempfile.TemporaryDirectory(prefix="clusterspec-record-") as name:
+        folder = Path(name)
+        if parsing.find_inventory_file(args) is None and is_listing and not args.user:
+            args.inventory = folder / suites.INVENTORY
+            args.inventory.write_text(_VISITOR_INVENTORY, encoding="utf-8")
+        elif parsing.find_inventory_file(args) is None:
+            raise Failure(f"there is no {suites.INVENTORY} in this folder\n  to do: run `clusterspec init URL` first")
+        run.locate_inventory(args)
+        opening = _draft_opening(args)
+        if is_listing:
+            return _list_controls(args, folder, opening)
+        return _record(args, folder, opening)
+
+
+def _validate_arguments(args: argparse.Namespace) -> None:
+    texts = (("the URL", args.url), ("--name", args.name), *(("--step", step) for step in args.step))
+    for option, text in texts:
+        if text is not None and not (text.strip() and text.isprintable()):
+            raise Failure(f"{option} must be one line of text")
+    if not re.match(r"https?://[^/?#]|\{[\w.-]+\}", args.url) or re.search(r'["\\\s]', args.url):
+        raise Failure("the URL must begin with http:// or https:// and a host, and have no space, quote or backslash")
+    if "@" in re.split(r"[/?#]", args.url.partition("://")[2])[0]:
+        raise Failure("the URL must not contain a user name or a password\n  to do: use [users] in the inventory")
+
+
+def _draft_opening(args: argparse.Namespace) -> list[str]:
+    """Return the steps that sign in and open the URL, followed by those of ``--step``."""
+    try:
+        inventory = inventories.load(args.inventory)
+    except inventories.InventoryError as error:
+        raise Failure(str(error)) from None
+    values = {key: value.rstrip("/") for key, value in flatten_inventory(inventory).items() if key.startswith("extra.")}
+    url = re.sub(r"^\{([\w.-]+)\}", lambda match: values.get(match[1], match[0]), args.url)
+    # The shortest matching value is the application's front page, to which paths are appended.
+    bases = [(len(base), key) for key, base in values.items() if "://" in base and re.match(rf"{re.escape(base)}(/|$)", url)]
+    start, path = (f"{{{min(bases)[1]}}}", url[min(bases)[0] :]) if bases else (args.url, "")
+    steps = [_KEYWORD.sub("", step.strip(), count=1) if _KEYWORD.match(step.strip()) else step.strip() for step in args.step]
+    if steps and _SIGN_IN.match(steps[0]):
+        opening = [steps.pop(0), *([f'she opens "{start}{path}"'] if path.strip("/") else [])]
+    elif user := _choose_user(args, inventory, url):
+        opening = [f'"{user}" is signed in to "{start}"', *([f'she opens "{path}"'] if path.strip("/") else [])]
+    else:
+        opening = [f'a visitor opens "{start}{path}"']
+    return [f"{'And' if index else 'Given'} {step}" for index, step in enumerate((*opening, *steps))]
+
+
+def _choose_user(args: argparse.Namespace, inventory: inventories.Inventory, url: str) -> str:
+    users = inventory.users or {}
+    if args.user and args.user not in users:
+        raise Failure(f"[users] has no {args.user}{parsing.suggest_similar(args.user, users)}")
+    if args.user or args.visitor or not users:
+        return args.user or ""
+    candidates = [name for name, user in users.items() if is_allowed(url, user.hosts)] or list(users)
+    if len(candidates) > 1:
+        raise Failure(f"several users could sign in: {', '.join(candidates)}\n  to do: pass --user NAME, or --visitor")
+    return candidates[0]
+
+
+def _list_controls(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> CommandResult:
+    job = plugin.Job(None, _announce)
+    _run_scenario(args, folder, opening, job)
+    lines = [*opening, f"# The controls of {job.url}:", *job.lines]
+    if job.left_out:
+        lines.append(f"# {job.left_out} more are beyond the limit of {listing.MAX_CONTROLS} controls.")
+    data = {"url": job.url, "opening": opening, "steps": _list_steps(job.lines), "left_out": job.left_out}
+    return CommandResult("\n".join(lines), data)
+
+
+def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> CommandResult:
+    scenario, file = _plan_scenario(args, opening)
+
+    def save(lines: Sequence[str]) -> None:
+        atomic.write(file, scenario.format_feature(lines).encode())
+
+    job = plugin.Job(save, _announce)
+    _run_scenario(args, folder, opening, job, "--browser-headed")
+    if not job.lines:
+        file.unlink(missing_ok=True)
+        return CommandResult("Nothing was recorded, so no file was written.", {"file": None, "steps": []})
+    if not any(line.startswith("Then ") for line in job.lines):
+        job.lines.append('# To do: check the result, with a step such as: Then she sees "TEXT".')
+        save(job.lines)
+    shown_file, steps = os.path.relpath(file), _list_steps(job.lines)
+    open_points = len(job.lines) - len(steps)
+    advice = f"complete {pluralize(open_points, 'comment')} that begin with \"To do\", then run" if open_points else "run"
+    text = (
+        f"{scenario.format_feature(job.lines)}\nWrote {pluralize(len(steps), 'recorded step')} to {shown_file}.\n"
+        f"Next: {advice} `clusterspec run --watch {scenario.id}`."
+    )
+    return CommandResult(text, {"file": str(file), "id": scenario.id, "opening": opening, "steps": steps})
+
+
+def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_Scenario, Path]:
+    """Choose an id and a file that the suite does not have yet."""
+    all_suites = suites.find_suites(args.suite, args.inventory)
+    if not (suite := next((suite for suite in all_suites if suite.own), None)):
+        raise Failure("there is no suite for the scenario\n  to do: pass --suite FOLDER, or run `clusterspec init`")
+    if not os.access(suite.features if suite.features.exists() else suite.root, os.W_OK):
+        raise Failure(f"{suite.features} is not writable")
+    numbered = (f"{_DEFAULT_TITLE} {number}" for number in itertools.count(2))
+    for title in [args.name.strip()] if args.name else itertools.chain([_DEFAULT_TITLE], numbered):
+        scenario_id = make_identifier(title) or make_identifier(_DEFAULT_TITLE)
+        file = suite.features / f"{scenario_id.replace('-', '_')}.feature"
+        if not os.path.lexists(file) and not any(suites.find_feature_files(scenario_id, each) for each in all_suites):
+            return _Scenario(title, scenario_id, urlsplit(args.url).netloc or "The application", opening), file
+    raise Failure(f"a scenario or a file for {args.name!r} exists already\n  to do: choose another --name")
+
+
+def _run_scenario(
+    args: argparse.Namespace, folder: Path, opening: Sequence[str], job: plugin.Job, *options: str
+) -> None:
+    """Run the opening steps and the recorder. pytest's output is only shown if they fail."""
+    feature = folder / suites.FEATURES / "record.feature"
+    scenario = _Scenario("The journey begins", "record", "The application", opening)
+    atomic.write(feature, scenario.format_feature([f"When {plugin.STEP}"]).encode())
+    atomic.write(folder / "conftest.py", plugin.CONFTEST.encode())
+    forwarded = session.build_pytest_options(argparse.Namespace(**{**vars(args), "suite": folder}))
+    with redirect_stdout(io.StringIO()) as output:
+        result = session.run(
+            ["-q", "--no-header", "--capture=no", "--no-report", *forwarded, *options, str(feature)], plugins=[job]
+        )
+    if result.status is Status.OK and job.is_finished:
+        return
+    _announce(output.getvalue().rstrip())
+    if not job.is_finished:
+        reason = "the recording ended early, but its steps were saved" if job.lines else "the page was not reached"
+        raise Failure(reason, result.status or Status.UNKNOWN)
+
+
+def _list_steps(lines: Sequence[str]) -> list[str]:
+    return [line for line in lines if not line.startswith("#")]
+
+
+def _announce(text: str) -> None:
+    print(text, file=sys.stderr, flush=True)

@@ -1,0 +1,229 @@
+"""Record a journey under Xvfb with real input events, and replay it. The application's log is the witness."""
+
+import json
+import os
+import re
+import signal
+import subprocess
+import time
+from contextlib import contextmanager
+
+import pytest
+
+from clusterspec import suites
+from tests.display import start_display
+from tests.integration.recorder.board_app import PASSWORD, serve_board
+
+TYPED_SECRET = "smtp-Zx81-very-secret"
+EXPECTED = r"""Given "tester" is signed in to "{extra.app.url}"
+When she fills in "Title" with "Milk {unique}" and presses Enter
+Then she sees "Added Milk {unique}"
+When she fills in "Body" with "one"
+And she presses "Enter"
+And she types "two"
+And she selects "High" in "Priority"
+And she checks "Private"
+# To do: this step needs [credentials.mail-password] in the inventory, with the `hosts` that may receive it.
+And she fills in "Mail password" with "{credentials.mail-password}"
+And she clicks "Delete" next to "Pears"
+And she hovers over "Draft {{one}}"
+And she clicks "Archive"
+And she clicks the element "#icon"
+And she clicks "Say \"hi\" {{now}}"
+And she double-clicks "Shopping"
+And she right-clicks "Shopping"
+And she selects "Red" in "Colour"
+And she drags "Card one" to "Done column"
+And she clicks "Terminal"
+And she types "ls"
+And she presses "Escape"
+And she clicks "Sync"
+And she clicks "Preview"
+And she clicks "Second page"
+# To do: parameters that may be secrets were removed from this URL.
+And she opens "/second?page=2"
+And afterwards, she clicks "Remove all"
+Then she sees "second"
+"""
+
+
+class Suite:
+    def __init__(self, folder, board):
+        self.folder, self.board = folder, board
+        hidden = {"DISPLAY", "WAYLAND_DISPLAY", "KUBECONFIG"}
+        self.environment = {name: value for name, value in os.environ.items() if name not in hidden}
+        self.environment |= {"HOME": str(folder), "XDG_STATE_HOME": str(folder / "state"), "TESTER_PASSWORD": PASSWORD}
+
+    def start(self, *arguments, **environment):
+        return subprocess.Popen(
+            [*suites.get_python_command(), "-m", "clusterspec", *arguments],
+            cwd=self.folder,
+            env=self.environment | environment,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
+            start_new_session=True,
+        )
+
+    def run(self, *arguments, status=0, **environment):
+        process = self.start(*arguments, **environment)
+        output, errors = process.communicate(timeout=600)
+        assert process.returncode == status, output + errors
+        return output if status == 0 else output + errors
+
+
+class Person:
+    """Uses the mouse and the keyboard of an X display."""
+
+    def __init__(self, board, display):
+        self.board, self.display = board, display
+
+    def do(self, *words):
+        subprocess.run(["xdotool", *map(str, words)], env={**os.environ, "DISPLAY": self.display}, check=True)
+
+    def point(self, element):
+        for attempt in range(300):
+            places = (self.board.ask_page() or {}).get("places")
+            if places and element in places:
+                return self.do("mousemove", *map(round, places[element]))
+            if not places:  # The page learns its position from the pointer.
+                self.do("mousemove", 900, 500 + attempt % 2)
+        raise AssertionError(f"{element} does not appear")
+
+    def click(self, element, *options, effect=None):
+        self.point(element)
+        self.do("click", *(options or [1]))
+        self.wait_for(effect)
+
+    def wait_for(self, effect):
+        with self.board.changed:
+            assert not effect or self.board.changed.wait_for(lambda: effect in self.board.effects, 120), effect
+
+    def press_until(self, is_done, *keys):
+        """Repeat keys for the browser's own widgets, which give no sign that they are ready."""
+        for _ in range(60):
+            self.do("key", *keys)
+            time.sleep(0.5)
+            if is_done():
+                return
+        raise AssertionError(f"{keys} had no effect")
+
+
+@pytest.fixture
+def suite(tmp_path):
+    with serve_board() as board:
+        created = Suite(tmp_path, board)
+        created.run("init", board.url, "--user", "alice")
+        yield created
+
+
+@contextmanager
+def record(suite, *arguments):
+    with start_display() as display:
+        process = suite.start("record", suite.board.url, *arguments, DISPLAY=display)
+        try:
+            instructions = "".join(process.stderr.readline() for _ in range(5))
+            word = re.search(r"unique\d+", instructions)
+            assert word, instructions + process.stderr.read()
+            yield process, Person(suite.board, display), word[0]
+        finally:
+            if process.poll() is None:
+                os.killpg(process.pid, signal.SIGKILL)
+            process.communicate()
+
+
+def read_steps(file):
+    return "".join(f"{line.strip()}\n" for line in file.read_text().splitlines()[5:])
+
+
+def wait_for_text(file, text):
+    for _ in range(1200):
+        if file.exists() and text in file.read_text():
+            return
+        time.sleep(0.1)
+    raise AssertionError(file.read_text())
+
+
+def test_recorded_journey_has_no_secret_and_replays_with_the_same_effects(suite):
+    board, file = suite.board, suite.folder / "features/a_member_tidies_up.feature"
+    with record(suite, "--name", "A member tidies up") as (process, person, word):
+        person.click("title")
+        person.do("type", f"Milk {word}x")
+        person.do("key", "BackSpace", "Return")
+        person.wait_for(f"add Milk {word}")
+        person.point("added")
+        person.do("key", "F8")
+        person.click("body")
+        person.do("type", "one\rtwo")
+        person.do("key", "Tab", "Down")
+        person.wait_for("priority High")
+        person.click("private", effect="private true")
+        person.click("secret")
+        person.do("type", TYPED_SECRET)
+        person.click("pears", effect="delete pears")
+        person.point("row")
+        for element, effect in (("archive", "archive"), ("icon", "star"), ("quoted", "quoted")):
+            person.click(element, effect=effect)
+        person.click("rename", "--repeat", 2, "--delay", 10, 1, effect="rename")
+        person.click("rename", 3, effect="menu")
+        person.click("colour")
+        person.click("red", effect="colour red")
+        person.point("card")
+        person.do("mousedown", 1, "mousemove_relative", 10, 5)
+        for _ in range(3):
+            person.point("done")
+            person.do("mousemove_relative", 2, 0)
+        person.do("mouseup", 1)
+        person.wait_for("drop")
+        person.click("terminal")
+        person.do("type", "ls")
+        person.do("key", "Escape")
+        person.click("shadowed", effect="shadow")
+        person.click("framed", effect="framed")
+        person.click("wipe")
+        wait_for_text(file, "Wipe")
+        person.press_until(lambda: "Wipe" not in file.read_text(), "Escape")
+        person.click("next", effect="second")
+        person.point("heading")
+        person.do("key", "ctrl+l")
+        person.do("type", f"{board.url}/second?page=2&token=abc\r")
+        wait_for_text(file, "page=2")
+        person.point("heading")
+        person.do("mousemove_relative", 70, 0, "click", "--repeat", 2, "--delay", 10, 1, "key", "F8", "F4")
+        person.click("remove", effect="remove")
+        wait_for_text(file, "Remove all")
+        os.killpg(process.pid, signal.SIGINT)
+        output, errors = process.communicate(timeout=120)
+    assert (process.returncode, read_steps(file)) == (0, EXPECTED), errors
+    assert "clusterspec run --watch a-member-tidies-up" in output
+    stored = "".join(path.read_text(errors="replace") for path in suite.folder.rglob("*") if path.is_file())
+    assert not [secret for secret in (PASSWORD, TYPED_SECRET) if secret in output + errors + stored]
+
+    recorded, board.effects = board.effects, []
+    with (suite.folder / "inventory.toml").open("a") as inventory:
+        inventory.write('[credentials.mail-password]\nenvironment = "MAIL"\nhosts = ["127.0.0.1"]\n')
+    suite.run("run", "a-member-tidies-up", MAIL=TYPED_SECRET)
+    assert re.sub(r"Milk \w+", "Milk", "|".join(board.effects)) == re.sub(r"Milk \w+", "Milk", "|".join(recorded))
+
+
+def test_closing_the_window_without_an_action_writes_no_file(suite):
+    with record(suite) as (process, person, _):
+        person.point("title")
+        person.do("key", "ctrl+w")
+        output, errors = process.communicate(timeout=120)
+    assert (process.returncode, output) == (0, "Nothing was recorded, so no file was written.\n"), errors
+    assert [file.name for file in (suite.folder / "features").iterdir()] == ["app.feature"]
+
+
+def test_without_a_display_the_controls_are_printed_as_steps(suite):
+    result = json.loads(suite.run("record", suite.board.url, "--step", 'When she clicks "Choose"', "-o", "json"))
+    assert result["opening"] == ['Given "tester" is signed in to "{extra.app.url}"', 'And she clicks "Choose"']
+    assert [step.partition(" she ")[2] for step in result["steps"]] == [
+        'fills in "Title" with "TEXT"',
+    ]
+
+
+def test_refused_password_is_reported_and_nothing_is_listed(suite):
+    output = suite.run("record", suite.board.url, status=1, TESTER_PASSWORD="not-the-password")
+    assert "Invalid password" in output
+    assert "not-the-password" not in output
