@@ -104,7 +104,9 @@ class Replica:
         """Return a CSS selector that matches only the chosen element."""
         for selector in self._proposal["selectors"]:
             with suppress(BrowserError):  # an unusual tag name
-                if self._is_chosen(self._page.locator(f"css={selector}").all()) and not self._writer.has_secret(selector):
+                if self._is_chosen(
+                    self._page.locator(f"css={selector}").all()
+                ) and not self._writer.has_secret(selector):
                     return Reference(selector=selector)
         return None
 
@@ -117,7 +119,9 @@ class Replica:
         yield from names
         # The computed name also covers nested images and the titles of icons.
         tree = self._page.locator("[data-clusterspec-chosen]").aria_snapshot()
-        yield from self._rank([name for name in _ARIA_NAME.findall(tree.partition("\n")[0]) if name not in names])
+        yield from self._rank(
+            [name for name in _ARIA_NAME.findall(tree.partition("\n")[0]) if name not in names]
+        )
 
     def _rank(self, texts: Sequence[str]) -> list[str]:
         cleaned = (re.sub(r"^[\s\ue000-\uf8ff]+|[\s:*\ue000-\uf8ff]+$", "", text) for text in texts)

@@ -26,19 +26,23 @@ from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.people import UserWindows
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Page
+    from playwright.sync_api import Browser, Page
 
 STEP = "the page is recorded"
 CONFTEST = f"""\
-from pytest_bdd import when
+from pytest_bdd import then
 
 from {__name__} import record_page
 
 pytest_plugins = ["clusterspec.plugin"]
-when("{STEP}")(record_page)
+then("{STEP}")(record_page)
 """
 _JOB = pytest.StashKey["Job"]()
-_KEYS = ("F8: expect the selected text, or the text under the pointer", "F9: hover", "F4: {} the clean-up steps")
+_KEYS = (
+    "F8: expect the selected text, or the text under the pointer",
+    "F9: hover",
+    "F4: {} the clean-up steps",
+)
 
 
 @dataclass(slots=True, eq=False)
@@ -66,10 +70,15 @@ class Job:
 
 
 def record_page(
-    request: pytest.FixtureRequest, journey: Journey, browser_sessions: BrowserSessions, user_windows: UserWindows
+    request: pytest.FixtureRequest,
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    user_windows: UserWindows,
 ) -> None:
     """Record the user's actions in the current window, or list the controls of its page."""
     job, window = request.config.stash[_JOB], browser_sessions.get_session(None).window
+    browser = window.visitor.context.browser
+    assert browser is not None, "the window has no browser"
     word = f"unique{secrets.randbelow(9000) + 1000}"
     transcript: Transcript | None = None
     writer = Writer(
@@ -78,7 +87,7 @@ def record_page(
         _list_credentials(journey),
         lambda: transcript.list_typed_secrets() if transcript else (),
     )
-    with _open_empty_page(window.page, in_own_browser=job.save is not None) as empty_page:
+    with _open_empty_page(browser, in_own_browser=job.save is not None) as empty_page:
         replica = Replica(empty_page, writer)
         user_windows.register_secrets()
         if job.save is None:
@@ -88,7 +97,9 @@ def record_page(
             job.url = get_redactor(request.config).text(strip_query(window.page.url))
         else:
             transcript = Transcript(replica)
-            recording = Recording(window.visitor.context, replica, transcript, writer, journey.current.base_url)
+            recording = Recording(
+                window.visitor.context, replica, transcript, writer, journey.current.base_url
+            )
             _record(job, recording, transcript, writer, word, user_windows.register_secrets)
     job.is_finished = True
 
@@ -98,7 +109,12 @@ def _list_credentials(journey: Journey) -> list[str]:
 
 
 def _record(
-    job: Job, recording: Recording, transcript: Transcript, writer: Writer, word: str, learn_secrets: Callable[[], None]
+    job: Job,
+    recording: Recording,
+    transcript: Transcript,
+    writer: Writer,
+    word: str,
+    learn_secrets: Callable[[], None],
 ) -> None:
     def save(*, is_complete: bool = False) -> None:
         lines = writer.format_steps(transcript.list_steps(is_complete=is_complete))
@@ -131,10 +147,8 @@ def _record(
 
 
 @contextmanager
-def _open_empty_page(page: Page, *, in_own_browser: bool) -> Generator[Page]:
+def _open_empty_page(browser: Browser, *, in_own_browser: bool) -> Generator[Page]:
     """Open a page without network access. In a visible browser, it would get a window."""
-    browser = page.context.browser
-    assert browser is not None
     if in_own_browser:
         browser = browser.browser_type.launch(
             executable_path=_launch.find_program(headed=False), args=list(CHROMIUM_FLAGS), handle_sigint=False

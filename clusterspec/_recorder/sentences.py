@@ -15,7 +15,9 @@ from clusterspec.text import sanitize_text
 
 _UNQUOTABLE = re.compile(r'(?<!\\)((?:\\\\)*\\)(?="|$)')
 """An odd number of backslashes before a quote or the end, which a quoted argument cannot express."""
-_SECRET_PARAMETER = re.compile(r"token|secret|passw|key|code|state|sig|auth|session|csrf|nonce|ticket", re.IGNORECASE)
+_SECRET_PARAMETER = re.compile(
+    r"token|secret|passw|key|code|state|sig|auth|session|csrf|nonce|ticket", re.IGNORECASE
+)
 _RANDOM_WORD = re.compile(r"(?=[\w-]*\d)(?=[\w-]*[A-Za-z])[\w-]{20,}")
 
 
@@ -53,7 +55,11 @@ class Step:
 
 def make_identifier(text: str) -> str:
     """Return the ASCII words of a text, in lower case and joined by hyphens; "" if it has none."""
-    return "-".join(re.findall("[a-z0-9]+", unicodedata.normalize("NFKD", text.lower()).encode("ascii", "ignore").decode()))[:60].strip("-")
+    return "-".join(
+        re.findall(
+            "[a-z0-9]+", unicodedata.normalize("NFKD", text.lower()).encode("ascii", "ignore").decode()
+        )
+    )[:60].strip("-")
 
 
 class Writer:
@@ -75,7 +81,9 @@ class Writer:
             self._redactor.text(text) != sanitize_text(text)
             or bool(self._redactor.leaks(text.encode("utf-8", "backslashreplace")))
             or any(
-                re.search(rf"(?<!\w){re.escape(secret)}(?!\w)" if len(secret) < 8 else re.escape(secret), text)  # noqa: PLR2004
+                re.search(
+                    rf"(?<!\w){re.escape(secret)}(?!\w)" if len(secret) < 8 else re.escape(secret), text
+                )  # noqa: PLR2004
                 for secret in self._list_typed_secrets()
                 if secret
             )
@@ -122,7 +130,9 @@ class Writer:
         notes = [step.note] if step.note else []
         arguments = [self._format_argument(argument, notes) for argument in step.arguments]
         text = f"{'afterwards, ' if step.is_cleanup else ''}she {step.template.format(*arguments)}"
-        return [f"# To do: {' '.join(sanitize_text(note).split())}." for note in notes], step.template and text
+        return [
+            f"# To do: {' '.join(sanitize_text(note).split())}." for note in notes
+        ], step.template and text
 
     def _format_argument(self, argument: str | Value | Reference, notes: list[str]) -> str:
         if isinstance(argument, Reference):
@@ -146,7 +156,9 @@ class Writer:
         label = "" if self.has_secret(value.field) else value.field
         name = next((name for name in known if name in self._credentials), "")
         name = name or make_identifier(label) or "secret"
-        notes.append(f"this step needs [credentials.{name}] in the inventory, with the `hosts` that may receive it")
+        notes.append(
+            f"this step needs [credentials.{name}] in the inventory, with the `hosts` that may receive it"
+        )
         return f'"{{credentials.{name}}}"'
 
     def _replace_unique(self, text: str, replacement: str) -> str:

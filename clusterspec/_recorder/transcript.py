@@ -134,7 +134,9 @@ class Transcript:
                 self._append(Event("select"), Step("selects {} in {}", (option.name, previous.as_list)))
                 return
         if event.kind == "click" and event.checked and (checkbox := replica.find_name("checkbox")):
-            self._append(Event("check"), *hover, _make_check_step(checkbox, is_checked=event.checked != "true"))
+            self._append(
+                Event("check"), *hover, _make_check_step(checkbox, is_checked=event.checked != "true")
+            )
             return
         reference = replica.find_reference("button or link")
         template = {"click": _CLICK, "right-click": "right-clicks {}", "hover": "hovers over {}"}[event.kind]
@@ -149,7 +151,9 @@ class Transcript:
             step = _make_step("double-clicks {}", entry.reference)
             self._append(event, *entry.steps[:-1], step, reference=entry.reference)
         elif event.kind == "drag" and self._replica.choose("target", exact=True):
-            step = _make_step("drags {} to {}", entry.reference, self._replica.find_reference("button or link"))
+            step = _make_step(
+                "drags {} to {}", entry.reference, self._replica.find_reference("button or link")
+            )
             self._append(event, *entry.steps[:-1], step)
 
     def _add_fill(self, event: Event) -> None:
@@ -178,7 +182,9 @@ class Transcript:
             reference = self._replica.find_name("checkbox")
             if reference is None and is_same and self._last_kind == "click":
                 return  # A styled checkbox may be reachable only by a click on its label.
-            step = _make_check_step(reference or self._replica.find_selector(), is_checked=event.checked == "true")
+            step = _make_check_step(
+                reference or self._replica.find_selector(), is_checked=event.checked == "true"
+            )
         elif event.kind == "upload" and event.text:
             button = last.reference if last and last.event.kind == "click" else None
             reference = (self._replica.find_name("file field") if is_marked else None) or button

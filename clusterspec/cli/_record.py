@@ -40,7 +40,9 @@ def add(commands: parsing.Commands) -> None:
         metavar="STEP",
         help="run this library step first (repeatable); a sign-in step replaces the default one",
     )
-    parser.add_argument("--list", action="store_true", help="print the controls as steps, even with a display")
+    parser.add_argument(
+        "--list", action="store_true", help="print the controls as steps, even with a display"
+    )
 
 
 def _record(args: argparse.Namespace) -> CommandResult:

@@ -62,7 +62,9 @@ def record_journey(args: argparse.Namespace) -> CommandResult:
             args.inventory = folder / suites.INVENTORY
             args.inventory.write_text(_VISITOR_INVENTORY, encoding="utf-8")
         elif parsing.find_inventory_file(args) is None:
-            raise Failure(f"there is no {suites.INVENTORY} in this folder\n  to do: run `clusterspec init URL` first")
+            raise Failure(
+                f"there is no {suites.INVENTORY} in this folder\n  to do: run `clusterspec init URL` first"
+            )
         run.locate_inventory(args)
         opening = _draft_opening(args)
         if is_listing:
@@ -76,9 +78,13 @@ def _validate_arguments(args: argparse.Namespace) -> None:
         if text is not None and not (text.strip() and text.isprintable()):
             raise Failure(f"{option} must be one line of text")
     if not re.match(r"https?://[^/?#]|\{[\w.-]+\}", args.url) or re.search(r'["\\\s]', args.url):
-        raise Failure("the URL must begin with http:// or https:// and a host, and have no space, quote or backslash")
+        raise Failure(
+            "the URL must begin with http:// or https:// and a host, and have no space, quote or backslash"
+        )
     if "@" in re.split(r"[/?#]", args.url.partition("://")[2])[0]:
-        raise Failure("the URL must not contain a user name or a password\n  to do: use [users] in the inventory")
+        raise Failure(
+            "the URL must not contain a user name or a password\n  to do: use [users] in the inventory"
+        )
 
 
 def _draft_opening(args: argparse.Namespace) -> list[str]:
@@ -87,16 +93,30 @@ def _draft_opening(args: argparse.Namespace) -> list[str]:
         inventory = inventories.load(args.inventory)
     except inventories.InventoryError as error:
         raise Failure(str(error)) from None
-    values = {key: value.rstrip("/") for key, value in flatten_inventory(inventory).items() if key.startswith("extra.")}
+    values = {
+        key: value.rstrip("/")
+        for key, value in flatten_inventory(inventory).items()
+        if key.startswith("extra.")
+    }
     url = re.sub(r"^\{([\w.-]+)\}", lambda match: values.get(match[1], match[0]), args.url)
     # The shortest matching value is the application's front page, to which paths are appended.
-    bases = [(len(base), key) for key, base in values.items() if "://" in base and re.match(rf"{re.escape(base)}(/|$)", url)]
+    bases = [
+        (len(base), key)
+        for key, base in values.items()
+        if "://" in base and re.match(rf"{re.escape(base)}(/|$)", url)
+    ]
     start, path = (f"{{{min(bases)[1]}}}", url[min(bases)[0] :]) if bases else (args.url, "")
-    steps = [_KEYWORD.sub("", step.strip(), count=1) if _KEYWORD.match(step.strip()) else step.strip() for step in args.step]
+    steps = [
+        _KEYWORD.sub("", step.strip(), count=1) if _KEYWORD.match(step.strip()) else step.strip()
+        for step in args.step
+    ]
     if steps and _SIGN_IN.match(steps[0]):
         opening = [steps.pop(0), *([f'she opens "{start}{path}"'] if path.strip("/") else [])]
     elif user := _choose_user(args, inventory, url):
-        opening = [f'"{user}" is signed in to "{start}"', *([f'she opens "{path}"'] if path.strip("/") else [])]
+        opening = [
+            f'"{user}" is signed in to "{start}"',
+            *([f'she opens "{path}"'] if path.strip("/") else []),
+        ]
     else:
         opening = [f'a visitor opens "{start}{path}"']
     return [f"{'And' if index else 'Given'} {step}" for index, step in enumerate((*opening, *steps))]
@@ -110,7 +130,9 @@ def _choose_user(args: argparse.Namespace, inventory: inventories.Inventory, url
         return args.user or ""
     candidates = [name for name, user in users.items() if is_allowed(url, user.hosts)] or list(users)
     if len(candidates) > 1:
-        raise Failure(f"several users could sign in: {', '.join(candidates)}\n  to do: pass --user NAME, or --visitor")
+        raise Failure(
+            f"several users could sign in: {', '.join(candidates)}\n  to do: pass --user NAME, or --visitor"
+        )
     return candidates[0]
 
 
@@ -140,7 +162,11 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
         save(job.lines)
     shown_file, steps = os.path.relpath(file), _list_steps(job.lines)
     open_points = len(job.lines) - len(steps)
-    advice = f"complete {pluralize(open_points, 'comment')} that begin with \"To do\", then run" if open_points else "run"
+    advice = (
+        f'complete {pluralize(open_points, "comment")} that begin with "To do", then run'
+        if open_points
+        else "run"
+    )
     text = (
         f"{scenario.format_feature(job.lines)}\nWrote {pluralize(len(steps), 'recorded step')} to {shown_file}.\n"
         f"Next: {advice} `clusterspec run --watch {scenario.id}`."
@@ -152,15 +178,21 @@ def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_S
     """Choose an id and a file that the suite does not have yet."""
     all_suites = suites.find_suites(args.suite, args.inventory)
     if not (suite := next((suite for suite in all_suites if suite.own), None)):
-        raise Failure("there is no suite for the scenario\n  to do: pass --suite FOLDER, or run `clusterspec init`")
+        raise Failure(
+            "there is no suite for the scenario\n  to do: pass --suite FOLDER, or run `clusterspec init`"
+        )
     if not os.access(suite.features if suite.features.exists() else suite.root, os.W_OK):
         raise Failure(f"{suite.features} is not writable")
     numbered = (f"{_DEFAULT_TITLE} {number}" for number in itertools.count(2))
     for title in [args.name.strip()] if args.name else itertools.chain([_DEFAULT_TITLE], numbered):
         scenario_id = make_identifier(title) or make_identifier(_DEFAULT_TITLE)
         file = suite.features / f"{scenario_id.replace('-', '_')}.feature"
-        if not os.path.lexists(file) and not any(suites.find_feature_files(scenario_id, each) for each in all_suites):
-            return _Scenario(title, scenario_id, urlsplit(args.url).netloc or "The application", opening), file
+        if not os.path.lexists(file) and not any(
+            suites.find_feature_files(scenario_id, each) for each in all_suites
+        ):
+            return _Scenario(
+                title, scenario_id, urlsplit(args.url).netloc or "The application", opening
+            ), file
     raise Failure(f"a scenario or a file for {args.name!r} exists already\n  to do: choose another --name")
 
 
@@ -170,18 +202,21 @@ def _run_scenario(
     """Run the opening steps and the recorder. pytest's output is only shown if they fail."""
     feature = folder / suites.FEATURES / "record.feature"
     scenario = _Scenario("The journey begins", "record", "The application", opening)
-    atomic.write(feature, scenario.format_feature([f"When {plugin.STEP}"]).encode())
+    atomic.write(feature, scenario.format_feature([f"Then {plugin.STEP}"]).encode())
     atomic.write(folder / "conftest.py", plugin.CONFTEST.encode())
     forwarded = session.build_pytest_options(argparse.Namespace(**{**vars(args), "suite": folder}))
     with redirect_stdout(io.StringIO()) as output:
         result = session.run(
-            ["-q", "--no-header", "--capture=no", "--no-report", *forwarded, *options, str(feature)], plugins=[job]
+            ["-q", "--no-header", "--capture=no", "--no-report", *forwarded, *options, str(feature)],
+            plugins=[job],
         )
     if result.status is Status.OK and job.is_finished:
         return
     _announce(output.getvalue().rstrip())
     if not job.is_finished:
-        reason = "the recording ended early, but its steps were saved" if job.lines else "the page was not reached"
+        reason = (
+            "the recording ended early, but its steps were saved" if job.lines else "the page was not reached"
+        )
         raise Failure(reason, result.status or Status.UNKNOWN)
 
 

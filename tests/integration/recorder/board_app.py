@@ -55,7 +55,11 @@ class Board(ThreadingHTTPServer):
         with self.changed:
             self.serial += 1
             self.changed.notify_all()
-            return self.answer if self.changed.wait_for(lambda: self.answer["serial"] == self.serial, timeout) else None
+            return (
+                self.answer
+                if self.changed.wait_for(lambda: self.answer["serial"] == self.serial, timeout)
+                else None
+            )
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -88,7 +92,9 @@ class Handler(BaseHTTPRequestHandler):
         if self.path == "/login":
             if parse_qs(body).get("password") != [PASSWORD]:
                 return self.reply(f"<p role=alert>Invalid password</p>{LOGIN}", 401)
-            return self.reply(status=303, Location="/", Set_Cookie="session=0123456789abcdef0123456789; HttpOnly")
+            return self.reply(
+                status=303, Location="/", Set_Cookie="session=0123456789abcdef0123456789; HttpOnly"
+            )
         with board.changed:
             if self.path == "/answer":
                 board.answer = json.loads(body)

@@ -52,7 +52,11 @@ class Suite:
         self.folder, self.board = folder, board
         hidden = {"DISPLAY", "WAYLAND_DISPLAY", "KUBECONFIG"}
         self.environment = {name: value for name, value in os.environ.items() if name not in hidden}
-        self.environment |= {"HOME": str(folder), "XDG_STATE_HOME": str(folder / "state"), "TESTER_PASSWORD": PASSWORD}
+        self.environment |= {
+            "HOME": str(folder),
+            "XDG_STATE_HOME": str(folder / "state"),
+            "TESTER_PASSWORD": PASSWORD,
+        }
 
     def start(self, *arguments, **environment):
         return subprocess.Popen(
@@ -97,7 +101,9 @@ class Person:
 
     def wait_for(self, effect):
         with self.board.changed:
-            assert not effect or self.board.changed.wait_for(lambda: effect in self.board.effects, 120), effect
+            assert not effect or self.board.changed.wait_for(lambda: effect in self.board.effects, 120), (
+                effect
+            )
 
     def press_until(self, is_done, *keys):
         """Repeat keys for the browser's own widgets, which give no sign that they are ready."""
@@ -203,7 +209,9 @@ def test_recorded_journey_has_no_secret_and_replays_with_the_same_effects(suite)
     with (suite.folder / "inventory.toml").open("a") as inventory:
         inventory.write('[credentials.mail-password]\nenvironment = "MAIL"\nhosts = ["127.0.0.1"]\n')
     suite.run("run", "a-member-tidies-up", MAIL=TYPED_SECRET)
-    assert re.sub(r"Milk \w+", "Milk", "|".join(board.effects)) == re.sub(r"Milk \w+", "Milk", "|".join(recorded))
+    assert re.sub(r"Milk \w+", "Milk", "|".join(board.effects)) == re.sub(
+        r"Milk \w+", "Milk", "|".join(recorded)
+    )
 
 
 def test_closing_the_window_without_an_action_writes_no_file(suite):
@@ -216,8 +224,13 @@ def test_closing_the_window_without_an_action_writes_no_file(suite):
 
 
 def test_without_a_display_the_controls_are_printed_as_steps(suite):
-    result = json.loads(suite.run("record", suite.board.url, "--step", 'When she clicks "Choose"', "-o", "json"))
-    assert result["opening"] == ['Given "tester" is signed in to "{extra.app.url}"', 'And she clicks "Choose"']
+    result = json.loads(
+        suite.run("record", suite.board.url, "--step", 'When she clicks "Choose"', "-o", "json")
+    )
+    assert result["opening"] == [
+        'Given "tester" is signed in to "{extra.app.url}"',
+        'And she clicks "Choose"',
+    ]
     assert [step.partition(" she ")[2] for step in result["steps"]] == [
         'fills in "Title" with "TEXT"',
     ]
