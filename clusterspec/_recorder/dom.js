@@ -1,22 +1,16 @@
-// Helpers that listen.js and replica.js share. They follow the rendered tree, which includes open shadow roots.
+// Helpers that listen.js and replica.js share, in addition to those of probes/browser/_dom.py.
 const CONTROL = `button, a[href], summary, input, select, textarea, label, [contenteditable]:not([contenteditable=false]),
     [role=button], [role=link], [role=tab], [role^=menuitem], [role=option], [role=checkbox], [role=radio], [role=switch],
     [role=combobox], [role=textbox]`;
 const UNTYPED = ["button", "submit", "reset", "image", "checkbox", "radio", "file"];
-const tidy = text => (text ?? "").replace(/\s+/g, " ").trim();
-const getParent = node => node.assignedSlot ?? node.parentElement ?? node.getRootNode().host ?? null;
-const listChildren = node => [...node.shadowRoot?.childNodes
-    ?? (node.assignedNodes?.().length ? node.assignedNodes() : node.childNodes)];
-const listAncestors = node => node ? [node, ...listAncestors(getParent(node))] : [];
 const findClosest = (node, selector) => listAncestors(node).find(each => each.matches(selector));
-const isInside = (node, outer) => listAncestors(node).includes(outer);
 const isTextField = node => node.localName === "textarea" || (node.localName === "input" && !UNTYPED.includes(node.type));
-const isShown = node => node.checkVisibility({visibilityProperty: true}) || getComputedStyle(node).display === "contents";
+const isDisplayed = node => node.checkVisibility({visibilityProperty: true}) || getComputedStyle(node).display === "contents";
 
 // Returns the visible texts below an element, one for each text node.
 const listTexts = node => {
     if (node.nodeType === Node.TEXT_NODE) return tidy(node.data) ? [tidy(node.data)] : [];
-    const isRead = node.nodeType === Node.ELEMENT_NODE && isShown(node) && !node.matches("textarea, select, svg");
+    const isRead = node.nodeType === Node.ELEMENT_NODE && isDisplayed(node) && !node.matches("textarea, select, svg");
     return isRead ? listChildren(node).flatMap(listTexts) : [];
 };
 

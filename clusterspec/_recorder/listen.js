@@ -60,8 +60,10 @@ const sendClick = (kind, target) => {
 
 listen("pointermove", (_, target) => { pointed = target; });
 listen("pointerdown", (event, target) => {
-    const isScrollbar = target.clientWidth > 0 && (event.offsetX > target.clientWidth + target.clientLeft * 2
-        || event.offsetY > target.clientHeight + target.clientTop * 2);
+    const {x, y} = target === document.documentElement ? {x: 0, y: 0} : target.getBoundingClientRect();
+    const isScrollbar = target.clientWidth > 0 && (
+        (target.scrollHeight > target.clientHeight && event.clientX - x > target.clientWidth + target.clientLeft * 2)
+        || (target.scrollWidth > target.clientWidth && event.clientY - y > target.clientHeight + target.clientTop * 2));
     press = null;
     if (isScrollbar || event.button === 1 || event.button > 2) return;
     if (event.button === 0) press = {target, x: event.clientX, y: event.clientY};
@@ -73,11 +75,11 @@ listen("drop", (_, target) => press && send("drag", {}, [[target, "target"]]));
 listen("pointerup", event => {
     if (!press || Math.hypot(event.clientX - press.x, event.clientY - press.y) < DRAG_PIXELS) return;
     if (tidy(`${getSelection()}`) || findFillable(press.target)) return send("selection");
-    if (isInside(getTarget(event), findClosest(press.target, CONTROL)) && !findClosest(press.target, "[draggable]")) return;
+    if (contains(findClosest(press.target, CONTROL), getTarget(event)) && !findClosest(press.target, "[draggable]")) return;
     // A script may move the dragged element, or a copy of it, along with the pointer.
     const text = tidy(press.target.textContent);
     const below = press.target.getRootNode().elementsFromPoint(event.clientX, event.clientY)
-        .find(node => !isInside(node, press.target) && !(text && tidy(node.textContent) === text));
+        .find(node => !contains(press.target, node) && !(text && tidy(node.textContent) === text));
     if (below) send("drag", {}, [[below, "target"]]);
 });
 

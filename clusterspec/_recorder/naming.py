@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from clusterspec._recorder.sentences import Reference, Writer
 from clusterspec.probes.browser import elements
+from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
 
 if TYPE_CHECKING:
@@ -28,7 +29,7 @@ _ARIA_NAME = re.compile(r"""- '?\w+ "([^"\\]+)\"""")
 
 def wrap_script(script: str) -> str:
     """Return one expression that runs a script with the helpers of `dom.js`."""
-    return f"(() => {{\n{read_script('dom.js')}\n{script}\n}})()"
+    return "({})()".format(build_script(f"() => {{\n{read_script('dom.js')}\n{script}\n}}"))
 
 
 def read_script(name: str) -> str:
@@ -80,6 +81,11 @@ class Replica:
         return self._proposal["is_secret"]
 
     @property
+    def opens_list(self) -> bool:
+        """Whether a click on the chosen element may open a list of options."""
+        return self._proposal["opens_list"]
+
+    @property
     def is_option(self) -> bool:
         """Whether the chosen element belongs to the options of a list."""
         return self._proposal["is_option"]
@@ -100,19 +106,17 @@ class Replica:
                     return Reference(name, near)
         return None
 
-    def find_selector(self) -> Reference | None:
+    def find_selector(self, kind: elements.Kind) -> Reference | None:
         """Return a CSS selector that matches only the chosen element."""
-        for selector in self._proposal["selectors"]:
-            with suppress(BrowserError):  # an unusual tag name
-                if self._is_chosen(
-                    self._page.locator(f"css={selector}").all()
-                ) and not self._writer.has_secret(selector):
+        for selector in filter(self._writer.can_name, self._proposal["selectors"]):
+            with suppress(ValueError):  # an unusual tag name
+                if self._is_chosen(elements.find_elements(self._page, kind, selector, is_selector=True)):
                     return Reference(selector=selector)
         return None
 
     def find_reference(self, kind: elements.Kind) -> Reference | None:
         """Return the chosen element's name, or else a selector."""
-        return self.find_name(kind) or self.find_selector()
+        return self.find_name(kind) or self.find_selector(kind)
 
     def _list_names(self) -> Iterator[str]:
         names = self._rank(self._proposal["names"])

@@ -56,9 +56,8 @@ class Recording:
         polls = 0
         while True:
             is_finished = self.is_stopped or not self._context.pages
-            if self._queue:
-                while self._queue:
-                    self._queue.popleft()()
+            while self._queue:
+                self._queue.popleft()()
                 on_change()
                 polls = 0
             if is_finished:

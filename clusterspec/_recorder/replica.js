@@ -102,6 +102,7 @@ const propose = (mark, exact) => {
         neighbours: listNeighbours(node),
         selectors: listSelectors(node),
         is_secret: isTextField(node) && isSecretField(node),
+        opens_list: node.matches("input, [role=combobox], [aria-haspopup]"),
         is_option: !!findClosest(node, "[role=option], [role=listbox]"),
     };
 };
@@ -114,15 +115,15 @@ const isChosen = found => {
     if (/^(\/|http)/.test(found.getAttribute("href") ?? "")) {
         if (found.getAttribute("href") === chosen.getAttribute("href")) return true;
     }
-    if (chosen.matches(CONTROL)) return isInside(found, chosen) && control === chosen;
-    return isInside(found, chosen) || (isInside(chosen, found) && listTexts(found).length === 1);
+    if (chosen.matches(CONTROL)) return contains(chosen, found) && control === chosen;
+    return contains(chosen, found) || (contains(found, chosen) && listTexts(found).length === 1);
 };
 
 // Marks the visible controls and headings, those of a dialog and of the main content first.
 const markControls = () => {
     const classify = node => {
         if (node.matches("input[type=file]")) return "file field";
-        if (!isShown(node) || node.style.height === "0px" || node.disabled || findClosest(node, "[aria-hidden=true], [inert]")) return "";
+        if (!isDisplayed(node) || node.style.height === "0px" || node.disabled || findClosest(node, "[aria-hidden=true], [inert]")) return "";
         if (node.matches("h1, h2, [role=heading], [role=alert]")) return "text";
         if (!node.matches(CONTROL) || node.localName === "label") return "";
         if (node.matches("[type=checkbox], [type=radio], [role=checkbox], [role=radio], [role=switch]")) return "checkbox";

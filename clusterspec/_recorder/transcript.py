@@ -123,13 +123,13 @@ class Transcript:
     def _add_click(self, event: Event) -> None:
         replica, hover = self._replica, list[Step]()
         if event.is_revealed and replica.choose("revealer", exact=True) and self._last_kind != "hover":
-            hover = [_make_step("hovers over {}", replica.find_reference("button or link"))]
+            hover = [_make_step("hovers over {}", replica.find_reference("element"))]
         if not replica.choose("target"):
             return
         previous = self._entries[-1] if self._entries else None
-        if event.kind == "click" and previous and previous.as_list and not hover:
+        if event.kind == "click" and previous and previous.as_list and replica.is_option and not hover:
             option = replica.find_name("option")
-            if option and not option.near and replica.is_option:
+            if option and not option.near:
                 self._entries.pop()
                 self._append(Event("select"), Step("selects {} in {}", (option.name, previous.as_list)))
                 return
@@ -138,10 +138,10 @@ class Transcript:
                 Event("check"), *hover, _make_check_step(checkbox, is_checked=event.checked != "true")
             )
             return
-        reference = replica.find_reference("button or link")
+        reference = replica.find_reference("button or link" if event.kind == "click" else "element")
         template = {"click": _CLICK, "right-click": "right-clicks {}", "hover": "hovers over {}"}[event.kind]
         entry = self._append(event, *hover, _make_step(template, reference), reference=reference)
-        entry.as_list = replica.find_name("list") if event.kind == "click" else None
+        entry.as_list = replica.find_name("list") if event.kind == "click" and replica.opens_list else None
 
     def _change_click(self, event: Event) -> None:
         entry = self._entries.pop()
@@ -151,9 +151,7 @@ class Transcript:
             step = _make_step("double-clicks {}", entry.reference)
             self._append(event, *entry.steps[:-1], step, reference=entry.reference)
         elif event.kind == "drag" and self._replica.choose("target", exact=True):
-            step = _make_step(
-                "drags {} to {}", entry.reference, self._replica.find_reference("button or link")
-            )
+            step = _make_step("drags {} to {}", entry.reference, self._replica.find_reference("element"))
             self._append(event, *entry.steps[:-1], step)
 
     def _add_fill(self, event: Event) -> None:
@@ -183,12 +181,12 @@ class Transcript:
             if reference is None and is_same and self._last_kind == "click":
                 return  # A styled checkbox may be reachable only by a click on its label.
             step = _make_check_step(
-                reference or self._replica.find_selector(), is_checked=event.checked == "true"
+                reference or self._replica.find_selector("checkbox"), is_checked=event.checked == "true"
             )
         elif event.kind == "upload" and event.text:
             button = last.reference if last and last.event.kind == "click" else None
             reference = (self._replica.find_name("file field") if is_marked else None) or button
-            reference = reference or (self._replica.find_selector() if is_marked else None)
+            reference = reference or (self._replica.find_selector("file field") if is_marked else None)
             step = _make_step("uploads {} to {}", f"files/{event.text}", reference)
             step = replace(step, note=step.note or "copy the uploaded file to the suite's folder files/")
             is_same = is_same or button is not None

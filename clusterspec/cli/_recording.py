@@ -161,12 +161,7 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
         job.lines.append('# To do: check the result, with a step such as: Then she sees "TEXT".')
         save(job.lines)
     shown_file, steps = os.path.relpath(file), _list_steps(job.lines)
-    open_points = len(job.lines) - len(steps)
-    advice = (
-        f'complete {pluralize(open_points, "comment")} that begin with "To do", then run'
-        if open_points
-        else "run"
-    )
+    advice = 'resolve each "To do", then run' if len(steps) < len(job.lines) else "run"
     text = (
         f"{scenario.format_feature(job.lines)}\nWrote {pluralize(len(steps), 'recorded step')} to {shown_file}.\n"
         f"Next: {advice} `clusterspec run --watch {scenario.id}`."

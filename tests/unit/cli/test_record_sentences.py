@@ -1,0 +1,98 @@
+"""The recorder's steps must parse back to the text that was recorded, and contain no secret."""
+
+import re
+
+import pytest
+
+from clusterspec._recorder.sentences import Reference, Step, Value, Writer
+from clusterspec.cli import main
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.steps.vocabulary.library.declaration import capture_quoted, unescape_quotes
+from clusterspec.steps.vocabulary.library.placeholders import expand_text
+
+KNOWN, TYPED = "known-Secret-4711x", "typed-Secret-0815y"
+BASE = "https://notes.example.org"
+
+
+@pytest.fixture
+def writer():
+    return Writer(Redactor([("api", KNOWN)]), ["unique1234"], ["api"], lambda: [TYPED])
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        'a "b"',
+        "{name}",
+        "{{name}}",
+        "{credentials.api}",
+        "${HOME}",
+        r"C:\dir\file",
+        r'\\"',
+        "{ a }",
+        "<b> # | ü",
+    ],
+)
+def test_typed_text_is_read_back_unchanged(writer, text):
+    notes, step = writer.format_step(Step("types {}", (Value(text),)))
+    written = re.fullmatch(f"she types {capture_quoted('text')}", step)["text"]
+    assert (notes, expand_text(unescape_quotes(written), {}.__getitem__)) == ([], text)
+
+
+def test_trailing_backslash_is_doubled_with_a_note(writer):
+    notes, step = writer.format_step(Step("types {}", (Value("a\\"),)))
+    assert (len(notes), step) == (1, r'she types "a\\"')
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        (Value("hunter2", "New password", is_secret=True), "{credentials.new-password}"),
+        (Value(KNOWN, "Comment"), "{credentials.api}"),
+        (Value(f"see {TYPED}", "Comment"), "{credentials.comment}"),
+        (Value(TYPED, TYPED), "{credentials.secret}"),
+        (Value("Test UNIQUE1234 and {unique}"), "Test {unique} and {unique}"),
+    ],
+)
+def test_secrets_and_unique_words_become_placeholders(writer, value, expected):
+    step = Step("fills in {} with {}", (Reference("Field"), value))
+    assert writer.format_step(step)[1] == f'she fills in "Field" with "{expected}"'
+
+
+@pytest.mark.parametrize("text", [f"Copy {KNOWN}", TYPED, "ghx0A1b2C3d4E5f6G7h8I9j0K", "a\x1b[31mb", "end\\"])
+def test_text_with_a_secret_or_a_control_character_is_no_name(writer, text):
+    assert writer.can_name("Delete unique1234")
+    assert not writer.can_name(text)
+
+
+@pytest.mark.parametrize(
+    ("url", "expected"),
+    [
+        (f"{BASE}/a?page=2#/list", '"/a?page=2#/list"'),
+        (f"{BASE}/a?code=1&page=2", '"/a?page=2"'),
+        (f"{BASE}/a?q={KNOWN}", '"/a"'),
+        (f"{BASE}/#access_token=abc", '"/"'),
+        (f"{BASE}.evil.example/a", f'"{BASE}.evil.example/a"'),
+        ("https://alice:pw@other.example/", '"https://other.example/"'),
+        (f"{BASE}/invite/{KNOWN}", None),
+    ],
+)
+def test_opened_url_loses_its_secrets(writer, url, expected):
+    assert writer.format_step(writer.make_open_step(url, BASE))[1] == (
+        f"she opens {expected}" if expected else ""
+    )
+
+
+@pytest.mark.parametrize(
+    ("arguments", "message"),
+    [
+        (["notes.example.org"], "must begin with http://"),
+        ([f'{BASE}/"'], "no space, quote or backslash"),
+        (["https://alice:pw@notes.example.org"], "must not contain a user name"),
+        ([BASE, "--step", "she clicks\n@disruptive"], "--step must be one line"),
+        ([BASE, "--name", " "], "--name must be one line"),
+    ],
+)
+def test_invalid_argument_is_refused_before_a_browser_starts(arguments, message, capsys):
+    assert main(["record", *arguments]) == 4
+    assert message in capsys.readouterr().err
