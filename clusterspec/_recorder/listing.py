@@ -70,16 +70,10 @@ def _make_step(replica: Replica, writer: Writer, control: ListedControl) -> Step
         )
     if not (replica.choose(control.mark) and (reference := replica.find_reference(kind))):
         return None
-    match kind:
-        case "field":
-            return Step(
-                "fills in {} with {}", (reference, Value("TEXT", reference.name, replica.is_secret_field))
-            )
-        case "list":
-            return Step("selects {} in {}", (control.text or "OPTION", reference))
-        case "checkbox":
-            return Step("checks {}", (reference,))
-        case "file field":
-            return Step("uploads {} to {}", ("files/NAME", reference))
-        case _:
-            return Step("clicks {}", (reference,))
+    template, arguments = {
+        "field": ("fills in {} with {}", (reference, Value("TEXT", reference.name, replica.is_secret_field))),
+        "list": ("selects {} in {}", (control.text or "OPTION", reference)),
+        "checkbox": ("checks {}", (reference,)),
+        "file field": ("uploads {} to {}", ("files/NAME", reference)),
+    }.get(kind, ("clicks {}", (reference,)))
+    return Step(template, arguments)

@@ -78,7 +78,7 @@ def record_page(
     """Record the user's actions in the current window, or list the controls of its page."""
     job, window = request.config.stash[_JOB], browser_sessions.get_session(None).window
     browser = window.visitor.context.browser
-    assert browser is not None, "the window has no browser"
+    assert browser is not None, "the window has no browser"  # noqa: S101 - a Then step must assert
     word = f"unique{secrets.randbelow(9000) + 1000}"
     transcript: Transcript | None = None
     writer = Writer(

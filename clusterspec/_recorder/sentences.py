@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Literal
 from urllib.parse import parse_qsl, unquote, urlsplit
 
+from clusterspec.probes.browser._page_text import has_words
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.steps.vocabulary.library.placeholders import PLACEHOLDER
 from clusterspec.text import sanitize_text
@@ -18,6 +19,7 @@ _UNQUOTABLE = re.compile(r'(?<!\\)((?:\\\\)*\\)(?="|$)')
 _SECRET_PARAMETER = re.compile(
     r"token|secret|passw|key|code|state|sig|auth|session|csrf|nonce|ticket", re.IGNORECASE
 )
+_MIN_DISTINCT_LENGTH = 8
 _RANDOM_WORD = re.compile(r"(?=[\w-]*\d)(?=[\w-]*[A-Za-z])[\w-]{20,}")
 
 
@@ -62,6 +64,11 @@ def make_identifier(text: str) -> str:
     )[:60].strip("-")
 
 
+def _contains_secret(text: str, secret: str) -> bool:
+    """A short secret only counts as a whole word, since it may be a part of many."""
+    return secret in text if len(secret) >= _MIN_DISTINCT_LENGTH else has_words(text, secret)
+
+
 class Writer:
     """Formats steps. Each of the `unique_words` is written as `{unique}`."""
 
@@ -80,13 +87,7 @@ class Writer:
         return (
             self._redactor.text(text) != sanitize_text(text)
             or bool(self._redactor.leaks(text.encode("utf-8", "backslashreplace")))
-            or any(
-                re.search(
-                    rf"(?<!\w){re.escape(secret)}(?!\w)" if len(secret) < 8 else re.escape(secret), text
-                )  # noqa: PLR2004
-                for secret in self._list_typed_secrets()
-                if secret
-            )
+            or any(_contains_secret(text, secret) for secret in self._list_typed_secrets() if secret)
         )
 
     def can_name(self, text: str) -> bool:

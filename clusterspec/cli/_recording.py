@@ -202,7 +202,7 @@ def _run_scenario(
     forwarded = session.build_pytest_options(argparse.Namespace(**{**vars(args), "suite": folder}))
     with redirect_stdout(io.StringIO()) as output:
         result = session.run(
-            ["-q", "--no-header", "--capture=no", "--no-report", *forwarded, *options, str(feature)],
+            ["-qq", "--no-header", "--capture=no", "--no-report", *forwarded, *options, str(feature)],
             plugins=[job],
         )
     if result.status is Status.OK and job.is_finished:

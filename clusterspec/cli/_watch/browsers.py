@@ -52,7 +52,9 @@ class _KeptContext:
         if self._unused_visitor is None or self._unused_visitor.page.is_closed():
             self._undo.close()
             used_pages = self.context.pages
-            visitor = self._create_visitor(self.context)  # first, because closing the last tab closes the window
+            visitor = self._create_visitor(
+                self.context
+            )  # first, because closing the last tab closes the window
             for page in used_pages:
                 page.close()
             self.context.set_storage_state(state or {"cookies": [], "origins": []})
@@ -180,7 +182,11 @@ class KeptBrowsers(Browsers):
 
     def _create_browser(self, folder: Path, roots: Path | None) -> Browser:
         return KeptBrowser(
-            folder, roots, headed=self._headed, slowmo_ms=self._slowmo_ms, timeout_seconds=self._timeout_seconds
+            folder,
+            roots,
+            headed=self._headed,
+            slowmo_ms=self._slowmo_ms,
+            timeout_seconds=self._timeout_seconds,
         )
 
 

@@ -40,7 +40,9 @@ def describe_failure(scenario: Scenario, verdict: Verdict, reason: str, evidence
     yield from indent_lines(step.error)
     for attachment in step.attachments:
         if attachment.path:
-            label = "Screenshot" if attachment.media_type.startswith("image/") else attachment.name.capitalize()
+            label = (
+                "Screenshot" if attachment.media_type.startswith("image/") else attachment.name.capitalize()
+            )
             yield f"  {label}: {evidence / attachment.path}"
 
 

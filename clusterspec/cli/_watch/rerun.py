@@ -84,7 +84,9 @@ class Rerun:
         config, state = session.config, self._state
         config.option.verbose, config.option.no_summary = progress.SILENT_VERBOSITY, True
         config.stash[_watching.BROWSERS], config.stash[_watching.WINDOWS_TYPE] = state.browsers, KeptWindows
-        config.stash[evidence.STORE_ATTACHMENT] = AttachmentWriter(state.evidence, get_redactor(config)).attach
+        config.stash[evidence.STORE_ATTACHMENT] = AttachmentWriter(
+            state.evidence, get_redactor(config)
+        ).attach
         config.stash[progress.SINK] = partial(self._print_progress, config)
         inventory = options.get_inventory(config)
         timeouts: Any = inventory.patience
@@ -173,7 +175,9 @@ class Rerun:
             elif scenario.verdict is Verdict.PASS:  # a pass that its record contradicts
                 self._print(item.config, [f"UNKNOWN {scenario.name}: {result.reason}"], "red")
         elif report.failed:
-            lines = [*output.describe_failure(scenario, outcome.verdict, outcome.reason, self._state.evidence)]
+            lines = [
+                *output.describe_failure(scenario, outcome.verdict, outcome.reason, self._state.evidence)
+            ]
             lines += output.indent_lines(report.longreprtext, _MAX_TRACEBACK_LINES) if outcome.broken else []
             self._print(item.config, [*lines, *output.indent_lines(report.capstdout)], "red")
             self._pause(item.config)
@@ -183,7 +187,9 @@ class Rerun:
             return
         self._triggers.poll()
         self._triggers.has_enter = False  # it was pressed before the failure
-        self._print(config, ["Paused before the clean-up. Save a file to rerun, or press Enter to continue."], "bold")
+        self._print(
+            config, ["Paused before the clean-up. Save a file to rerun, or press Enter to continue."], "bold"
+        )
         self._triggers.wait()
         self._triggers.has_enter = False
 

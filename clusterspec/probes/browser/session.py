@@ -285,7 +285,8 @@ class Browser:
                 executable_path=_launch.find_program(headed=self._headed),
                 headless=not self._headed,
                 slow_mo=self._slowmo_ms,
-                handle_sigint=self._stops_on_interrupt,
+                # After Ctrl-C, a recording still needs the browsers for its last events.
+                handle_sigint=self._stops_on_interrupt and not self._headed,
                 chromium_sandbox=False,
                 args=[*CHROMIUM_FLAGS, *_launch.list_display_flags(headed=self._headed)],
                 proxy={"server": _DISCARD_PROXY},

@@ -24,7 +24,8 @@ const locate = (root, left, top) => [...root.querySelectorAll("*")].flatMap(node
     const box = node.getBoundingClientRect();
     if (node.shadowRoot) return locate(node.shadowRoot, left, top);
     if (node.contentDocument) return locate(node.contentDocument, left + box.x, top + box.y);
-    return node.id && box.width ? [[node.id, [left + box.x + Math.min(box.width / 2, 20), top + box.y + box.height / 2]]] : [];
+    const place = [left + box.x + Math.min(box.width / 2, 20), top + box.y + box.height / 2];
+    return node.id && box.width ? [[node.id, place]] : [];
 });
 // Only the test waits for these requests.
 if (!navigator.userAgent.includes("Headless")) (async () => {

@@ -5,6 +5,7 @@ import os
 import re
 import signal
 import subprocess
+import sys
 import time
 from contextlib import contextmanager
 
@@ -136,7 +137,7 @@ def record(suite, *arguments):
         finally:
             if process.poll() is None:
                 os.killpg(process.pid, signal.SIGKILL)
-            print(*process.communicate())
+            sys.stderr.writelines(process.communicate())
 
 
 def read_steps(file):
@@ -152,45 +153,49 @@ def wait_for_text(file, text):
     raise AssertionError(file.exists() and file.read_text())
 
 
+def use_every_control(person, word):
+    person.click("title")
+    person.do("type", f"Milk {word}x")
+    person.do("key", "BackSpace", "Return")
+    person.wait_for(f"add Milk {word}")
+    person.point("added")
+    person.do("key", "F8")
+    person.click("body")
+    person.do("type", "one\rtwo")
+    person.do("key", "Tab", "Down")
+    person.wait_for("priority High")
+    person.click("private", effect="private true")
+    person.click("secret")
+    person.do("type", TYPED_SECRET)
+    person.click("pears", effect="delete pears")
+    person.point("row")
+    for element, effect in (("archive", "archive"), ("icon", "star"), ("quoted", "quoted")):
+        person.click(element, effect=effect)
+    person.click("rename", "--repeat", 2, "--delay", 10, 1, effect="rename")
+    person.click("rename", 3, effect="menu")
+    person.click("colour")
+    person.click("red", effect="colour red")
+    person.point("card")
+    person.do("mousedown", 1, "mousemove_relative", 10, 5)
+    for _ in range(3):
+        person.point("done")
+        person.do("mousemove_relative", 2, 0)
+    person.do("mouseup", 1)
+    person.wait_for("drop")
+    person.click("terminal")
+    person.do("type", "ls")
+    person.do("key", "Up")
+    person.click("shadowed", effect="shadow")
+    person.click("framed", effect="framed")
+    person.click("wipe")
+    person.press_until(lambda: "cancelled" in person.board.effects, "Escape")
+    person.board.effects.remove("cancelled")
+
+
 def test_recorded_journey_has_no_secret_and_replays_with_the_same_effects(suite):
     board, file = suite.board, suite.folder / "features/a_member_tidies_up.feature"
     with record(suite, "--name", "A member tidies up") as (process, person, word):
-        person.click("title")
-        person.do("type", f"Milk {word}x")
-        person.do("key", "BackSpace", "Return")
-        person.wait_for(f"add Milk {word}")
-        person.point("added")
-        person.do("key", "F8")
-        person.click("body")
-        person.do("type", "one\rtwo")
-        person.do("key", "Tab", "Down")
-        person.wait_for("priority High")
-        person.click("private", effect="private true")
-        person.click("secret")
-        person.do("type", TYPED_SECRET)
-        person.click("pears", effect="delete pears")
-        person.point("row")
-        for element, effect in (("archive", "archive"), ("icon", "star"), ("quoted", "quoted")):
-            person.click(element, effect=effect)
-        person.click("rename", "--repeat", 2, "--delay", 10, 1, effect="rename")
-        person.click("rename", 3, effect="menu")
-        person.click("colour")
-        person.click("red", effect="colour red")
-        person.point("card")
-        person.do("mousedown", 1, "mousemove_relative", 10, 5)
-        for _ in range(3):
-            person.point("done")
-            person.do("mousemove_relative", 2, 0)
-        person.do("mouseup", 1)
-        person.wait_for("drop")
-        person.click("terminal")
-        person.do("type", "ls")
-        person.do("key", "Up")
-        person.click("shadowed", effect="shadow")
-        person.click("framed", effect="framed")
-        person.click("wipe")
-        person.press_until(lambda: "cancelled" in board.effects, "Escape")
-        board.effects.remove("cancelled")
+        use_every_control(person, word)
         person.click("next", effect="second")
         person.point("heading")
         person.do("key", "ctrl+l")
