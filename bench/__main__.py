@@ -3,7 +3,7 @@
 builds (the default) builds and removes labs, and measures the API outage after a power cut; transfers needs PowerDNS;
 decisions and deadlocks need --repository; logins, observability and websites need the --inventory of a running lab.
 first-login builds a lab unless it gets one. fleet simulates many clusters from a recorded run. check starts an API
-server of its own; snapshot needs none.
+server of its own; snapshot and watch need none.
 """
 
 from __future__ import annotations
@@ -28,6 +28,7 @@ from bench import (
     observability,
     snapshot,
     transfers,
+    watch,
     websites,
 )
 from clusterspec.inventory import InventoryErrors
@@ -46,6 +47,7 @@ PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]
     "logins": logins.measure,
     "observability": observability.measure,
     "transfers": transfers.measure,
+    "watch": watch.measure,
     "websites": websites.measure,
 }
 
