@@ -343,7 +343,9 @@ class _Writer:
         yield from style.accepted(accepted)
         if len(run_digest.accepted) > len(accepted):
             yield f"accepted: {len(run_digest.accepted) - len(accepted):,} more (use -v to list them)"
-        yield from style.notes(run_digest.notes)
+        yield from style.notes(note for note in run_digest.notes if note != run_digest.left_out)
+        if run_digest.left_out:
+            yield from style.paragraph(run_digest.left_out, "dim", "")
 
     def _format_gap(self, gap: NotJudged) -> str:
         names = [name for name in gap.names if name not in gap.why]

@@ -17,7 +17,7 @@ from dataclasses import dataclass, replace
 
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import pins
+from clusterspec.reports import _selection, pins
 from clusterspec.reports._working_hosts import LOGIN_FAILURES
 from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
@@ -141,6 +141,8 @@ class Digest:
         passes: the counts of scenarios, in one line.
         scope: the extent of a partial run, such as "12 scenarios of smoke"; "" for a whole run or a check.
         to_pin: advice to update the expected results (the pins file), or "" if they match the scenarios.
+        unproved: the counts of selected scenarios that are neither green nor red, such as "2 unsupported".
+        left_out: the note, also in ``notes``, about the scenarios outside the selection.
 
     """
 
@@ -157,6 +159,8 @@ class Digest:
     passes: str
     scope: str = ""
     to_pin: str = ""
+    unproved: str = ""
+    left_out: str = ""
 
     @property
     def not_judged(self) -> tuple[NotJudged, ...]:
@@ -169,7 +173,8 @@ class Digest:
         undecided = sum(len(entry.scenarios) for entry in self.unobserved)
         parts = [text.pluralize(len(self.problems), "problem")] if self.problems else []
         parts += [f"{text.pluralize(undecided, 'scenario')} could not be evaluated"] if undecided else []
-        all_clear = f"no problems in {self.scope}" if self.scope else "no problems"
+        unproved = f" ({self.unproved})" if self.unproved else ""
+        all_clear = f"no problems in {self.scope}{unproved}" if self.scope else "no problems"
         parts = parts or [all_clear if self.colour == "green" else "no verdict"]
         parts += [text.pluralize(len(self.warnings), "warning")] if self.warnings else []
         return "; ".join(filter(None, (", ".join(parts), self.to_pin)))
@@ -197,9 +202,11 @@ def build_digest(run: Run, judged: RunEvaluation) -> Digest:
         unsupported=tuple(group_unsupported(judged.results)),
         accepted=_collect_accepted(judged),
         notes=judged.attention,
-        passes=_format_counts(judged, 0 if run.kind == CHECK else run.left_out),
+        passes=_format_counts(judged),
         scope=_describe_scope(run, judged),
         to_pin=pins.summarize_outdated(run),
+        unproved=_count_unproved(judged),
+        left_out=_selection.describe_left_out(run, (*PROFILES, *TIERS)),
     )
 
 
@@ -319,9 +326,7 @@ def _collect_accepted(judged: RunEvaluation) -> tuple[Cause, ...]:
     return tuple({(cause.object, cause.reason): cause for cause in causes}.values())
 
 
-def _format_counts(judged: RunEvaluation, left_out: int) -> str:
-    passed = judged.counts[Verdict.PASS]
-    decided = passed + sum(result.red for result in judged.results)
+def _count_unproved(judged: RunEvaluation) -> str:
     partly_checked = sum(
         result.verdict is Verdict.UNSUPPORTED and bool(result.scenario.not_judged)
         for result in judged.results
@@ -331,9 +336,13 @@ def _format_counts(judged: RunEvaluation, left_out: int) -> str:
         "unsupported": judged.counts[Verdict.UNSUPPORTED] - partly_checked,
         "planned": judged.counts[Verdict.PLANNED],
         "known to fail": len(judged.known),
-        "left out": left_out,
     }
-    rest = ", ".join(f"{count:,} {word}" for word, count in others.items() if count)
+    return ", ".join(f"{count:,} {word}" for word, count in others.items() if count)
+
+
+def _format_counts(judged: RunEvaluation) -> str:
+    passed, rest = judged.counts[Verdict.PASS], _count_unproved(judged)
+    decided = passed + sum(result.red for result in judged.results)
     none_decided = "no scenario passed" if judged.known else "no scenario was decided"
     passes = f"{passed:,} of {text.pluralize(decided, 'scenario')} passed" if decided else none_decided
     return f"{passes}; {rest}" if rest else passes

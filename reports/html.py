@@ -6,6 +6,7 @@ from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import (
+    _failure_rows,
     backups,
     charts,
     check_page,
@@ -56,11 +57,16 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
     root_causes = roots.group_by_root_cause(run, judged)
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
     roadmap_lines = roadmap.evaluate_lines(run, judged)
+    failures = _failure_rows.build_rows(root_causes, folder)
     script = pages.load_scripts("place", "script")
     return pages.load_template("index.html").render(
         run=run,
         judged=judged,
         roots=root_causes,
+        failures=failures,
+        unfolded=_failure_rows.count_unfolded(failures),
+        failing_features=_failure_rows.describe_failing_features(failures),
+        has_cluster=run.provider != "none",
         down=summary.describe_outage(root_causes),
         digest=build_digest(run, judged),
         run_reasons=roots.list_run_reasons(judged, root_causes),
@@ -83,9 +89,9 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         not_covered=view.list_not_covered(categories),
         scenario_of=scenarios_by_id,
         pytest_page=PYTEST_PAGE if (folder / PYTEST_PAGE).is_file() else "",
-        specification_page="" if run.kind == CHECK else specification.PAGE,
+        specification_page="" if run.kind == CHECK or run.provider == "none" else specification.PAGE,
         verdicts=SHOWN_ORDER,
-        style=pages.load_styles("shared", "style", "causes", "digest", "roadmap"),
+        style=pages.load_styles("shared", "style", "causes", "failures", "digest", "roadmap"),
         script=script,
         script_hash=pages.compute_csp_hash(script),
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import re
 import sys
 from collections.abc import Iterable
 from contextlib import suppress
@@ -14,7 +15,7 @@ from typing import Any
 import jinja2
 from jinja2 import Environment, FileSystemLoader, StrictUndefined, Template
 from jinja2.bccache import Bucket, FileSystemBytecodeCache
-from markupsafe import Markup
+from markupsafe import Markup, escape
 
 from clusterspec import text
 from clusterspec.reports import console, folding, view
@@ -23,6 +24,11 @@ from clusterspec.reports._log_lines import split_message
 MAX_ENTRIES = 200
 """Maximum number of problems, and of warnings, on one page."""
 _TEMPLATES = Path(__file__).with_name("templates")
+_VERBATIM_OR_CODE_SPAN = re.compile(
+    r'<(pre(?! class="error")|code|title|svg|style|script)\b.*?</\1>|<[^>`]*`[^>]*>|(?<!`)`([^`<\n]+)`(?!`)',
+    re.DOTALL,
+)
+"""Matches an element or a tag whose backticks must stay, or else a text between backticks."""
 
 
 def load_template(name: str) -> Template:
@@ -71,6 +77,15 @@ class _TemplateCache(FileSystemBytecodeCache):
                 super().dump_bytecode(bucket)
 
 
+class _Page(Template):
+    """Renders `text` as code. That happens in the finished page, in which every value is already escaped."""
+
+    def render(self, *args: Any, **kwargs: Any) -> str:
+        return _VERBATIM_OR_CODE_SPAN.sub(
+            lambda match: f"<code>{match[2]}</code>" if match[2] else match[0], super().render(*args, **kwargs)
+        )
+
+
 @cache
 def _environment() -> Environment:
     environment = Environment(
@@ -83,6 +98,7 @@ def _environment() -> Environment:
         # A record may have been written by another program, so every text is cleaned again.
         finalize=_finalize,
     )
+    environment.template_class = _Page
     # Jinja does not annotate the type of its filters.
     filters: dict[str, Any] = environment.filters  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
     filters.update(
@@ -101,9 +117,15 @@ def _environment() -> Environment:
         varied=folding.sample_by_reason,
         title_of_chapter=view.get_category_title,
         anchor=view.anchor_of,
+        literal=_keep_backticks,
     )
     environment.globals["most"] = MAX_ENTRIES  # pyright: ignore[reportUnknownMemberType, reportArgumentType]
     return environment
+
+
+def _keep_backticks(words: str) -> Markup:
+    """Escape a step's text, in which a backtick is part of an argument."""
+    return escape(text.sanitize_text(words)).replace("`", Markup("&#96;"))
 
 
 def _format_long_list(items: Iterable[str]) -> str:

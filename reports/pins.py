@@ -40,7 +40,7 @@ def compare(run: Run, results: Sequence[ScenarioResult]) -> tuple[list[str], lis
         return _check_legacy_counts(run, results), []
     if not run.pins:
         note = "No scenario is pinned for this target, so a missing one goes unnoticed: run `clusterspec report pin`."
-        return [], [note] if results and run.provider != "throwaway" else []
+        return [], [note] if results and run.provider not in {"throwaway", "none"} else []
     recorded = {result.scenario.id for result in results}
     missing = sorted(
         name for name, pin in run.pins.items() if _is_required(run, pin) and name not in recorded

@@ -20,7 +20,6 @@ A known failure is caused by the known issue that the pins file names, or only b
 from __future__ import annotations
 
 import difflib
-import textwrap
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -28,7 +27,7 @@ from dataclasses import dataclass, replace
 from clusterspec import text
 from clusterspec.findings.catalogue import list_names
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import api_permissions, changes, findings, pins, trends
+from clusterspec.reports import _failed_step, _selection, api_permissions, changes, findings, pins, trends
 from clusterspec.reports.changes import Changes
 from clusterspec.reports.model import CHECK, RED, Incident, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.past import PastRun
@@ -179,14 +178,7 @@ def evaluate_scenario(scenario: Scenario) -> ScenarioResult:
         passes = verdict is Verdict.PASS
         verdict = Verdict.PLANNED
         reason = "It is planned, and it passes." if passes else reason or "It is not built yet."
-    step = next(
-        (
-            candidate
-            for candidate in scenario.steps
-            if candidate.verdict in RED and candidate.verdict is not Verdict.NOT_RUN
-        ),
-        None,
-    )
+    step = _failed_step.find_failed_step(scenario)
     if verdict is not Verdict.PASS and not reason:
         reason = _reason_of(step, verdict)
     if step is None or verdict not in RED:
@@ -277,9 +269,8 @@ def _check_run(
         notes.append(
             f"Injected for this run: {text.join_with_and(list(run.faults))}. The run is excluded from the history."
         )
-    if run.selection and run.kind != CHECK:
-        selection = textwrap.shorten(run.selection, width=200, placeholder=" …")
-        notes.append(f"This run was narrowed ({selection}); other scenarios were not checked.")
+    if left_out := _selection.describe_left_out(run, (*PROFILES, *TIERS)):
+        notes.append(left_out)
     return reasons + pin_mismatches, notes
 
 
@@ -338,6 +329,7 @@ def _summarize_counts(
     """The verdict in one sentence, such as "27 of 30 scenarios pass; 2 fail; 1 could not be observed.".
 
     Scenarios that are neither green nor red are not among the 30. They are appended, and "All" is then avoided.
+    Scenarios outside the selection are not counted.
     """
     passed = counts[Verdict.PASS]
     expected = passed + sum(counts[verdict] for verdict in RED)
@@ -349,14 +341,14 @@ def _summarize_counts(
             (known_failures, "is known to fail", "are known to fail"),
             (counts[Verdict.UNSUPPORTED], "did not apply", "did not apply"),
             (counts[Verdict.PLANNED], "is planned", "are planned"),
-            (left_out, "was left out", "were left out"),
         )
         if total
     ]
     if passed == expected and neutral:
         opening = f"{text.pluralize(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
     elif passed == expected:
-        opening = "The only scenario passes" if passed == 1 else f"All {passed:,} scenarios pass"
+        one, several = ("selected scenario", "selected scenarios") if left_out else ("only scenario", "scenarios")
+        opening = f"The {one} passes" if passed == 1 else f"All {passed:,} {several} pass"
     else:
         opening = (
             f"{passed:,} of {text.pluralize(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"

@@ -17,7 +17,7 @@ from pathlib import Path
 
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import attachments
+from clusterspec.reports import _pictures, attachments
 from clusterspec.reports import chapters as names
 from clusterspec.reports.charts import ScenarioHistory, VerdictStrip
 from clusterspec.reports.model import RED, Attachment, Observation, Run, Scenario, Verdict
@@ -64,7 +64,7 @@ class ObservationView:
 
 @dataclass(frozen=True, slots=True)
 class StepView:
-    """A step, formatted for the page."""
+    """A step, formatted for the page. ``picture`` is the screenshot after its action, as a data URI."""
 
     keyword: str
     text: str
@@ -76,6 +76,7 @@ class StepView:
     docstring: str
     observations: tuple[ObservationView, ...]
     evidence: tuple[AttachmentView, ...]
+    picture: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,10 +142,14 @@ class CategoryView:
 class AttachmentReader:
     """Reads attachments for the page, omitting duplicates and truncating texts to stay within the size limit.
 
-    ``reds`` is the number of failed scenarios. Space is reserved for the steps of each.
+    ``reds`` is the number of failed scenarios. Space is reserved for the steps of each. ``pictures`` has the
+    embedded screenshots of browser actions, by path.
     """
 
-    def __init__(self, folder: Path, redactor: Redactor, reds: int) -> None:
+    def __init__(
+        self, folder: Path, redactor: Redactor, reds: int, pictures: Mapping[str, str] | None = None
+    ) -> None:
+        self._pictures = pictures or {}
         self._folder = folder
         self._redactor = redactor
         self._remaining_bytes = max(_PAGE_BUDGET - reds * _BYTES_PER_FAILURE, _PAGE_BUDGET // 8)
@@ -166,7 +171,7 @@ class AttachmentReader:
         # Base64 needs a third more.
         needed = min(len(content), _MAX_TEXT_LENGTH) if text_only else len(content) * 4 // 3
         is_large_json = "json" in attachment.media_type and len(content) > _MAX_TEXT_LENGTH
-        if needed > self._remaining_bytes or is_large_json:
+        if needed > self._remaining_bytes or is_large_json or _pictures.shows_action(attachment):
             location = attachment.path or "run.json"
             return AttachmentView(name, size, f"{note} Too large for this page; see {location}.".strip())
         self._remaining_bytes -= needed
@@ -200,7 +205,7 @@ def build_category_views(
 ) -> tuple[CategoryView, ...]:
     """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
     reds = sum(result.red for result in judged.results)
-    reader = AttachmentReader(folder, redactor, reds)
+    reader = AttachmentReader(folder, redactor, reds, _pictures.embed_action_screenshots(judged.results, folder))
     expand_all = len(judged.results) <= _OPEN_UP_TO and reds <= _RED_OPEN_UP_TO
     by_category: dict[str, dict[tuple[str, str], list[ScenarioResult]]] = {}
     for result in judged.results:
@@ -307,7 +312,7 @@ def _build_feature_view(
 def _build_scenario_view(
     result: ScenarioResult, reader: AttachmentReader, story: ScenarioHistory | None, *, expand_failures: bool
 ) -> ScenarioView:
-    scenario = result.scenario
+    scenario, pictures = result.scenario, reader._pictures  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
     # A scenario that was not run has only a reason, shown above.
     is_expanded = expand_failures and result.verdict in {Verdict.FAIL, Verdict.UNKNOWN}
     return ScenarioView(
@@ -331,7 +336,10 @@ def _build_scenario_view(
                     _build_observation_view(observation, scenario.started, step.vantage)
                     for observation in step.observations
                 ),
-                evidence=tuple(map(reader.show, step.attachments)),
+                evidence=tuple(reader.show(each) for each in step.attachments if each.path not in pictures),
+                picture=next(
+                    (pictures[each.path] for each in reversed(step.attachments) if each.path in pictures), ""
+                ),
             )
             for step in scenario.steps
         ),

@@ -23,7 +23,7 @@ def test_a_path_with_dots_is_judged_as_any_other(pots: Suite, monkeypatch: pytes
     monkeypatch.chdir(pots.root / "features")
     result = pots.run("../steps/water/../water/kettle.py")
     assert result.ret == 0
-    assert "green: 1 of 1 scenario passed; 1 left out" in result.stdout.str()
+    assert "green: 1 of 1 scenario passed" in result.stdout.lines
 
 
 def test_scenarios_that_nothing_would_judge_do_not_run(pots: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -42,7 +42,7 @@ def test_what_failed_last_runs_alone_and_what_is_left_out_is_said(pots: Suite) -
         assert result.ret in {1, 2}, result.stdout.str()  # --sw interrupts the run
         left_out = 2 - len(pots.verdicts())
         assert (pots.record()["left_out"], bool(pots.record()["selection"])) == (left_out, bool(left_out))
-        assert ("This run was narrowed" in result.stdout.str()) is bool(left_out)
+        assert ("outside the selection" in result.stdout.str()) is bool(left_out)
         if arguments == ("--lf",):
             assert pots.verdicts() == {"It is warm": "fail"}
 

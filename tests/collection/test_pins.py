@@ -117,7 +117,8 @@ def test_a_tier_is_complete_by_its_own_pins(pots: Suite) -> None:
     pots.pin(f"{KETTLE}: run", f"{POT}: run", "water-pan-3: run")
     result = pots.run("-m", "smoke")
     assert result.ret == 0, result.stdout.str()
-    assert "green: 1 of 1 scenario passed; 2 left out" in result.stdout.str()
+    assert "green: 1 of 1 scenario passed" in result.stdout.lines
+    assert "2 scenarios outside the profile smoke were left out." in result.stdout.lines
     assert pots.results()["expected"] == {"conformance": 1}
     assert pots.results()["brief"]["headline"] == "no problems in 1 scenario of smoke"
     assert (
@@ -130,7 +131,7 @@ def test_a_part_of_the_specification_misses_nothing(pots: Suite) -> None:
     pots.pin(f"{KETTLE}: run", f"{POT}: run")
     result = pots.run("steps/water/kettle.py")
     assert result.ret == 0
-    assert "This run was narrowed (steps/water/kettle.py)" in result.stdout.str()
+    assert "1 scenario outside the selection was left out." in result.stdout.str()
 
 
 @pytest.mark.parametrize("option", ["--ignore=steps/water/pot.py", "--deselect=steps/water/pot.py", "-k hot"])
@@ -138,8 +139,8 @@ def test_what_narrows_a_run_is_said(pots: Suite, option: str) -> None:
     pots.pin(f"{KETTLE}: run", f"{POT}: run")
     result = pots.run(option)
     assert result.ret == 0
-    assert "This run was narrowed (-" in result.stdout.str()
-    assert "green: 1 of 1 scenario passed; 1 left out" in result.stdout.str()
+    assert "1 scenario outside the selection (-" in result.stdout.str()
+    assert "green: 1 of 1 scenario passed" in result.stdout.lines
 
 
 def test_a_selection_by_name_misses_nothing_of_what_was_collected(pots: Suite) -> None:
@@ -147,12 +148,7 @@ def test_a_selection_by_name_misses_nothing_of_what_was_collected(pots: Suite) -
     result = pots.run("-k", "warm")
     assert result.ret == 0
     assert pots.verdicts() == {"It is warm": "pass"}
-    assert "This run was narrowed (-k warm)" in result.stdout.str()
-
-
-def test_a_long_selection_is_shortened(pots: Suite) -> None:
-    output = " ".join(pots.run("-k", " or ".join(["warm"] * 100)).stdout.str().split())
-    assert f"This run was narrowed (-k {' or '.join(['warm'] * 24)} or …)" in output
+    assert "1 scenario outside the selection (-k) was left out." in result.stdout.str()
 
 
 def test_one_more_unsupported_is_red_and_unsupported_is_listed_by_reason(pots: Suite) -> None:

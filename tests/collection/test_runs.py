@@ -246,7 +246,7 @@ def test_waits_for_a_refresh_are_announced_and_left_out_by_one_option(suite: Sui
     result = suite.run("--without-refresh")
     assert said not in result.stdout.str()
     assert suite.verdicts() == {"It is hot": "pass"}
-    assert "This run was narrowed (--without-refresh)" in result.stdout.str()
+    assert "outside the selection (--without-refresh)" in result.stdout.str()
 
 
 def test_workers_take_turns_and_leave_the_same_record(suite: Suite) -> None:

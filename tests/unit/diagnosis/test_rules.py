@@ -137,9 +137,9 @@ def test_every_observation_precedes_a_suspect_in_every_output(tmp_path):
         "\n".join(console.format_digest(result, console.Style())),
         json.dumps(brief.build_document(result)),
         summary.format_cause_line(result.problems[0].root),
-        html.render(run, judged, tmp_path, Redactor()).partition('<li class="root')[2],
+        html.render(run, judged, tmp_path, Redactor()).partition('id="failures"')[2],
     ):
-        assert max(map(output.index, errors)) < output.index("Node n2") < output.index("KubeletStopped")
+        assert max(map(output.index, errors)) < output.rindex("Node n2") < output.rindex("KubeletStopped")
 
 
 def test_an_exception_in_a_step_gets_no_suspect():

@@ -362,7 +362,7 @@ def test_differences_from_pins_that_are_not_red_are_notes(made: Run, note: str) 
 def test_headline_counts_the_scenarios_that_were_not_checked(problems: tuple[str, ...], start: str) -> None:
     unchecked = (scenario("x", Verdict.UNSUPPORTED), scenario("y", Verdict.PLANNED))
     result = evaluate_run(run(HOLDS, OTHER, *unchecked, left_out=3, problems=problems))
-    assert result.sentence == f"{start}; 1 did not apply; 1 is planned; 3 were left out."
+    assert result.sentence == f"{start}; 1 did not apply; 1 is planned."
 
 
 def test_a_known_failure_is_counted_apart() -> None:

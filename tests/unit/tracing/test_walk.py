@@ -362,7 +362,7 @@ def test_the_report_has_a_linked_row_for_each_scenario_of_a_suspect(tmp_path):
     traced = replace(failed.scenario, diagnosis=stored(causes(failed)))
     run = Run("1", "c", "t", "", scenarios=tuple(replace(traced, id=f"mine-{number}") for number in range(7)))
     page = html.render(run, evaluate_run(run), tmp_path, Redactor())
-    assert page.partition('<ul class="failed"')[2].partition("</ul>")[0].count('<a href="#') == 7
+    assert page.partition('<ol class="failures"')[2].partition("</ol>")[0].count('<a href="#s-mine') == 7
 
 
 def test_different_wrong_responses_of_one_host_are_separate_problems():
