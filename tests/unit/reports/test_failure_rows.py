@@ -50,10 +50,10 @@ def list_rows(source: str) -> list[str]:
 def test_a_row_has_the_feature_step_values_and_screenshot_before_the_cause(tmp_path: Path) -> None:
     source = rendered(run(make_journey(tmp_path, warnings=(WARNING,), clean_up="the draft u1 is left")), tmp_path)
     (row,) = list_rows(source)
-    assert " ".join(Page(row).text.split()) == (
-        'fail: Mail: Alice sends a mail StepThen she sees "Sent" features/dns/made.feature:9 '
-        "Expectedthe page shows 'Sent' Observedalert: SMTP error 451 Clean-upthe draft u1 is left "
-        "CausePod mail/imap-0 CrashLoopBackOff"
+    assert " ".join(Page(row.replace("</d", " </d")).text.split()) == (
+        'fail: Mail: Alice sends a mail Step Then she sees "Sent" features/dns/made.feature:9 '
+        "Expected the page shows 'Sent' Observed alert: SMTP error 451 Clean-up the draft u1 is left "
+        "Cause Pod mail/imap-0 CrashLoopBackOff"
     )
     assert [uri[:15] for uri in Page(row).sources] == ["data:image/png;"]
     assert Page(source).headings[0] == ("h1", "Red:“Mail” fails.")
@@ -81,7 +81,7 @@ def test_screenshots_of_actions_are_beside_their_steps_and_failures_take_precede
     (pictured,) = re.findall(r'<li class="step pass pictured">.*?</li>', source, re.DOTALL)
     assert "data:image/jpeg;base64," in pictured
     assert source.index(pictured) > source.index("<h4>Alice sends a mail")
-    assert "Too large for this page; see evidence/passes/" in source
+    assert "Too large for this page; see evidence/passes" in source
     assert "evidence/alice-sends-a-mail" in list_rows(source)[0]
 
 
