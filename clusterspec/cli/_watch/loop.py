@@ -98,7 +98,7 @@ def _create_state(args: argparse.Namespace, stack: ExitStack) -> WatchState:
     with suppress(OSError):  # the standard input is closed
         keyboard = os.dup(0)
         stack.callback(os.close, keyboard)
-    triggers = Triggers(files, keyboard, browsers.process_events)
+    triggers = Triggers(files, keyboard, stream.fileno(), browsers.process_events)
     for number in (signal.SIGINT, signal.SIGTERM):
         stack.callback(signal.signal, number, signal.signal(number, triggers.handle_signal))
     for orphan in process_locks.find_orphaned_folders(_FOLDER_KIND):

@@ -37,6 +37,7 @@ from clusterspec.runner.verdicts import OUTCOME, NotRun
 _SHORTENED_TIMEOUT = "website_answers"
 _LOGIN_AS_ACTION = re.compile(r"\bsigns? in to\b")
 _MAX_TRACEBACK_LINES = 40
+_INTERRUPTED = "interrupted"
 
 
 @dataclass(slots=True)
@@ -77,6 +78,7 @@ class Rerun:
         self._saved: set[Path] = set()
         self._results: list[ScenarioResult] = []
         self._item: pytest.Item | None = None
+        self._is_in_step = False
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
     def pytest_sessionstart(self, session: pytest.Session) -> Generator[None]:
@@ -155,11 +157,13 @@ class Rerun:
     def pytest_bdd_before_step(self, request: pytest.FixtureRequest, step: Step) -> None:
         """End the scenario after Ctrl-C, with its usual clean-up. Note whether the step tests a login."""
         if self._triggers.is_stopping:
-            raise NotRun("interrupted")
+            raise NotRun(_INTERRUPTED)
+        self._is_in_step = True
         request.config.stash[TESTS_LOGIN] = step.type != "given" or bool(_LOGIN_AS_ACTION.search(step.name))
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         """Print a failure and pause before the clean-up, or print the verdict after it."""
+        self._is_in_step = False
         if (item := self._item) is None:
             return
         outcome = item.stash[OUTCOME]
@@ -199,6 +203,8 @@ class Rerun:
         return "", "", ""
 
     def _print_progress(self, config: pytest.Config, message: progress.Message) -> None:
+        if message.awaited and self._is_in_step and self._triggers.is_stopping:
+            raise NotRun(_INTERRUPTED)  # between two polls of a long wait
         if not message.is_detail:
             self._print(config, [message.line])
 

@@ -6,12 +6,14 @@ import os
 import select
 import signal
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from types import FrameType
 
 from clusterspec.cli._watch.files import WatchedFiles
 
 _POLL_SECONDS = 0.03
+_STOPPING = b"\nStopping after the clean-up. Press Ctrl-C again to exit at once.\n"
 
 
 class Triggers:
@@ -24,8 +26,9 @@ class Triggers:
 
     """
 
-    def __init__(self, files: WatchedFiles, keyboard: int | None, while_idle: Callable[[], None]) -> None:
-        """`keyboard` is the file descriptor of the standard input. `while_idle` is called at every poll."""
+    def __init__(self, files: WatchedFiles, keyboard: int | None, terminal: int, while_idle: Callable[[], None]) -> None:
+        """`keyboard` and `terminal` are the descriptors for input and output. `while_idle` is called at every poll."""
+        self._terminal, self._is_waiting = terminal, False
         self.saved: set[Path] = set()
         self.has_enter = self.is_stopping = False
         self._files, self._while_idle = files, while_idle
@@ -36,6 +39,9 @@ class Triggers:
         if self.is_stopping and number == signal.SIGINT:
             # Playwright may hang after an exception. Its driver closes the browser when this process exits.
             os._exit(128 + number)
+        if not self._is_waiting:
+            with suppress(OSError):
+                os.write(self._terminal, _STOPPING)
         self.is_stopping = True
 
     def poll(self, seconds: float = 0.0) -> bool:
@@ -53,10 +59,11 @@ class Triggers:
 
     def wait(self) -> None:
         """Return as soon as an event is pending."""
-        seconds = 0.0
+        seconds, self._is_waiting = 0.0, True
         while not self.poll(seconds):
             self._while_idle()
             seconds = _POLL_SECONDS
+        self._is_waiting = False
 
     def clear(self) -> None:
         """Mark the saved files and Enter as handled."""

@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec import suites
+from clusterspec.probes.waiting import Timeouts, eventually
 from tests.apiserver.notes_app import PASSWORD, NotesApp, serve_notes
 from tests.display import start_display
 
@@ -171,7 +172,7 @@ def test_saved_scenarios_rerun_in_the_kept_session(tmp_path: Path, app: NotesApp
     assert not [path for path in (tmp_path / "tmp").rglob("*") if path.is_file()]
 
 
-def test_a_login_or_logout_under_test_does_not_use_the_kept_session(tmp_path: Path, app: NotesApp) -> None:
+def test_logins_under_test_are_repeated_and_ctrl_c_cleans_up(tmp_path: Path, app: NotesApp) -> None:
     feature = build_feature(
         ends=f'{SIGNED_IN}; When she opens "/end"; Then she sees "Welcome"',
         enters='When "alice" signs in to "{extra.notes.url}"; Then she sees "Notes of alice"',
@@ -181,6 +182,12 @@ def test_a_login_or_logout_under_test_does_not_use_the_kept_session(tmp_path: Pa
         assert "3 pass in" in author.read_until(PROMPT)
         assert "3 pass in" in author.press_enter()
         assert len(app.logins) == 6
+
+        endless = f'{SIGNED_IN}; {CLEAN_UP}; When she opens "/notes?title=begun"; Then she sees "No" within 60 minutes'
+        (author.folder / "features/notes.feature").write_text(build_feature(waits=endless), encoding="utf-8")
+        eventually(lambda: app.notes, bool, expected="the scenario has begun", timeouts=Timeouts(300, every=0.2))
+        assert "NOT-RUN waits" in author.press_ctrl_c()
+        assert app.notes == ["begun", "cleaned"]
 
 
 def test_a_visible_browser_pauses_before_the_clean_up(tmp_path: Path, app: NotesApp) -> None:

@@ -66,7 +66,7 @@ def test_a_cause_of_a_hundred_failures_hides_neither_itself_nor_another_failure(
     many = (replace(journey, id=f"mail-{number}") for number in range(100))
     twice = replace(journey, id="twice", diagnosis=(CRASH, replace(CRASH, object="Pod mail/smtp-0")))
     source = rendered(run(*many, twice, scenario("other", Verdict.FAIL), scenario("x", Verdict.NOT_RUN)), tmp_path)
-    unfolded = list_rows(source.partition("98 more failed scenarios")[0])
+    unfolded = list_rows(source.partition("98 more scenarios")[0])
     assert (len(list_rows(source)), len(unfolded)) == (102, 4)
     assert ">other</a>" in unfolded[1]
 
