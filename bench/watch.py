@@ -102,7 +102,10 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
         server = stack.enter_context(ThreadingHTTPServer(("127.0.0.1", 0), _Notes))
         threading.Thread(target=server.serve_forever, daemon=True).start()
         stack.callback(server.shutdown)
-        url, suite = f"http://127.0.0.1:{server.server_port}", Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        url, suite = (
+            f"http://127.0.0.1:{server.server_port}",
+            Path(stack.enter_context(tempfile.TemporaryDirectory())),
+        )
         watcher, page = stack.enter_context(_start_watching(suite, url)), stack.enter_context(_sign_in(url))
         for number in range(args.runs + 1):
             figures: dict[str, float] = {}
@@ -162,7 +165,9 @@ def _time_actions(page: Page, url: str) -> float:
 
 def _time_rerun(watcher: subprocess.Popen[str], suite: Path) -> float:
     started_at = time.monotonic()
-    (suite / "features/notes.feature").write_text(_FEATURE.replace("ROUND", str(started_at)), encoding="utf-8")
+    (suite / "features/notes.feature").write_text(
+        _FEATURE.replace("ROUND", str(started_at)), encoding="utf-8"
+    )
     _await_pass(watcher)
     return time.monotonic() - started_at
 

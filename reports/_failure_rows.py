@@ -54,7 +54,9 @@ def build_rows(root_causes: Sequence[RootCause], folder: Path) -> list[FailureRo
         listed_ids.update(result.scenario.id for result in results)
     rows = [row for turn in zip_longest(*groups) for row in turn if row]
     images = _pictures.embed_screenshots((row.screenshot for row in rows if row.screenshot), folder)
-    return [replace(row, image=images.get(row.screenshot.path, "")) if row.screenshot else row for row in rows]
+    return [
+        replace(row, image=images.get(row.screenshot.path, "")) if row.screenshot else row for row in rows
+    ]
 
 
 def count_unfolded(rows: Sequence[FailureRow]) -> int:

@@ -30,7 +30,9 @@ def embed_screenshots(screenshots: Iterable[Attachment], folder: Path) -> dict[s
     """Return a data URI for each screenshot, by path. Earlier ones take precedence if not all of them fit."""
     uris, remaining_bytes = dict[str, str](), _MAX_BYTES
     for screenshot in screenshots:
-        if screenshot.size * 4 // 3 <= remaining_bytes and (content := attachments.read_content(folder, screenshot)):
+        if screenshot.size * 4 // 3 <= remaining_bytes and (
+            content := attachments.read_content(folder, screenshot)
+        ):
             encoded = base64.b64encode(content).decode("ascii")
             uris[screenshot.path] = f"data:{screenshot.media_type};base64,{encoded}"
             remaining_bytes -= len(encoded)
@@ -39,5 +41,11 @@ def embed_screenshots(screenshots: Iterable[Attachment], folder: Path) -> dict[s
 
 def embed_action_screenshots(results: Iterable[ScenarioResult], folder: Path) -> dict[str, str]:
     """Embed the screenshots of browser actions, beginning with those of red scenarios."""
-    steps = (step for result in sorted(results, key=lambda result: not result.red) for step in result.scenario.steps)
-    return embed_screenshots((each for step in steps for each in step.attachments if shows_action(each)), folder)
+    steps = (
+        step
+        for result in sorted(results, key=lambda result: not result.red)
+        for step in result.scenario.steps
+    )
+    return embed_screenshots(
+        (each for step in steps for each in step.attachments if shows_action(each)), folder
+    )

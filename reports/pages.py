@@ -82,7 +82,8 @@ class _Page(Template):
 
     def render(self, *args: Any, **kwargs: Any) -> str:
         return _VERBATIM_OR_CODE_SPAN.sub(
-            lambda match: f"<code>{match[2]}</code>" if match[2] else match[0], super().render(*args, **kwargs)
+            lambda match: f"<code>{match[2]}</code>" if match[2] else match[0],
+            super().render(*args, **kwargs),
         )
 
 

@@ -347,7 +347,9 @@ def _summarize_counts(
     if passed == expected and neutral:
         opening = f"{text.pluralize(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
     elif passed == expected:
-        one, several = ("selected scenario", "selected scenarios") if left_out else ("only scenario", "scenarios")
+        one, several = (
+            ("selected scenario", "selected scenarios") if left_out else ("only scenario", "scenarios")
+        )
         opening = f"The {one} passes" if passed == 1 else f"All {passed:,} {several} pass"
     else:
         opening = (

@@ -205,7 +205,9 @@ def build_category_views(
 ) -> tuple[CategoryView, ...]:
     """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
     reds = sum(result.red for result in judged.results)
-    reader = AttachmentReader(folder, redactor, reds, _pictures.embed_action_screenshots(judged.results, folder))
+    reader = AttachmentReader(
+        folder, redactor, reds, _pictures.embed_action_screenshots(judged.results, folder)
+    )
     expand_all = len(judged.results) <= _OPEN_UP_TO and reds <= _RED_OPEN_UP_TO
     by_category: dict[str, dict[tuple[str, str], list[ScenarioResult]]] = {}
     for result in judged.results:

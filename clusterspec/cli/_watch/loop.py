@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import gc
 import os
 import shutil
 import signal
@@ -56,8 +55,6 @@ def watch_scenarios(args: argparse.Namespace, pytest_arguments: Sequence[str]) -
                 if is_first:
                     raise
                 state.printer.print_lines(f"error: {failure}".splitlines(), "red")
-            if is_first:
-                gc.freeze()  # keeps pytest's garbage collections from scanning the imported modules
             is_first = False
             if rerun.is_outdated or state.triggers.is_stopping:
                 continue

@@ -6,6 +6,7 @@ is saved and waits just before the collection, so the user does not wait for its
 
 from __future__ import annotations
 
+import gc
 import re
 import shutil
 import signal
@@ -105,6 +106,11 @@ class Rerun:
         triggers = self._triggers
         if not target.is_lab(session.config) and (failure := target.check(session.config, ())):
             get_shared_state(session.config).break_target(failure)
+        if not triggers.poll():
+            # Free the previous session now, and keep collections during the rerun from scanning the rest.
+            gc.unfreeze()
+            gc.collect()
+        gc.freeze()
         triggers.wait()
         self.is_outdated = self._state.files.features != self._known_features or any(
             file.suffix != FEATURE_SUFFIX for file in triggers.saved

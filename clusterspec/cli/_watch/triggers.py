@@ -26,7 +26,9 @@ class Triggers:
 
     """
 
-    def __init__(self, files: WatchedFiles, keyboard: int | None, terminal: int, while_idle: Callable[[], None]) -> None:
+    def __init__(
+        self, files: WatchedFiles, keyboard: int | None, terminal: int, while_idle: Callable[[], None]
+    ) -> None:
         """`keyboard` and `terminal` are the descriptors for input and output. `while_idle` is called at every poll."""
         self._terminal, self._is_waiting = terminal, False
         self.saved: set[Path] = set()

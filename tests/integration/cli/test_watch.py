@@ -115,7 +115,12 @@ def watch(home: Path, app: NotesApp, feature: str, *options: str, display: str =
     with subprocess.Popen(
         [*suites.get_python_command(), "-m", "clusterspec", "run", "--watch", "--watch-timeout=2m", *options],
         cwd=folder,
-        env={**os.environ, "DISPLAY": display, "TMPDIR": str(home / "tmp"), "XDG_STATE_HOME": str(home / "state")},
+        env={
+            **os.environ,
+            "DISPLAY": display,
+            "TMPDIR": str(home / "tmp"),
+            "XDG_STATE_HOME": str(home / "state"),
+        },
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -165,7 +170,9 @@ def test_saved_scenarios_rerun_in_the_kept_session(tmp_path: Path, app: NotesApp
         assert app.logins == ["app alice"]
 
         assert "error: " in author.save("[cluster", "inventory.toml")
-        output = author.save(INVENTORY.format(url=app.urls["app"], username="bob"), "inventory.toml", "PASS first")
+        output = author.save(
+            INVENTORY.format(url=app.urls["app"], username="bob"), "inventory.toml", "PASS first"
+        )
         assert app.logins == ["app alice", "app bob"]
         assert "Traceback" not in author.press_ctrl_c()
     assert not list(author.folder.rglob("run.json"))
@@ -185,7 +192,9 @@ def test_logins_under_test_are_repeated_and_ctrl_c_cleans_up(tmp_path: Path, app
 
         endless = f'{SIGNED_IN}; {CLEAN_UP}; When she opens "/notes?title=begun"; Then she sees "No" within 60 minutes'
         (author.folder / "features/notes.feature").write_text(build_feature(waits=endless), encoding="utf-8")
-        eventually(lambda: app.notes, bool, expected="the scenario has begun", timeouts=Timeouts(300, every=0.2))
+        eventually(
+            lambda: app.notes, bool, expected="the scenario has begun", timeouts=Timeouts(300, every=0.2)
+        )
         assert "NOT-RUN waits" in author.press_ctrl_c()
         assert app.notes == ["begun", "cleaned"]
 

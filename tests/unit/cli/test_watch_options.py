@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli._watch import files
-from clusterspec.cli.main import main
+from clusterspec.cli import main
 from clusterspec.probes.browser import _launch
 from clusterspec.suites import Suite
 
@@ -24,7 +24,11 @@ def suite(tmp_path: Path) -> Suite:
 @pytest.mark.parametrize(
     ("display", "programs", "obstacle"),
     [
-        ("", ["chromium"], "a visible browser needs a display, but neither DISPLAY nor WAYLAND_DISPLAY is set"),
+        (
+            "",
+            ["chromium"],
+            "a visible browser needs a display, but neither DISPLAY nor WAYLAND_DISPLAY is set",
+        ),
         (
             ":0",
             ["chromium-headless-shell"],
@@ -56,7 +60,11 @@ def test_a_visible_browser_names_its_obstacle(
     ],
 )
 def test_an_unusable_option_is_one_error(
-    suite: Suite, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], options: str, error: str
+    suite: Suite,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+    options: str,
+    error: str,
 ) -> None:
     monkeypatch.chdir(suite.root)
     assert main(["run", *options.split()]) == 4
@@ -64,7 +72,9 @@ def test_an_unusable_option_is_one_error(
 
 
 @pytest.mark.parametrize("interim", ["missing", "empty"])
-def test_a_save_in_two_parts_is_one_change(suite: Suite, monkeypatch: pytest.MonkeyPatch, interim: str) -> None:
+def test_a_save_in_two_parts_is_one_change(
+    suite: Suite, monkeypatch: pytest.MonkeyPatch, interim: str
+) -> None:
     watched, feature = files.WatchedFiles(suite, suite.root / "inventory.toml"), suite.features / "a.feature"
     feature.unlink() if interim == "missing" else feature.write_text("")
     pauses: list[float] = []

@@ -48,7 +48,9 @@ def list_rows(source: str) -> list[str]:
 
 
 def test_a_row_has_the_feature_step_values_and_screenshot_before_the_cause(tmp_path: Path) -> None:
-    source = rendered(run(make_journey(tmp_path, warnings=(WARNING,), clean_up="the draft u1 is left")), tmp_path)
+    source = rendered(
+        run(make_journey(tmp_path, warnings=(WARNING,), clean_up="the draft u1 is left")), tmp_path
+    )
     (row,) = list_rows(source)
     assert " ".join(Page(row.replace("</d", " </d")).text.split()) == (
         'fail: Mail: Alice sends a mail Step Then she sees "Sent" features/dns/made.feature:9 '
@@ -65,7 +67,9 @@ def test_a_cause_of_a_hundred_failures_hides_neither_itself_nor_another_failure(
     journey = make_journey(tmp_path)
     many = (replace(journey, id=f"mail-{number}") for number in range(100))
     twice = replace(journey, id="twice", diagnosis=(CRASH, replace(CRASH, object="Pod mail/smtp-0")))
-    source = rendered(run(*many, twice, scenario("other", Verdict.FAIL), scenario("x", Verdict.NOT_RUN)), tmp_path)
+    source = rendered(
+        run(*many, twice, scenario("other", Verdict.FAIL), scenario("x", Verdict.NOT_RUN)), tmp_path
+    )
     unfolded = list_rows(source.partition("98 more scenarios")[0])
     assert (len(list_rows(source)), len(unfolded)) == (102, 4)
     assert ">other</a>" in unfolded[1]
@@ -103,7 +107,11 @@ def test_backticks_stay_in_steps_evidence_titles_and_scripts(tmp_path: Path) -> 
     typed = step('Then she sees "`raw`"', attachments=(log,))
     source = rendered(run(scenario("a", steps=(typed,)), cluster="`c`"), tmp_path)
     assert 'she sees "`raw`"' in Page(source).text
-    for unchanged in ("echo `date`</pre>", "<title>Green: `c`</title>", "`${count} of ${scenarios.length} shown`"):
+    for unchanged in (
+        "echo `date`</pre>",
+        "<title>Green: `c`</title>",
+        "`${count} of ${scenarios.length} shown`",
+    ):
         assert unchanged in source
 
 
