@@ -87,8 +87,8 @@ class WatchedFiles:
         """Yield the imported modules of the suite. A virtual environment may be in the same folder."""
         prefix = f"{self.suite.root}{os.sep}"
         for name, module in list(sys.modules.items()):
-            file = getattr(module, "__dict__", {}).get("__file__")
-            is_own = isinstance(file, str) and file.startswith(prefix) and "site-packages" not in file
+            file = str(getattr(module, "__dict__", {}).get("__file__"))
+            is_own = file.startswith(prefix) and "site-packages" not in file
             if is_own and name.partition(".")[0] not in {"__main__", "clusterspec"}:
                 yield name, Path(file)
 

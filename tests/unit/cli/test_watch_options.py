@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.cli._watch import files
 from clusterspec.cli import main
+from clusterspec.cli._watch import files
 from clusterspec.probes.browser import _launch
 from clusterspec.suites import Suite
 
