@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
@@ -14,6 +15,7 @@ from clusterspec.reports.model import Scenario, Verdict
 from clusterspec.reports.scenario_result import ScenarioResult
 
 _MAX_ERROR_LINES = 12
+_FRAME = re.compile(r"^\S.*:\d+: in ", re.MULTILINE)
 
 
 class Printer:
@@ -46,9 +48,14 @@ def describe_failure(scenario: Scenario, verdict: Verdict, reason: str, evidence
             yield f"  {label}: {evidence / attachment.path}"
 
 
-def indent_lines(words: str, limit: int = _MAX_ERROR_LINES) -> list[str]:
+def shorten_traceback(report: str) -> str:
+    """Return pytest's report from its innermost frame on; the outer frames are pytest's own."""
+    return report[max((frame.start() for frame in _FRAME.finditer(report)), default=0) :]
+
+
+def indent_lines(words: str) -> list[str]:
     """Return the first lines of a text, indented."""
-    return [f"  {line}" for line in words.strip().splitlines()[:limit]]
+    return [f"  {line}" for line in words.strip().splitlines()[:_MAX_ERROR_LINES]]
 
 
 def summarize_results(results: Sequence[ScenarioResult], seconds: float) -> str:

@@ -37,7 +37,6 @@ from clusterspec.runner.verdicts import OUTCOME, NotRun
 
 _SHORTENED_TIMEOUT = "website_answers"
 _LOGIN_AS_ACTION = re.compile(r"\bsigns? in to\b")
-_MAX_TRACEBACK_LINES = 40
 _INTERRUPTED = "interrupted"
 
 
@@ -126,7 +125,7 @@ class Rerun:
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         """Print a mistake in a feature or a step module."""
         if report.failed:
-            first, *further = report.longreprtext.splitlines()[-_MAX_TRACEBACK_LINES:] or [""]
+            first, *further = output.shorten_traceback(report.longreprtext).splitlines() or [""]
             self._state.printer.print_lines([f"error: {report.nodeid}: {first}", *further], "red")
 
     @pytest.hookimpl(tryfirst=True)
@@ -188,7 +187,9 @@ class Rerun:
             lines = [
                 *output.describe_failure(scenario, outcome.verdict, outcome.reason, self._state.evidence)
             ]
-            lines += output.indent_lines(report.longreprtext, _MAX_TRACEBACK_LINES) if outcome.broken else []
+            lines += (
+                output.indent_lines(output.shorten_traceback(report.longreprtext)) if outcome.broken else []
+            )
             self._print(item.config, [*lines, *output.indent_lines(report.capstdout)], "red")
             self._pause(item.config)
 
@@ -203,9 +204,10 @@ class Rerun:
         self._triggers.wait()
         self._triggers.has_enter = False
 
-    @pytest.hookimpl(tryfirst=True)
-    def pytest_report_teststatus(self) -> tuple[str, str, str]:
+    @pytest.hookimpl(wrapper=True)
+    def pytest_report_teststatus(self) -> Generator[None, object, tuple[str, str, str]]:
         """Keep pytest from printing a letter for each scenario."""
+        yield
         return "", "", ""
 
     def _print_progress(self, config: pytest.Config, message: progress.Message) -> None:

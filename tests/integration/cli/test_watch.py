@@ -195,7 +195,7 @@ def test_logins_under_test_are_repeated_and_ctrl_c_cleans_up(tmp_path: Path, app
         eventually(
             lambda: app.notes, bool, expected="the scenario has begun", timeouts=Timeouts(300, every=0.2)
         )
-        assert "NOT-RUN waits" in author.press_ctrl_c()
+        assert "\nNOT-RUN waits" in author.press_ctrl_c()
         assert app.notes == ["begun", "cleaned"]
 
 
