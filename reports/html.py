@@ -58,6 +58,7 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
     roadmap_lines = roadmap.evaluate_lines(run, judged)
     failures = _failure_rows.build_rows(root_causes, folder)
+    digest = build_digest(run, judged)
     script = pages.load_scripts("place", "script")
     return pages.load_template("index.html").render(
         run=run,
@@ -68,8 +69,8 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         failing_features=_failure_rows.describe_failing_features(failures),
         has_cluster=run.provider != "none",
         down=summary.describe_outage(root_causes),
-        digest=build_digest(run, judged),
-        run_reasons=roots.list_run_reasons(judged, root_causes),
+        digest=digest,
+        run_reasons=digest.flaws,
         roadmap_sections=roadmap.group_by_section(roadmap_lines),
         roadmap_counts=roadmap.count_by_state(roadmap_lines),
         roadmap_bases=roadmap.count_holding(roadmap_lines),
