@@ -88,6 +88,10 @@ class DeferredPlugins:
         """Register every remaining module."""
         self._load(list(self._pending))
 
+    def load_imported(self) -> None:
+        """Register the modules that an earlier session of this process has imported."""
+        self._load([name for name in self._pending if name in sys.modules])
+
     def load_step(self, sentence: str, is_defined: Callable[[], bool], min_score: float = 0.0) -> None:
         """Register the modules that most likely define a step, until `is_defined` returns true.
 
