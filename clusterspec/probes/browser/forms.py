@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.oidc import offers
@@ -42,10 +42,14 @@ _UNSAFE_LABELS = _compile_words(
 _CODE_PROMPT = _compile_words(r"one-time-code|passcode|(?:verification|authentication|security|digit) code")
 _DENIAL = _compile_words(
     r"(?:access|permission|request)(?: is| was| has been)? denied|not (?:authori[sz]ed|allowed|permitted|granted)"
-    r"|(?:no|not have|don.t have|insufficient)(?: \w+){0,2} (?:access|permissions?|privileges?)"
+    r"|(?:no|(?<!will )not have|don.t have|insufficient)(?: \w+){0,2} (?:access|permissions?|privileges?)"
+    r"(?! (?:tokens?|keys?|logs?|points?|requests?|lists?|rules?)\b)"
     r"|(?:access|account|(?:sign|log)[ -]?in)(?: is)? (?:prohibited|forbidden)"
 )
 _BAD_CREDENTIALS = _compile_words(r"(?:invalid|wrong|incorrect|bad) (?:user\w*|password|credentials?|login)")
+_FIELD_TOOLS = _compile_words(r"show|hide|toggle|clear|reveal|visibility\w*")
+_SEARCH = _compile_words(r"search|filter|query")
+_ENROLMENT = _compile_words(r"scan (?:\w+ ){0,3}(?:qr|bar)[ -]?code")
 _MAX_LABEL_LENGTH = 60
 
 
@@ -70,7 +74,8 @@ class Fields:
 
 
 def classify_fields(screen: Screen) -> Fields:
-    """Classify the input fields of a page."""
+    """Classify the input fields of a page, or only those of its login form if it has several forms."""
+    screen = _select_login_form(screen)
     masked_fields = [control for control in screen.fields if control.type == "password"]
     codes = [control for control in screen.fields if _is_one_time_code_field(control)]
     passwords = [control for control in masked_fields if control not in codes]
@@ -84,6 +89,18 @@ def classify_fields(screen: Screen) -> Fields:
     # Some login forms say "new-password" only to keep a browser from filling them.
     asks_new_password = len(passwords) > 1 and any("new" in control.hints.lower() for control in passwords)
     return Fields(name, password, codes[0] if codes else None, asks_new_password, other_required)
+
+
+def _select_login_form(screen: Screen) -> Screen:
+    """Leave out the forms beside the one with a single password, such as a registration or a newsletter."""
+    groups: list[list[Control]] = [[]]
+    for control in screen.controls:
+        groups[-1].append(control)
+        if control.type == "button" and control.submits and control.label and not _FIELD_TOOLS.search(control.label):
+            groups.append([])
+    logins = [group for group in groups if [control.type for control in group].count("password") == 1]
+    labelled = [group for group in logins if offers.SIGN_IN.fullmatch(group[-1].label)]
+    return replace(screen, controls=tuple((labelled or logins)[0])) if logins else screen
 
 
 def submit_button(screen: Screen, last: Control) -> Control | None:
@@ -174,7 +191,8 @@ def find_totp_fields(screen: Screen) -> list[Control]:
     else:
         candidates = list(filter(_is_one_time_code_field, screen.fields))
     context = " ".join((*screen.lines, *(f"{control.hints} {control.label}" for control in candidates)))
-    return candidates if _SECOND_FACTOR.search(context) or _CODE_PROMPT.search(context) else []
+    is_prompt = _SECOND_FACTOR.search(context) or _CODE_PROMPT.search(context)
+    return candidates if is_prompt and not _ENROLMENT.search(context) else []
 
 
 def shows_access_denied(screen: Screen) -> bool:
@@ -208,6 +226,7 @@ def _is_one_time_code_field(control: Control) -> bool:
 
 def _find_username_field(text_fields: Sequence[Control], password: Control | None) -> Control | None:
     """Return the field labelled as a username, else the field before the password, else the only field."""
+    text_fields = [control for control in text_fields if not _SEARCH.search(f"{control.hints} {control.label}")]
     for control in text_fields:
         if control.type == "email" or _USERNAME_WORDS.search(f"{control.hints} {control.label}"):
             return control

@@ -5,23 +5,28 @@ Each `explain_…` function returns why its condition does not hold, or "" if it
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+import html
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser import forms
-from clusterspec.probes.browser.any_login import format_excerpt
-from clusterspec.probes.browser.session import host_and_port_of
-from clusterspec.probes.oidc import offers
-from clusterspec.probes.oidc.entrances import is_authorization_request
+from clusterspec.probes.browser._content import (
+    MAX_DENIAL_LENGTH,
+    find_way_forward,
+    format_excerpt,
+    read_content,
+)
+from clusterspec.probes.browser.session import host_and_port_of, strip_query
+from clusterspec.probes.web import barriers
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_message
+from clusterspec.probes.web.login_forms import Layout, parse_layout
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen, Window
 
 STILL_LOADING = "the page is still loading"
-_MAX_DENIAL_LENGTH = 400
-"""A longer page with the status 200 is content that merely mentions a denial."""
 _MAX_LISTED_CONTROLS = 25
 
 
@@ -49,12 +54,45 @@ def describe_controls(screen: Screen, *, buttons: bool) -> str:
     return f"the page has {', '.join(names[:_MAX_LISTED_CONTROLS])}" if names else describe_text(screen)
 
 
-def is_login_page(screen: Screen) -> bool:
-    """Return whether a page asks for credentials instead of showing content."""
-    fields = forms.classify_fields(screen)
-    if is_authorization_request(screen.url) or offers.rank_login_control(screen.title, screen.url):
-        return bool(fields.name) or forms.asks_for_login(screen, ())
-    return bool(fields.name and fields.password) and not (fields.new_password or screen.has_sign_out)
+def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:
+    """Return whether a page asks for credentials instead of showing content. `redirects` are the URLs that led to it.
+
+    The definition is that of `barriers`. A browser also sees what scripts have drawn, which settles the unclear cases.
+    """
+    fields, layout = forms.classify_fields(screen), _build_layout(screen)
+    barrier = barriers._classify_layout("", (*redirects, screen.url), layout)  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
+    if barrier.kind == "none" or (screen.has_sign_out and barrier.kind == "unclear"):
+        return False
+    if fields.password:
+        return layout.login_form is not None and (fields.name is not None or forms.asks_for_login(screen, ()))
+    asks_for_name = screen.fields == [fields.name] and not (layout.shows_application or screen.has_sign_out)
+    return (asks_for_name and layout.text_length <= MAX_DENIAL_LENGTH) or (
+        barrier.kind == "login" and forms.asks_for_login(screen, ())
+    )
+
+
+def _build_layout(screen: Screen) -> Layout:
+    """Describe a rendered page, including its shadow DOM, as plain HTML."""
+    fields, labels = forms.classify_fields(screen), {control.label for control in screen.controls}
+    inputs = ["<input>"] * bool(fields.name) + ["<input type=password>"] * (
+        bool(fields.password) + fields.new_password
+    )
+    # "Create account" is as common on a login page as "Save" is elsewhere.
+    buttons = [button.label for button in screen.buttons if not button.url and "account" not in button.label.lower()]
+    parts = (
+        f"<title>{html.escape(screen.title)}</title>",
+        *inputs,
+        *(f"<button>{html.escape(label)}</button>" for label in buttons),
+        *(f"<a>{html.escape(button.label)}</a>" for button in screen.buttons if forms.asks_for_login(replace(screen, controls=(button,)), ())),
+        *(f"<p>{html.escape(line)}</p>" for line in screen.lines if line not in labels),
+    )
+    return parse_layout("".join(parts).encode(errors="replace"))
+
+
+def _list_redirects(window: Window, requested_url: str) -> list[str]:
+    """Return the pages that were requested since a URL was last opened."""
+    starts = [index for index, url in enumerate(window.visited) if barriers.is_same_page(url, requested_url)]
+    return window.visited[starts[-1] + 1 :] if starts else []
 
 
 def explain_no_content(window: Window, screen: Screen, url: str, *, signed_in: bool) -> str:
@@ -73,8 +111,13 @@ def explain_no_content(window: Window, screen: Screen, url: str, *, signed_in: b
     return ""
 
 
-def explain_no_denial(window: Window, screen: Screen, *, signed_in: bool, page_exists: bool) -> str:
-    """Require an explicit denial. `page_exists` is true if another user was able to open the page."""
+def explain_no_denial(
+    window: Window, screen: Screen, *, signed_in: bool, page_exists: bool, requested_url: str = ""
+) -> str:
+    """Require an explicit denial. `page_exists` is true if another user was able to open the page.
+
+    With `requested_url`, a redirect to another page of the application can be a denial too.
+    """
     if is_csrf_message(window.status, " ".join(screen.lines)):
         return f"{CSRF_EXPLANATION}; {describe_text(screen)}"
     if window.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
@@ -87,12 +130,46 @@ def explain_no_denial(window: Window, screen: Screen, *, signed_in: bool, page_e
         )
     if window.status >= HTTPStatus.BAD_REQUEST:
         return f"this HTTP error does not show that access was denied; {describe_text(screen)}"
-    if signed_in and is_login_page(screen):
-        return "the page asks for a login, so the session may have ended"
-    is_short = sum(map(len, screen.lines)) <= _MAX_DENIAL_LENGTH
-    # Public content can have a login box too.
-    requires_login = is_login_page(screen) and (window.was_redirected or is_short)
-    return "" if requires_login or (is_short and forms.shows_access_denied(screen)) else describe_text(screen)
+    if is_login_page(screen, _list_redirects(window, requested_url)):
+        if signed_in:
+            return "the page asks for a login, so the session may have ended"
+        # Public content can have a login box too.
+        is_elsewhere = window.was_redirected or _has_left(requested_url, screen.url)
+        if is_elsewhere or sum(map(len, screen.lines)) <= MAX_DENIAL_LENGTH:
+            return ""
+    if not (problem := _explain_no_denial_text(window, screen)):
+        return ""
+    if _has_left(requested_url, screen.url):
+        if page_exists and host_and_port_of(requested_url) == host_and_port_of(screen.url):
+            return explain_no_content(window, screen, requested_url, signed_in=signed_in)
+        problem = (
+            f"{strip_query(requested_url)} redirects to {strip_query(screen.url)}, which counts as access denied only "
+            "on the same host, and if another user has opened the page in this scenario"
+        )
+    return f"{problem}; {describe_text(screen)}"
+
+
+def _has_left(requested_url: str, url: str) -> bool:
+    """Return whether a URL is neither the requested page nor below it."""
+    return bool(requested_url) and not f"{strip_query(url)}/".startswith(f"{strip_query(requested_url).rstrip('/')}/")
+
+
+def _explain_no_denial_text(window: Window, screen: Screen) -> str:
+    content = read_content(window.page)
+    if content.has_denial_heading:
+        return ""
+    if not forms.shows_access_denied(screen):
+        return 'the page states no denial; if it does in other words, add `with the message "TEXT"`'
+    if button := find_way_forward(screen):
+        return f"the page mentions a denial, but offers the button {button.label!r}"
+    is_in_main = forms.shows_access_denied(replace(screen, lines=(content.main,)))
+    length = min(sum(map(len, screen.lines)), len(content.main)) if is_in_main else sum(map(len, screen.lines))
+    if length > MAX_DENIAL_LENGTH:
+        return (
+            f"the page mentions a denial, but not as its main heading, and has {length} characters; the limit is "
+            f'{MAX_DENIAL_LENGTH}, unless the step adds `with the message "TEXT"`'
+        )
+    return ""
 
 
 def explain_not_signed_out(window: Window, screen: Screen) -> str:

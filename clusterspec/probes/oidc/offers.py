@@ -8,6 +8,8 @@ from dataclasses import dataclass, field
 from html.parser import HTMLParser
 from urllib.parse import urlencode, urljoin, urlsplit
 
+from clusterspec.probes.web._login_labels import LOCAL_LOGIN
+
 SIGN_IN = re.compile(r"(?:sign|log)[ -]?(?:in|on)(?: (?:with|via|using|through) .+)?", re.IGNORECASE)
 """The whole label of a control that only a visitor without a session gets."""
 SINGLE_SIGN_ON, ANY_LOGIN = 2, 1
@@ -73,8 +75,10 @@ def rank_login_control(label: str, url: str) -> int:
     path = path_of(url)
     if len(label) > _LONGEST_LABEL or is_sign_out(label, url) or _SIGN_UP.search(f"{label} {path}"):
         return 0
-    if _SSO_LABEL.search(label) or _PROTOCOL.search(f"{label} {path}"):
+    if _PROTOCOL.search(f"{label} {path}"):
         return SINGLE_SIGN_ON
+    if _SSO_LABEL.search(label):
+        return ANY_LOGIN if LOCAL_LOGIN.search(label) else SINGLE_SIGN_ON
     return ANY_LOGIN if SIGN_IN.fullmatch(label) or _LOGIN_PATH.search(path) else 0
 
 

@@ -91,6 +91,13 @@ def _classify_page(requested_url: str, redirects: Sequence[str], response: Respo
     # The missing part may have a login form. A page that exceeds the size limit is too large to be a login page.
     if response.truncation and not response.truncation.is_too_large and _may_be_html(response):
         return Barrier("unclear", "an incomplete page, which may be a login page")
+    return _classify_layout(requested_url, redirects, layout)
+
+
+def _classify_layout(requested_url: str, redirects: Sequence[str], layout: Layout) -> Barrier:
+    """Classify a page by its layout and the redirects that led to it, for HTTP responses and browsers alike."""
+    if provider := _find_provider(requested_url, redirects):
+        return Barrier("login", f"a sign-in at {provider}")
     if redirects and not is_same_page(requested_url, redirects[-1]):
         return _classify_redirect_target(redirects[-1], layout)
     if layout.login_form and is_login_endpoint(requested_url) and not layout.shows_application:

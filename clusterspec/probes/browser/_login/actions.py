@@ -1,0 +1,334 @@
+"""Perform the action that a page of a login requires. Each `try_…` method returns whether there was one."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from clusterspec.probes import deadlines
+from clusterspec.probes.browser import debounce, forms
+from clusterspec.probes.browser._content import find_way_forward
+from clusterspec.probes.browser._login import controls
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.screens import Control, Screen
+from clusterspec.probes.browser.session import host_and_port_of, strip_query
+
+if TYPE_CHECKING:
+    from clusterspec.probes.browser._login.credentials import Credentials
+    from clusterspec.probes.browser._login.progress import Progress
+
+_ACTION_MILLISECONDS = 15_000
+
+
+class Actions:
+    """Fills in forms and clicks buttons, each at most once unless it had no effect.
+
+    Attributes:
+        may_have_proxy: Whether the login so far could be that of a proxy in front of the application.
+
+    """
+
+    def __init__(self, progress: Progress, credentials: Credentials) -> None:
+        self._progress, self._credentials = progress, credentials
+        self._window, self._request = progress.window, progress.request
+        self.may_have_proxy = True
+        self._pressed: set[str] = set()
+        self._pressed_named: set[tuple[str, str, int]] = set()
+        self._challenged_hosts: set[str] = set()
+        self._has_retried = self._is_second_login = False
+
+    def open(self, url: str) -> None:
+        """Load a page. Chromium reports an error status without a body as a failure, which the next poll handles."""
+        try:
+            self._window.page.goto(url, wait_until="domcontentloaded")
+        except BrowserError as error:
+            expected = ("ERR_INVALID_AUTH", "ERR_HTTP_RESPONSE_CODE", "ERR_ABORTED", "by another navigation")
+            if not any(text in error.message for text in expected):
+                raise
+
+    def try_challenge(self, screen: Screen) -> bool:
+        """Respond to an HTTP authentication prompt of one of the user's hosts."""
+        progress, url = self._progress, self._progress.traffic.challenge_url
+        if not self._request.is_allowed(url) or host_and_port_of(url) in self._challenged_hosts:
+            return False
+        self._challenged_hosts.add(host_and_port_of(url))
+        self.finish_stage()
+        with self._credentials.answer_challenge(self._window.page, url):
+            progress.note_action(screen)
+            progress.note_password(url)
+            self.open(url)
+        return True
+
+    def finish_stage(self) -> None:
+        """Record that the password was accepted, because another login follows."""
+        if self._progress.sent_password:
+            self._credentials.record_result(self._progress.password_url, accepted=True)
+        self._pressed.clear()
+
+    def try_page(self, screen: Screen) -> bool:
+        """Take the next step that a page offers."""
+        progress = self._progress
+        if progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR or progress.traffic.challenge_url:
+            return False
+        if self._try_named_button(screen):
+            return True
+        if progress.is_at_provider(screen):
+            return not self.bypasses_form(screen) and self._try_provider_page(screen)
+        if progress.is_back(screen):
+            is_login = progress.uses_form and progress.asks_for_credentials(screen)
+            return is_login and self._request.is_allowed(screen.url) and self._try_second_factor(screen)
+        if progress.sent_password:
+            return False
+        return self._try_start(screen) if progress.is_on_application(screen.url) else self._try_detour(screen)
+
+    def try_link(self, screen: Screen) -> bool:
+        """Follow the application's link to SSO or to its login page. A link works before the scripts have loaded."""
+        progress = self._progress
+        if self._request.buttons or progress.prefers_form or not progress.is_on_application(screen.url):
+            return False
+        if progress.is_back(screen) or progress.is_at_provider(screen) or progress.username_host:
+            return False
+        button = self._find_login_button(screen)
+        is_link = button and button.url.startswith("http") and strip_query(button.url) != strip_query(screen.url)
+        return bool(is_link) and self._try_login_button(screen, button)
+
+    def try_again(self, screen: Screen, *, may_resend: bool) -> bool:
+        """Repeat the last action once if the page has sent nothing, as happens before its scripts are ready."""
+        progress = self._progress
+        if self._has_retried or (progress.traffic.has_sent and not may_resend):
+            return False
+        if progress.last_screen is progress.last_form and progress.last_form.fields:
+            is_same_form = screen.url == progress.last_form.url or may_resend
+            if progress.sent_code or not (is_same_form and screen.fields):
+                return False
+            progress.forget_credentials()
+        elif progress.is_unanswered(screen):
+            del progress.login_buttons[-1:]
+            progress.clicked_sso_button = False
+            self._pressed.clear()
+            self._pressed_named.clear()
+        else:
+            return False
+        self._has_retried = True
+        return self.try_page(screen)
+
+    def bypasses_form(self, screen: Screen) -> bool:
+        """Return whether the application has sent the user to a provider, although its own form is required."""
+        is_elsewhere = not self._progress.is_on_application(screen.url)
+        return self._request.requires_form and is_elsewhere and not self.may_have_proxy
+
+    def _try_named_button(self, screen: Screen) -> bool:
+        """Click a button that the request names, unless it follows a form and so submits it."""
+        fields = controls.classify_fields(screen, self._request)
+        inputs = (fields.name, fields.password, *controls.find_code_fields(screen, self._request))
+        first_input = min((field.index for field in inputs if field), default=len(screen.controls))
+        for name in self._request.buttons:
+            key = (name, strip_query(screen.url), len(screen.fields))
+            button = controls.find_named(screen.buttons, name)
+            if button and button.index < first_input and key not in self._pressed_named:
+                self._pressed_named.add(key)
+                return self._try_click(screen, button)
+        return False
+
+    def _try_start(self, screen: Screen) -> bool:
+        """Use the application's own form, or click the button that leads to a login."""
+        progress, fields = self._progress, controls.classify_fields(screen, self._request)
+        progress.has_static_sign_out = screen.has_sign_out
+        button = self._find_login_button(screen)
+        # A field without a password could also be a search box or a newsletter form.
+        has_form = fields.password is not None or (
+            fields.name is not None
+            and (bool(self._request.username_field) or progress.asks_for_credentials(screen))
+        )
+        prefers_sso = not (progress.prefers_form or progress.username_host) and (
+            button is not None and controls.is_sso_button(button)
+        )
+        if progress.may_use_form and self._request.is_allowed(screen.url) and not prefers_sso:
+            if has_form:
+                # A script may still add the SSO button.
+                is_ready = progress.prefers_form or not self._window.is_awaiting_content
+                return is_ready and self._try_credentials(screen, fields)
+            if progress.username_host:
+                return self._try_second_factor(screen) or self._try_choice(
+                    screen, forms.find_password_button(screen, self._pressed)
+                )
+        return self._try_login_button(screen, button)
+
+    def _find_login_button(self, screen: Screen) -> Control | None:
+        progress = self._progress
+        label = "" if progress.clicked_sso_button else self._request.button.casefold()
+        if named := [button for button in screen.buttons if label and label in button.label.casefold()]:
+            return min(named, key=lambda button: (button.index == controls.TEXT_INDEX, len(button.label)))
+        # A proxy's own page has an error status.
+        allows_sso = not label and (not self._request.requires_form or progress.status >= HTTPStatus.BAD_REQUEST)
+        return controls.find_login_button(
+            screen, progress.login_buttons, prefers_form=progress.prefers_form, allows_sso=allows_sso
+        )
+
+    def _try_login_button(self, screen: Screen, button: Control | None) -> bool:
+        if button is None:
+            return False
+        progress, label = self._progress, self._request.button.casefold()
+        progress.login_buttons.append(forms.get_button_key(button))
+        progress.clicked_sso_button |= bool(label) and label in button.label.casefold()
+        if progress.is_on_application(screen.url) and progress.status < HTTPStatus.BAD_REQUEST:
+            self.may_have_proxy, progress.has_static_sign_out = False, screen.has_sign_out
+        return self._try_click(screen, button)
+
+    def _try_detour(self, screen: Screen) -> bool:
+        """Act on a host that may not receive the password."""
+        progress = self._progress
+        if screen.fields and progress.may_use_form and not progress.prefers_form:
+            # SSO leads to a provider that is not among the user's hosts, so this is a local account.
+            progress.prefers_form = True
+            progress.restart()
+            progress.note_action(screen)
+            self.open(self._request.url)
+            return True
+        return not progress.callback and self._try_login_button(screen, self._find_login_button(screen))
+
+    def _try_provider_page(self, screen: Screen) -> bool:
+        progress, fields = self._progress, controls.classify_fields(screen, self._request)
+        if progress.is_accepted and (fields.name or fields.password) and not self._is_second_login:
+            # The application starts a second login behind a proxy, and the provider has kept no session.
+            self.finish_stage()
+            progress.forget_credentials()
+            self._is_second_login = True
+        if not progress.sent_password and self._try_credentials(screen, fields):
+            return True
+        if progress.sent_password and not fields.password:
+            consent = forms.find_consent_button(screen, self._pressed)
+            is_decline = forms.shows_access_denied(screen) and consent != find_way_forward(screen)
+            if not is_decline and self._try_code(screen):
+                return True
+            if self._try_choice(screen, None if is_decline else consent):
+                return True
+        elif not (progress.sent_password or screen.fields) and self._try_choice(
+            screen, forms.find_password_button(screen, self._pressed)
+        ):
+            return True
+        return self._try_second_factor(screen)
+
+    def _try_second_factor(self, screen: Screen) -> bool:
+        """Enter a one-time code, or choose it among the user's devices."""
+        progress = self._progress
+        if not self._request.totp_seed or progress.sent_code:
+            return False
+        if not (progress.username_host or progress.sent_password):
+            return False
+        if self._try_code(screen):
+            return True
+        has_password = controls.classify_fields(screen, self._request).password is not None
+        return not has_password and self._try_choice(screen, controls.find_totp_device(screen, self._pressed))
+
+    def _try_code(self, screen: Screen) -> bool:
+        progress, code_fields = self._progress, controls.find_code_fields(screen, self._request)
+        if not (code_fields and self._request.totp_seed) or progress.sent_code:
+            return False
+        # Some forms add the field after the first submission, and send the password again with the code.
+        password = controls.classify_fields(screen, self._request).password
+        if password and not password.filled:
+            self._fill(password, self._credentials.release_password(self._window.page))
+        code = self._credentials.release_code(self._window.page)
+        progress.note_action(screen)
+        progress.last_form = screen
+        last_field = self._enter_code(code_fields, code)
+        # Many pages submit the code as soon as it is complete, and a second submission would be rejected.
+        current_screen = self._window.read_screen()
+        # Inline validation may have rendered the field again, with other hints.
+        is_unchanged = current_screen is not None and any(
+            replace(control, hints=last_field.hints) == last_field for control in current_screen.fields
+        )
+        if is_unchanged and not self._window.is_changing:
+            self._submit_form(screen, last_field)
+        return True
+
+    def _enter_code(self, code_fields: list[Control], code: str) -> Control:
+        """Type a code into one field or one field per digit, and return the last field."""
+        self._progress.sent_code = True
+        parts = list(code) if len(code_fields) == len(code) else [code]
+        with suppress(BrowserError):  # the page has submitted the code by itself
+            for control, part in zip(code_fields, parts, strict=False):
+                self._fill(control, part)
+        return replace(code_fields[len(parts) - 1], filled=True)
+
+    def _try_credentials(self, screen: Screen, fields: forms.Fields) -> bool:
+        progress, host = self._progress, host_and_port_of(screen.url)
+        has_username = progress.username_host == host
+        last_field = fields.password or (None if has_username else fields.name)
+        page = self._window.page
+        if last_field is None or fields.further or fields.new_password:
+            return False
+        if host_and_port_of(page.url) != host:
+            return False
+        progress.uses_form = not progress.is_at_provider(screen)
+        was_validated = False
+        try:
+            password = self._credentials.release_password(page) if fields.password else ""
+            if fields.name and not (has_username and fields.name.filled):
+                was_validated |= self._fill(fields.name, self._request.username)
+            code_fields = controls.find_code_fields(screen, self._request)
+            if fields.password and code_fields and self._request.totp_seed:
+                self._enter_code(code_fields, self._credentials.release_code(page))
+            if fields.password:
+                was_validated |= self._fill(fields.password, password)
+        except BrowserError:
+            return True  # the page was rendered again, and nothing has been sent
+        if was_validated:
+            # The response may have replaced the field, so read the page again.
+            screen = self._window.read_screen() or Screen(screen.url)
+            current_fields = controls.classify_fields(screen, self._request)
+            last_field = current_fields.password if fields.password else current_fields.name
+        progress.note_action(screen)
+        progress.username_host, progress.last_form = host, screen
+        if fields.password:
+            progress.note_password(screen.url)
+        self._pressed.clear()
+        if last_field:
+            self._submit_form(screen, last_field)
+        return True
+
+    def _fill(self, control: Control, text: str) -> bool:
+        """Fill in a field, and return whether the page has run a delayed validation."""
+        timeout = deadlines.scale_timeout(_ACTION_MILLISECONDS)
+        if was_validated := debounce.fill_and_wait(self._window.element(control), text, timeout):
+            self._window.wait_for_writes()
+        return was_validated
+
+    def _submit_form(self, screen: Screen, last_field: Control) -> None:
+        """Submit the form by either a click or Enter. Doing both could count as two login attempts."""
+        with suppress(BrowserError):  # the next poll shows the result
+            input_element, button = self._window.element(last_field), None
+            uses_enter = last_field.submits and not (self._has_retried or self._request.buttons)
+            # Typing may have enabled the button.
+            if not uses_enter and (current := self._window.read_screen()) and current.url == screen.url:
+                following = [button for button in current.buttons if button.index > last_field.index]
+                button = controls.find_named(following, *self._request.buttons) or forms.submit_button(
+                    current, replace(last_field, submits=last_field.submits and not self._has_retried)
+                )
+            if button:
+                self._click(button)
+            else:
+                timeout = deadlines.scale_timeout(_ACTION_MILLISECONDS)
+                input_element.press("Enter", timeout=timeout, no_wait_after=True)
+
+    def _try_choice(self, screen: Screen, button: Control | None) -> bool:
+        self._pressed |= {forms.get_button_key(button)} if button else set()
+        return self._try_click(screen, button)
+
+    def _try_click(self, screen: Screen, button: Control | None) -> bool:
+        if button is not None:
+            self._progress.note_action(screen)
+            with suppress(BrowserError):  # the next poll shows the result
+                self._click(button)
+        return button is not None
+
+    def _click(self, button: Control) -> None:
+        # Click with JavaScript, because a cookie banner may cover the button.
+        if button.index == controls.TEXT_INDEX:
+            text = self._window.page.get_by_text(button.label, exact=True).filter(visible=True)
+            text.evaluate_all("elements => elements.at(-1)?.click()")
+        else:
+            self._window.element(button).evaluate("button => button.click()")

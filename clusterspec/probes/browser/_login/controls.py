@@ -1,0 +1,119 @@
+"""Choose the controls of a login page. The names in a request take precedence over the heuristics of `forms`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from clusterspec.probes.browser import forms
+from clusterspec.probes.browser.screens import Control
+from clusterspec.probes.oidc import offers
+from clusterspec.probes.web._login_labels import LOCAL_LOGIN
+from clusterspec.probes.web._readings import simplify_typography
+
+if TYPE_CHECKING:
+    from clusterspec.probes.browser._login.request import LoginRequest
+    from clusterspec.probes.browser.screens import Screen
+
+TEXT_INDEX = -1
+"""The index of a control that is only a line of text."""
+_TOTP_DEVICE = re.compile(
+    r"\b(?:t?otp|authenticat(?:or|ion app)|one-time (?:password|code)|code generator)", re.IGNORECASE
+)
+_OTHER_DEVICE = re.compile(
+    r"\b(?:sms|e-?mail|push|recovery|backup|scratch|static|passkey|security key|webauthn|yubi"
+    r"|set ?up|register|enrol|add|enable|disable|configure|remove|delete|lost|help|download)",
+    re.IGNORECASE,
+)
+_DEVICE_LIST = re.compile(
+    r"^methods$|\b(?:another|other|different) (?:\w+ )?(?:way|method|option|factor|device)", re.IGNORECASE
+)
+_MAX_TEXT_BUTTON_LENGTH = 40
+
+
+def _normalize(label: str) -> str:
+    return simplify_typography(label).casefold().strip(" *:.")
+
+
+def find_named(controls: Iterable[Control], *names: str) -> Control | None:
+    """Return the first control that has one of these labels, or a field with that `name` or `id`."""
+    wanted = {_normalize(name) for name in names if name}
+    return next(
+        (
+            control
+            for control in controls
+            if _normalize(control.label) in wanted
+            or (control.type != "button" and not wanted.isdisjoint(control.hints.casefold().split()))
+        ),
+        None,
+    )
+
+
+def find_code_fields(screen: Screen, request: LoginRequest) -> list[Control]:
+    """Return the fields for a one-time code."""
+    if request.code_field:
+        return [field for field in screen.fields if find_named([field], request.code_field)]
+    return forms.find_totp_fields(screen)
+
+
+def classify_fields(screen: Screen, request: LoginRequest) -> forms.Fields:
+    """Classify a page's fields. Fields that the request can fill in do not count as further input."""
+    fields, code_fields = forms.classify_fields(screen), find_code_fields(screen, request)
+    name, password = (None if field in code_fields else field for field in (fields.name, fields.password))
+    if request.username_field:
+        name = find_named(screen.fields, request.username_field)
+    if request.password_field:
+        password = find_named(screen.fields, request.password_field)
+    if request.username_field or request.password_field:
+        return forms.Fields(None if name == password else name, password, fields.code)
+    further = (field for field in fields.further if not (request.totp_seed and field in code_fields))
+    return replace(fields, name=name, password=password, further=tuple(further))
+
+
+def add_text_buttons(screen: Screen) -> Screen:
+    """Treat short lines of text as buttons, since a script can make any element clickable."""
+    labels = {control.label for control in screen.controls}
+    lines = (line for line in screen.lines if len(line) <= _MAX_TEXT_BUTTON_LENGTH and line not in labels)
+    return replace(
+        screen, controls=(*screen.controls, *(Control(TEXT_INDEX, "button", line) for line in lines))
+    )
+
+
+def is_sso_button(button: Control) -> bool:
+    """Return whether a button leads to an identity provider."""
+    return offers.rank_login_control(button.label, button.url) == offers.SINGLE_SIGN_ON
+
+
+def find_login_button(
+    screen: Screen, pressed: Collection[str], *, prefers_form: bool, allows_sso: bool
+) -> Control | None:
+    """Return the application's button that starts a login or reveals its own form."""
+    buttons = [
+        button
+        for button in screen.buttons
+        if not forms.is_other_login_method(button) and forms.get_button_key(button) not in pressed
+    ]
+    local = [button for button in buttons if LOCAL_LOGIN.search(button.label) and not is_sso_button(button)]
+    plain = [button for button in buttons if button not in local and not is_sso_button(button)]
+    sso = [button for button in buttons if allows_sso and is_sso_button(button)]
+    if prefers_form and local:
+        return local[0]
+    for group in (plain, sso) if prefers_form else (sso, plain, local):
+        if button := forms.find_login_button(replace(screen, controls=(*screen.fields, *group)), ()):
+            return button
+    return None
+
+
+def find_totp_device(screen: Screen, pressed: Collection[str]) -> Control | None:
+    """Return the button that selects an authenticator app, or else the one that lists the other devices."""
+    buttons = [
+        button
+        for button in screen.buttons
+        if forms.get_button_key(button) not in pressed and not _OTHER_DEVICE.search(button.label)
+    ]
+    return next(
+        (button for words in (_TOTP_DEVICE, _DEVICE_LIST) for button in buttons if words.search(button.label)),
+        None,
+    )

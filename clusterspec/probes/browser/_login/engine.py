@@ -1,0 +1,220 @@
+"""Run a login: poll the page, act on it, and end when a verdict has held for long enough."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from functools import cache
+from http import HTTPStatus
+from urllib.parse import urlsplit
+
+from clusterspec.probes import deadlines, refusals
+from clusterspec.probes.browser._login import controls, verdicts
+from clusterspec.probes.browser._login.actions import Actions
+from clusterspec.probes.browser._login.credentials import AlreadyRefused, Credentials
+from clusterspec.probes.browser._login.progress import Progress
+from clusterspec.probes.browser._login.request import IDENTITY_PROVIDER_LABEL, LoginRequest, Outcome
+from clusterspec.probes.browser._login.traffic import Traffic
+from clusterspec.probes.browser._login.verdicts import BRIEF, NORMAL, NOW, Verdict
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
+from clusterspec.probes.browser.screens import Screen, Window
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, host_and_port_of, strip_query
+from clusterspec.probes.oidc import offers
+
+_MAX_ACTIONS = 16
+_BUSY_ALLOWANCE = 2.0
+"""A page that never becomes idle gets its verdict this much later, as a multiple of the patience."""
+
+
+class Engine:
+    """One login. Each poll of the page leads to an action, an outcome or another poll."""
+
+    def __init__(
+        self,
+        window: Window,
+        request: LoginRequest,
+        cleanup: ExitStack,
+        patience: float,
+        *,
+        has_session: bool = False,
+        is_temporary_user: bool = False,
+    ) -> None:
+        self._window, self._request, self._patience = window, request, patience
+        self._is_temporary_user = is_temporary_user
+        self._credentials = Credentials(request, None if is_temporary_user else cleanup)
+        self.progress = Progress(window, request, Traffic(window, cleanup), has_session=has_session)
+        self._actions = Actions(self.progress, self._credentials)
+        self._has_reopened = False
+        self._is_public: Callable[[str], bool] = lambda _url: True
+        self._has_ended: Callable[[Screen | None], Outcome | None] = lambda _screen: None
+
+    def run(self, is_public: Callable[[str], bool] | None = None) -> Outcome:
+        """Open the application and follow its login to the end.
+
+        With `is_public`, reaching a page that anonymous users cannot open is a success, even if it asks for a login.
+        """
+        progress, self._is_public = self.progress, cache(is_public or self._is_public)
+        self._window.visited.clear()
+        try:
+            self._actions.open(self._request.url)
+            outcome = self._follow_pages()
+        except BrowserError as error:
+            outcome = self._window.visitor.failure(error)
+        except AlreadyRefused:
+            is_own = progress.uses_form or progress.traffic.challenge_url
+            server = host_and_port_of(self._request.url) if is_own else IDENTITY_PROVIDER_LABEL
+            return Refused(server, refusals.NOT_SENT_AGAIN)
+        is_denied = isinstance(outcome, Refused) and outcome.access_denied
+        is_accepted = progress.is_accepted or is_denied or isinstance(outcome, Arrived)
+        if progress.sent_password and (is_accepted or not isinstance(outcome, NeedsPerson)):
+            self._credentials.record_result(progress.password_url, accepted=is_accepted)
+        if blocked_urls := self._credentials.blocked_urls:
+            reason = f"a credential was withheld from {blocked_urls[0]}, which is not among the user's hosts"
+            return Stuck(strip_query(progress.password_url), "", reason)
+        if isinstance(outcome, Arrived) and self._request.requires_form and progress.is_accepted:
+            is_elsewhere = not progress.is_on_application(progress.password_url)
+            return self._report_bypass(progress.password_url) if is_elsewhere else outcome
+        return outcome
+
+    def resume(self, has_ended: Callable[[Screen | None], Outcome | None]) -> Outcome:
+        """Follow a login that has already begun, until `has_ended` returns an outcome before or after a poll."""
+        self._has_ended = has_ended
+        return self._follow_pages()
+
+    def _follow_pages(self) -> Outcome:
+        for _ in range(_MAX_ACTIONS):
+            if outcome := self._advance():
+                return outcome
+        reason = f"the login did not finish within {_MAX_ACTIONS} pages"
+        return Stuck(strip_query(self._window.page.url), "", reason)
+
+    def _advance(self) -> Outcome | None:
+        """Poll the page until the login has an outcome, or return None after performing an action."""
+        window, traffic = self._window, self.progress.traffic
+        previous: Screen | None = None
+        verdict = Verdict(Stuck(strip_query(window.page.url), "", "the page does not finish loading"), NORMAL)
+        started_at = changed_at = busy_at = decided_at = time.monotonic()
+        deadline = deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
+        while time.monotonic() < started_at + deadline.limit:
+            traffic.wait_for_document()
+            if outcome := self._has_ended(None):
+                return outcome
+            asked_at, visit_count = time.monotonic(), len(window.visited)
+            screen = window.read_screen()
+            now, patience = time.monotonic(), deadlines.scale_timeout(self._patience)
+            # The status and the history must describe the page that was read.
+            if screen is None or visit_count != len(window.visited):
+                previous, decided_at = None, now
+                continue
+            if outcome := self._has_ended(screen):
+                return outcome
+            if screen != previous:
+                changed_at = now
+            is_busy = traffic.is_navigating or window.is_awaiting_content or verdicts.is_placeholder(screen)
+            # A read blocks while the page's scripts run.
+            if screen != previous or (is_busy and not window.failure) or now - asked_at > BRIEF * self._patience:
+                busy_at = now
+            is_new_document = previous is None and bool(self.progress.redirects) and not window.is_loading
+            is_ready = is_new_document or (screen == previous and not window.is_changing)
+            previous, idle, stable = screen, (now - busy_at) / patience, (now - changed_at) / patience
+            if traffic.is_navigating and stable < NORMAL:
+                continue
+            if self._try_action(screen, idle, is_ready=is_ready or stable >= NORMAL):
+                return None
+            last_verdict, verdict = verdict, self._assess(screen)
+            if traffic.is_navigating or (verdict.outcome, verdict.wait) != (last_verdict.outcome, last_verdict.wait):
+                decided_at = now
+            if self._is_final(verdict, idle, (now - decided_at) / patience):
+                return None if self._try_reopening(screen, verdict.outcome) else verdict.outcome
+        deadline.record_expiry()
+        return verdict.outcome
+
+    def _try_action(self, screen: Screen, idle: float, *, is_ready: bool) -> bool:
+        progress, actions = self.progress, self._actions
+        if progress.traffic.challenge_url:
+            return actions.try_challenge(screen)
+        if verdicts.match_requested_texts(progress, screen):
+            return False
+        if idle >= NORMAL and actions.try_again(screen, may_resend=self._is_temporary_user):
+            return True
+        if progress.is_unanswered(screen) and idle < NORMAL:
+            return False
+        if actions.try_link(screen) or (is_ready and actions.try_page(screen)):
+            return True
+        if idle >= BRIEF and self._try_new_login(screen, idle):
+            return True
+        return idle >= NORMAL and actions.try_page(controls.add_text_buttons(screen))
+
+    def _try_new_login(self, screen: Screen, idle: float) -> bool:
+        """Begin again if a saved session has ended, or if the application has its own login behind a proxy's."""
+        progress = self.progress
+        if not progress.is_back(screen) or progress.uses_form or self._request.provider:
+            return False
+        is_saved = not (progress.sent_password or progress.has_returned)
+        has_failed = progress.status >= HTTPStatus.BAD_REQUEST
+        # A script may show the login button until it has loaded the session.
+        is_signed_out = progress.asks_for_credentials(screen) or (
+            idle >= NORMAL and progress.looks_signed_out(screen)
+        )
+        if not is_saved:
+            is_proxy = self._actions.may_have_proxy and not has_failed
+            if not (is_signed_out and is_proxy) or verdicts.find_errors(progress, screen):
+                return False
+            self._actions.may_have_proxy = False
+        elif not (is_signed_out or has_failed):
+            return False
+        self._actions.finish_stage()
+        progress.restart()
+        return True
+
+    def _assess(self, screen: Screen) -> Verdict:
+        progress = self.progress
+        if self._actions.bypasses_form(screen) and screen.fields:
+            return Verdict(self._report_bypass(screen.url), BRIEF)
+        verdict = verdicts.assess(progress, screen)
+        if progress.is_back(screen) and not isinstance(verdict.outcome, Arrived):
+            is_saved = not (progress.sent_password or progress.has_returned)
+            if is_saved and isinstance(verdict.outcome, Refused):
+                return Verdict(verdict.outcome, verdicts.LONG)  # `_try_new_login` comes first
+            is_own_login = progress.status < HTTPStatus.BAD_REQUEST and progress.looks_signed_out(screen)
+            if is_own_login and not self._is_public(strip_query(screen.url)):
+                return Verdict(Arrived(strip_query(screen.url), screen.title), NORMAL)
+        return verdict
+
+    def _is_final(self, verdict: Verdict, idle: float, decided: float) -> bool:
+        if verdict.wait == NOW:
+            # A hidden sign-out control proves a session at once only if the application was seen without one.
+            is_proven = self._request.success_text or self.progress.has_static_sign_out is False
+            is_settled = not self._window.is_awaiting_content and idle > 0
+            if is_proven or is_settled or not isinstance(verdict.outcome, Arrived):
+                return not self.progress.traffic.is_navigating
+        elif min(idle, decided) >= verdict.wait:
+            return True
+        return verdict.wait <= NORMAL and decided >= verdict.wait + _BUSY_ALLOWANCE
+
+    def _try_reopening(self, screen: Screen, outcome: Outcome) -> bool:
+        """Open the start page again if the user wants to be there, or if only that page can confirm the login."""
+        progress, start_url = self.progress, self._request.url
+        if not isinstance(outcome, Arrived) or self._has_reopened or self._request.success_text:
+            return False
+        is_elsewhere = strip_query(screen.url) != strip_query(start_url)
+        # Some applications show their login page to signed-in users too.
+        is_deep_link = urlsplit(start_url).path not in {"", "/"} and not offers.rank_login_control("", start_url)
+        # A page that has not been reloaded since the login may keep its session only in memory.
+        may_be_error_page = (
+            bool(progress.urls_after_password)
+            and (progress.uses_form or bool(progress.login_buttons))
+            and (is_elsewhere or not self._window.was_redirected)
+            and verdicts.is_bare(screen)
+            and not screen.has_sign_out
+        )
+        self._has_reopened = may_be_error_page or (is_deep_link and is_elsewhere and bool(progress.login_buttons))
+        if self._has_reopened:
+            self._actions.open(start_url)
+        return self._has_reopened
+
+    def _report_bypass(self, url: str) -> Stuck:
+        reason = f"the login goes through {host_and_port_of(url)} instead of the application's own form"
+        return Stuck(strip_query(url), "", reason)

@@ -1,0 +1,71 @@
+"""Let the login engine complete a provider's pages, in a login that an application's adapter has begun."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import ExitStack, suppress
+from http import HTTPStatus
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, cast
+from urllib.parse import urlsplit
+
+from clusterspec.probes.browser._login import verdicts
+from clusterspec.probes.browser._login.engine import Engine
+from clusterspec.probes.browser._login.request import (
+    IDENTITY_PROVIDER_LABEL,
+    PATIENCE_SECONDS,
+    LoginRequest,
+    Outcome,
+)
+from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.outcomes import Arrived, Refused, SignedIn, Stuck
+from clusterspec.probes.browser.screens import Screen, Window
+from clusterspec.probes.browser.session import strip_query
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
+
+    from clusterspec.probes.browser.session import Visitor
+
+_READ_STATUS_SCRIPT = "() => performance.getEntriesByType('navigation')[0]?.responseStatus ?? 0"
+
+
+def complete_flow(
+    page: Page, username: str, password: str, flow_paths: Sequence[str]
+) -> SignedIn | Refused | Stuck:
+    """Sign in, until the page closes or leaves the provider's `flow_paths`."""
+    origin = urlsplit(page.url)[:2]
+
+    def is_in_flow(url: str) -> bool:
+        return urlsplit(url)[:2] == origin and any(path in url for path in flow_paths)
+
+    def has_ended(screen: Screen | None) -> Outcome | None:
+        # Chromium's error page has no URL of the web.
+        if page.is_closed() or (page.url.startswith("http") and not is_in_flow(page.url)):
+            return Arrived(strip_query(page.url))
+        if screen is None or screen.fields or engine.progress.username_host:
+            return None
+        window.status = window.status or page.evaluate(_READ_STATUS_SCRIPT)
+        # The provider rejects the application's request, for example its redirect URI.
+        is_rejected = HTTPStatus.BAD_REQUEST <= window.status < HTTPStatus.INTERNAL_SERVER_ERROR
+        errors = is_rejected and verdicts.find_errors(engine.progress, screen)
+        return Refused(IDENTITY_PROVIDER_LABEL, errors) if errors else None
+
+    if not is_in_flow(page.url):
+        return SignedIn(asked=False)
+    window = Window(cast("Visitor", SimpleNamespace(context=page.context, page=page)))
+    window.visited.append(page.url)
+    with ExitStack() as cleanup:
+        request = LoginRequest("", username, password, is_in_flow)
+        engine = Engine(window, request, cleanup, PATIENCE_SECONDS, is_temporary_user=True)
+        try:
+            outcome = engine.resume(has_ended)
+        except BrowserError:
+            if not page.is_closed():  # a popup closes itself after the login
+                raise
+            outcome = Arrived("")
+    if isinstance(outcome, Arrived):
+        with suppress(BrowserError):
+            page.wait_for_load_state("domcontentloaded")
+        return SignedIn(asked=engine.progress.sent_password)
+    return outcome if isinstance(outcome, Refused | Stuck) else Stuck(strip_query(page.url), "", str(outcome))
