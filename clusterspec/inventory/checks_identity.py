@@ -15,6 +15,7 @@ from clusterspec.inventory.cluster import Cluster
 from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.services import Credential, Identity, RelyingParty, Service
 from clusterspec.inventory.signin import TEST_ACCOUNT, SignIn, provider_of
+from clusterspec.inventory.users import User
 
 MAX_AUTH_CODE_SECONDS = 600.0
 """The maximum lifetime of an authorization code in seconds (RFC 6749, 4.1.2)."""
@@ -71,15 +72,28 @@ def _check_relying_parties(
 
 
 def _check_sign_in(
-    sign_in: SignIn | None, identity: Identity | None, credentials: Mapping[str, Credential]
+    sign_in: SignIn | None,
+    identity: Identity | None,
+    credentials: Mapping[str, Credential],
+    users: Mapping[str, User],
 ) -> Iterator[Mistake]:
     if sign_in is None or sign_in.account is None:
         return
-    if TEST_ACCOUNT not in credentials:
+    provider = provider_of(sign_in, identity)
+    user = None if TEST_ACCOUNT in credentials else users.get(sign_in.account)
+    if TEST_ACCOUNT not in credentials and user is None:
+        allowed = f"a name from [users], or a user name whose password is the credential {TEST_ACCOUNT}"
+        yield Mistake("sign_in.account", f'"{sign_in.account}"', allowed)
+    if (
+        user
+        and provider
+        and provider not in (urlsplit(f"//{host.rpartition('//')[2]}").hostname for host in user.hosts)
+    ):
+        found = ", ".join(user.hosts)
         yield Mistake(
-            f"credentials.{TEST_ACCOUNT}", "nothing", "a table with the password of sign_in.account"
+            f"users.{sign_in.account}.hosts", found, f"a list with {provider}, the provider of [sign_in]"
         )
-    if not provider_of(sign_in, identity):
+    if not provider:
         allowed = (
             "the provider's issuer, or sign_in.provider: the password of sign_in.account is typed only there"
         )
@@ -99,7 +113,9 @@ CHECKS = (
     Check(_check_provider, ("identity", "services"), whole=("services",)),
     Check(_check_relying_parties, ("identity", "relying_parties"), whole=("identity",)),
     Check(
-        _check_sign_in, ("sign_in", "identity", "credentials"), whole=("sign_in", "identity", "credentials")
+        _check_sign_in,
+        ("sign_in", "identity", "credentials", "users"),
+        whole=("sign_in", "identity", "credentials", "users"),
     ),
     Check(_check_lab_provider, ("cluster", "identity"), whole=("identity",)),
 )

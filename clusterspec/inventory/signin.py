@@ -26,7 +26,8 @@ class SignIn(Table):
     """URLs that must redirect to the provider for login, and that the test account must be able to open. Default: the
     published hosts that redirect to the provider"""
     account: kinds.Text | None = None
-    """the user name of a test account without a second factor; its password is the credential `test-account`"""
+    """the test account: a name from `[users]`. If the credential `test-account` exists, it is instead a user name with
+    that password"""
 
 
 def issuer_of(sign_in: SignIn | None, identity: Identity | None) -> str:

@@ -31,6 +31,7 @@ from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.identity.rules import FORGED_IDENTITY_ACCEPTED, TEST_ACCOUNT_REFUSED
 from clusterspec.steps.vocabulary.entrances import FollowLogins, Logins, Website
+from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.people import BrowserWindows, SsoUsers
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.relying_parties import SecretFile
@@ -67,6 +68,13 @@ def _get_or_create_account(
     declared = to_plain_inventory(inventory)
     provider = signin.provider_of(declared.sign_in, declared.identity)
     if declared.sign_in and declared.sign_in.account:
+        if signin.TEST_ACCOUNT not in declared.credentials:
+            journey: Journey = request.getfixturevalue("journey")
+            user = journey.load_account(declared.sign_in.account)
+            seed = user.totp_seed.reveal() if user.totp_seed else ""
+            return Account(
+                provider, user.username, user.password.reveal(), totp_seed=seed, is_allowed=user.allows
+            )
         return Account(
             provider, declared.sign_in.account, SecretFile(credential(signin.TEST_ACCOUNT)).reveal()
         )
@@ -159,7 +167,7 @@ def _require_completed_logins(sessions: Sequence[Session]) -> None:
         assert not failed, "\n".join(map(repr, failed))
     for session in sessions:
         if isinstance(session.outcome, NeedsPerson):
-            reason = f"{session.outcome}; configure a test account that can sign in with only a password"
+            reason = f"{session.outcome}; the test account may need only a password, and TOTP if [users] has its seed"
             subject = f"a login to {session.website.entrance.host}"
             raise CannotObserve(subject, session.website.stranger.vantage.name, reason)
 

@@ -19,7 +19,7 @@ from pytest_bdd import scenarios, then, when
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
-from clusterspec.inventory import Inventory
+from clusterspec.inventory import Inventory, signin
 from clusterspec.probes import refusals
 from clusterspec.probes.oidc import authorization, forgeries, issuers
 from clusterspec.probes.oidc.authorization import ForeignRedirect, Reply
@@ -288,7 +288,9 @@ def _guess_username(inventory: Inventory, host: str) -> str:
         administrator = party.administrator or APPLICATIONS[name].administrator
         if administrator and host_of(party.redirect_uri) == host:
             return administrator
-    return (inventory.sign_in.account if inventory.sign_in else None) or USUAL_ADMINISTRATOR
+    account = (inventory.sign_in.account if inventory.sign_in else None) or USUAL_ADMINISTRATOR
+    user = None if signin.TEST_ACCOUNT in inventory.credentials else inventory.users.get(account)
+    return (user.username if user else None) or account
 
 
 @then("none of them opens it")

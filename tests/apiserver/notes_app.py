@@ -17,6 +17,7 @@ import pyotp
 from tests.unit.probes.servers import serving
 
 PASSWORD, SEED = "correct horse&battery", "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
+PAGE_TOKEN = "token-of-the-page-4711"
 APP_HOST, PROVIDER_HOST = "notes.example.org", "id.example.org"
 Reply = tuple[int, str, dict[str, str]]
 LOGIN_FORM = """<form method=post action=/session><label>Username <input name=user></label>
@@ -40,6 +41,8 @@ PAGES = {
         <tr><td>Row 11<td><button onclick="show('Deleted eleven')">Delete</button></table>
         <p>unhealthy</p><p hidden>Concealed</p><iframe srcdoc="<p>Framed</p>"></iframe>""",
     "/late": "<p id=out></p><script>fetch('/').then(() => out.innerText = 'Salary')</script>",
+    "/spa": f"""<p id=out></p><script>fetch('/api', {{headers: {{Authorization: 'Bearer {PAGE_TOKEN}'}}}})
+        .then(() => out.innerText = 'Loaded')</script>""",
     "/incomplete": "<script>fetch('/broken')</script>",
     "/token": "<form method=post action=/forward><input aria-label=Key name=key></form>",
     "/logout": "<p>Do you want to sign out?</p><form method=post action=/end><button>Yes</button></form>",
@@ -116,6 +119,8 @@ class NotesApp:
         if path == "/end":
             self.sessions[cookie] = ""
             return redirect("/")
+        if path == "/staff":
+            return reply("Staff") if user == "alice" else redirect("/")
         if path == "/notes":
             self.notes.append(form["title"])
             return redirect("/")
@@ -139,6 +144,9 @@ def _create_server(app: NotesApp, name: str) -> ThreadingHTTPServer:
             form = dict(parse_qsl(body or url.query))
             server = "provider" if self.headers["Host"] == PROVIDER_HOST else name
             status, page, headers = app.respond(server, url.path, form, cookie.value if cookie else "")
+            if url.path == "/api":
+                page = self.headers.get("Authorization", "")
+                status = 200 if page == f"Bearer {PAGE_TOKEN}" else 401
             self.send_response(status)
             for header in {
                 "Content-Type": "text/html",

@@ -15,7 +15,7 @@ import pytest
 
 from clusterspec import paths
 from tests.apiserver.library_suite import create_suite
-from tests.apiserver.notes_app import PASSWORD, SEED, NotesApp, serve_notes
+from tests.apiserver.notes_app import PAGE_TOKEN, PASSWORD, SEED, NotesApp, serve_notes
 from tests.apiserver.server import ApiServer
 
 MANUAL = (paths.ROOT / "docs/browser.md").read_text(encoding="utf-8")
@@ -25,7 +25,7 @@ USER_HOSTS = {
     **dict.fromkeys(
         ("alice", "leaver", "expired", "proxied", "outsider", "wrong", "totp", "totp-unset"), ("provider",)
     ),
-    **dict.fromkeys(("local", "terse", "totp-local", "totp-wrong", "forwarded"), ("app",)),
+    **dict.fromkeys(("local", "named", "terse", "totp-local", "totp-wrong", "forwarded"), ("app",)),
     "both": ("app", "provider"),
     "fallback": ("app", "third_party"),
     "elsewhere": ("third_party",),
@@ -66,6 +66,21 @@ CASES = {
         '"proxied" signs in to "{extra.notes.url}/proxied"; she sees "Notes of proxied"',
         "pass",
     ),
+    "overrides": (
+        f"""the login uses the username field "user"; the login uses the button "Sign in";
+        the login uses the refusal message "Wrong password"; {sign_in("named", 'until she sees "Notes of named"')};
+        she is denied access to "/admin" with the message "No" """,
+        "pass",
+    ),
+    "page-token": (
+        f"""{open_as_alice("/spa")}; she sees "Loaded"; she sends GET to "/api"; the response status is 200;
+        the response body contains "Bearer" """,
+        "pass",
+    ),
+    "sent-home": (
+        f'{open_as_alice("/staff")}; {sign_in("local")}; he is denied access to "/staff"',
+        "pass",
+    ),
     "totp": (f'{sign_in("totp")}; {sign_in("totp-local")}; she sees "Notes of totp-local"', "pass"),
     "sign-out": (f"{sign_in('leaver')}; {sign_in('leaver')}; she signs out; she is signed out", "pass"),
     "expired": (
@@ -75,7 +90,7 @@ CASES = {
     "denied": (f'"outsider" cannot sign in to {APP}; "outsider" cannot sign in to {APP}', "pass"),
     "wrong-password": (sign_in("wrong"), "fail: refused by"),
     "wrong-password-is-no-denial": (f'"wrong" cannot sign in to {APP}', "fail: refused by"),
-    "error-page-is-no-login": (sign_in("terse"), "fail: asks for a login again"),
+    "error-page-is-no-login": (sign_in("terse"), "fail: Wrong password"),
     "wrong-seed": (sign_in("totp-wrong"), "fail: the one-time code was rejected"),
     "no-seed": (sign_in("totp-unset"), "unknown: set users.totp-unset.totp_credential"),
     "other-host": (sign_in("elsewhere"), "fail: not among the user's hosts"),
@@ -211,7 +226,7 @@ def test_failure_has_a_screenshot(run: FinishedRun) -> None:
 
 
 def test_no_file_contains_a_secret(run: FinishedRun) -> None:
-    secrets = [PASSWORD, quote_plus(PASSWORD), WRONG_PASSWORD, SEED, *run.app.sessions]
+    secrets = [PASSWORD, quote_plus(PASSWORD), WRONG_PASSWORD, SEED, PAGE_TOKEN, *run.app.sessions]
     for file in filter(Path.is_file, run.folder.rglob("*")):
         content = file.read_bytes()
         assert not [secret for secret in secrets if secret.encode() in content], file

@@ -57,7 +57,9 @@ _DENIAL_HEADING = re.compile(
     r"(?:\W*(?:40[13]\W*)?$| to | for )",
     re.IGNORECASE,
 )
-_CONSENT_LABEL = re.compile(r"(?:accept|allow|approve|authori[sz]e|grant|agree|proceed|continue)\b", re.IGNORECASE)
+_CONSENT_LABEL = re.compile(
+    r"(?:accept|allow|approve|authori[sz]e|grant|agree|proceed|continue)\b", re.IGNORECASE
+)
 
 
 @dataclass(frozen=True, slots=True)

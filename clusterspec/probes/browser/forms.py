@@ -96,7 +96,12 @@ def _select_login_form(screen: Screen) -> Screen:
     groups: list[list[Control]] = [[]]
     for control in screen.controls:
         groups[-1].append(control)
-        if control.type == "button" and control.submits and control.label and not _FIELD_TOOLS.search(control.label):
+        if (
+            control.type == "button"
+            and control.submits
+            and control.label
+            and not _FIELD_TOOLS.search(control.label)
+        ):
             groups.append([])
     logins = [group for group in groups if [control.type for control in group].count("password") == 1]
     labelled = [group for group in logins if offers.SIGN_IN.fullmatch(group[-1].label)]
@@ -226,7 +231,9 @@ def _is_one_time_code_field(control: Control) -> bool:
 
 def _find_username_field(text_fields: Sequence[Control], password: Control | None) -> Control | None:
     """Return the field labelled as a username, else the field before the password, else the only field."""
-    text_fields = [control for control in text_fields if not _SEARCH.search(f"{control.hints} {control.label}")]
+    text_fields = [
+        control for control in text_fields if not _SEARCH.search(f"{control.hints} {control.label}")
+    ]
     for control in text_fields:
         if control.type == "email" or _USERNAME_WORDS.search(f"{control.hints} {control.label}"):
             return control

@@ -21,7 +21,7 @@ from clusterspec.probes.browser._content import (
 from clusterspec.probes.browser.session import host_and_port_of, strip_query
 from clusterspec.probes.web import barriers
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_message
-from clusterspec.probes.web.login_forms import Layout, parse_layout
+from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen, Window
@@ -60,11 +60,11 @@ def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:
     The definition is that of `barriers`. A browser also sees what scripts have drawn, which settles the unclear cases.
     """
     fields, layout = forms.classify_fields(screen), _build_layout(screen)
-    barrier = barriers._classify_layout("", (*redirects, screen.url), layout)  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
+    barrier = barriers.classify_layout("", (*redirects, screen.url), layout)
     if barrier.kind == "none" or (screen.has_sign_out and barrier.kind == "unclear"):
         return False
     if fields.password:
-        return layout.login_form is not None and (fields.name is not None or forms.asks_for_login(screen, ()))
+        return layout.login_form is not None and (barrier.kind == "login" or fields.name is not None)
     asks_for_name = screen.fields == [fields.name] and not (layout.shows_application or screen.has_sign_out)
     return (asks_for_name and layout.text_length <= MAX_DENIAL_LENGTH) or (
         barrier.kind == "login" and forms.asks_for_login(screen, ())
@@ -78,12 +78,18 @@ def _build_layout(screen: Screen) -> Layout:
         bool(fields.password) + fields.new_password
     )
     # "Create account" is as common on a login page as "Save" is elsewhere.
-    buttons = [button.label for button in screen.buttons if not button.url and "account" not in button.label.lower()]
+    buttons = [
+        button.label for button in screen.buttons if not button.url and "account" not in button.label.lower()
+    ]
     parts = (
         f"<title>{html.escape(screen.title)}</title>",
         *inputs,
         *(f"<button>{html.escape(label)}</button>" for label in buttons),
-        *(f"<a>{html.escape(button.label)}</a>" for button in screen.buttons if forms.asks_for_login(replace(screen, controls=(button,)), ())),
+        *(
+            f"<a>{html.escape(button.label)}</a>"
+            for button in screen.buttons
+            if LOGIN_WORDS.search(button.label)
+        ),
         *(f"<p>{html.escape(line)}</p>" for line in screen.lines if line not in labels),
     )
     return parse_layout("".join(parts).encode(errors="replace"))
@@ -151,7 +157,9 @@ def explain_no_denial(
 
 def _has_left(requested_url: str, url: str) -> bool:
     """Return whether a URL is neither the requested page nor below it."""
-    return bool(requested_url) and not f"{strip_query(url)}/".startswith(f"{strip_query(requested_url).rstrip('/')}/")
+    return bool(requested_url) and not f"{strip_query(url)}/".startswith(
+        f"{strip_query(requested_url).rstrip('/')}/"
+    )
 
 
 def _explain_no_denial_text(window: Window, screen: Screen) -> str:
@@ -163,7 +171,9 @@ def _explain_no_denial_text(window: Window, screen: Screen) -> str:
     if button := find_way_forward(screen):
         return f"the page mentions a denial, but offers the button {button.label!r}"
     is_in_main = forms.shows_access_denied(replace(screen, lines=(content.main,)))
-    length = min(sum(map(len, screen.lines)), len(content.main)) if is_in_main else sum(map(len, screen.lines))
+    length = (
+        min(sum(map(len, screen.lines)), len(content.main)) if is_in_main else sum(map(len, screen.lines))
+    )
     if length > MAX_DENIAL_LENGTH:
         return (
             f"the page mentions a denial, but not as its main heading, and has {length} characters; the limit is "

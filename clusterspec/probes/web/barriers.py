@@ -17,6 +17,15 @@ from clusterspec.probes.web._csrf import is_csrf_rejection
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
 
+__all__ = [
+    "NO_BARRIER",
+    "Barrier",
+    "classify_external_redirect",
+    "detect_barrier",
+    "is_login_endpoint",
+    "is_same_page",
+]
+
 _AUTHORIZATION_PARAMETERS = (
     {"client_id", "response_type"},
     {"client_id", "request_uri"},
@@ -91,10 +100,10 @@ def _classify_page(requested_url: str, redirects: Sequence[str], response: Respo
     # The missing part may have a login form. A page that exceeds the size limit is too large to be a login page.
     if response.truncation and not response.truncation.is_too_large and _may_be_html(response):
         return Barrier("unclear", "an incomplete page, which may be a login page")
-    return _classify_layout(requested_url, redirects, layout)
+    return classify_layout(requested_url, redirects, layout)
 
 
-def _classify_layout(requested_url: str, redirects: Sequence[str], layout: Layout) -> Barrier:
+def classify_layout(requested_url: str, redirects: Sequence[str], layout: Layout) -> Barrier:
     """Classify a page by its layout and the redirects that led to it, for HTTP responses and browsers alike."""
     if provider := _find_provider(requested_url, redirects):
         return Barrier("login", f"a sign-in at {provider}")

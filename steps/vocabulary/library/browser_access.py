@@ -6,13 +6,19 @@ from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
 
-from clusterspec.probes.browser import logout, page_checks
+from clusterspec.probes.browser import elements, logout, page_checks
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.probes.browser.session import strip_query
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSession, BrowserSessions
-from clusterspec.steps.vocabulary.library.declaration import ACTOR, Effect, capture_quoted, library_step
+from clusterspec.steps.vocabulary.library.declaration import (
+    ACTOR,
+    Arguments,
+    Effect,
+    capture_quoted,
+    library_step,
+)
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.people import UserWindows
 from clusterspec.steps.vocabulary.rules import INVALID_LOGIN_NOT_REJECTED
@@ -23,16 +29,53 @@ HOLD_SECONDS = 1.0
 """How long a negative result must last, since a script may still be about to render the page."""
 _METHOD = rf"(?: with (?:(?P<form>the login form)|{capture_quoted('button')}))?"
 _FROM = rf"(?: from (?P<place>{'|'.join(VANTAGE_BY_PHRASE)}))?"
+_UNTIL = rf"(?: until (?:she|he|they|the user) sees? {capture_quoted('text')})?"
+_WITH_MESSAGE = rf"(?: with the message {capture_quoted('text')})?"
+_FIELD_BY_LOGIN_PART = {
+    "username field": "username_field",
+    "password field": "password_field",
+    "code field": "code_field",
+    "button": "buttons",
+    "refusal message": "refusal_text",
+}
+
+
+def _reject_blank_text(arguments: Arguments) -> None:
+    if arguments["text"].isspace():
+        raise ValueError("the text must not be blank")
+
+
+@library_step(
+    rf"the login uses the (?P<part>{'|'.join(_FIELD_BY_LOGIN_PART)}) {capture_quoted('text')}",
+    area="Browser",
+    effect=Effect.READS,
+    validate=_reject_blank_text,
+    examples=[
+        'Given the login uses the username field "Kennung"',
+        'Given the login uses the button "Weiter"',
+        'Given the login uses the refusal message "Anmeldung fehlgeschlagen"',
+    ],
+)
+def _override_login(journey: Journey, part: str, text: str) -> None:
+    """Name a field, a button or the message for wrong credentials, for the later logins of this scenario.
+
+    Use it if a login does not recognize them. A field is named by its label, `name` or `id`. Repeat the step for
+    several buttons; each is clicked whenever the login shows it.
+    """
+    key, text = _FIELD_BY_LOGIN_PART[part], journey.expand_text(text)
+    journey.login_overrides[key] = (*journey.login_overrides.get(key, ()), text) if part == "button" else text
 
 
 @library_step(
     rf"{ACTOR} (?:is signed|are signed|signs?) in to {capture_quoted('url')}"
-    rf"{_METHOD}(?P<fresh> in a fresh session)?{_FROM}",
+    rf"{_METHOD}(?P<fresh> in a fresh session)?{_FROM}{_UNTIL}",
     area="Browser",
     effect=Effect.READS,
+    validate=_reject_blank_text,
     examples=[
         'Given "alice" is signed in to "https://git.example.org"',
         'Given "alice" is signed in to "https://git.example.org" with the login form',
+        'Given "alice" is signed in to "https://git.example.org" until she sees "Dashboard"',
         'When "alice" signs in to "https://git.example.org" with "Keycloak" in a fresh session from the internet',
     ],
 )
@@ -44,21 +87,27 @@ def sign_user_in(
     button: str | None,
     fresh: str | None,
     place: str | None,
+    text: str | None = None,
 ) -> None:
-    """Sign in by OIDC, forward auth or the application's own form, with TOTP if the user has a seed.
+    """Sign in by OIDC, forward auth, an HTTP Basic prompt or the application's own form, with TOTP if there is a seed.
 
-    `with "LABEL"` chooses an SSO button. The URL becomes the base of later paths. A run signs in once per user and
-    URL, unless the scenario asks for a fresh session or signs out.
+    `with "LABEL"` chooses an SSO button, and `until she sees "TEXT"` says what success looks like. The URL becomes the
+    base of later paths. A run signs in once per user and URL, unless the scenario asks for a fresh session or signs
+    out.
     """
-    login = browser_sessions.prepare_login(user, url, form=bool(form), button=button or "")
+    login = browser_sessions.prepare_login(user, url, form=bool(form), button=button or "", success_text=text)
     browser_sessions.sign_in(login, place, fresh=bool(fresh))
 
 
 @library_step(
-    rf"{ACTOR} cannot sign in to {capture_quoted('url')}{_METHOD}{_FROM}",
+    rf"{ACTOR} cannot sign in to {capture_quoted('url')}{_METHOD}{_FROM}{_WITH_MESSAGE}",
     area="Browser",
     effect=Effect.READS,
-    examples=['Then "bob" cannot sign in to "https://git.example.org"'],
+    validate=_reject_blank_text,
+    examples=[
+        'Then "bob" cannot sign in to "https://git.example.org"',
+        'Then "bob" cannot sign in to "https://git.example.org" with the message "Members only"',
+    ],
 )
 def check_login_denied(
     journey: Journey,
@@ -69,9 +118,13 @@ def check_login_denied(
     form: str | None,
     button: str | None,
     place: str | None,
+    text: str | None = None,
 ) -> None:
-    """Require the provider or the application to deny access after the login. A wrong password or an outage fails."""
-    login = browser_sessions.prepare_login(user, url, form=bool(form), button=button or "")
+    """Require the provider or the application to deny access after the login. A wrong password or an outage fails.
+
+    `with the message "TEXT"` requires that text instead of the usual signs of a denial.
+    """
+    login = browser_sessions.prepare_login(user, url, form=bool(form), button=button or "", denial_text=text)
     window = user_windows.open(journey.current.name, journey.sentence.vantage(place))
     outcome = browser_sessions.attempt_login(window, login)
     expected = f"the password is accepted, and access to {strip_query(login.url)} is denied"
@@ -86,11 +139,13 @@ def check_login_denied(
 
 
 @library_step(
-    rf"{ACTOR_OR_VISITOR} (?:is|are) denied access(?: to {capture_quoted('url')})?{WITHIN_SUFFIX}",
+    rf"{ACTOR_OR_VISITOR} (?:is|are) denied access(?: to {capture_quoted('url')})?{_WITH_MESSAGE}{WITHIN_SUFFIX}",
     area="Browser",
     effect=Effect.READS,
+    validate=_reject_blank_text,
     examples=[
         'Then she is denied access to "/admin"',
+        'Then she is denied access to "/admin" with the message "Ask an administrator"',
         'Then a visitor is denied access to "https://git.example.org/admin"',
     ],
 )
@@ -101,21 +156,36 @@ def check_access_denied(
     visitor: str | None,
     url: str | None,
     within: str | None,
+    text: str | None = None,
 ) -> None:
-    """Require HTTP 401 or 403, a short page that states the denial, or a login page for an anonymous visitor.
+    """Require HTTP 401 or 403, a page that states the denial, or a login page for an anonymous visitor.
 
-    HTTP 404 counts only if another user has opened the page in this scenario. Without a URL, check the current page.
+    HTTP 404 and a redirect to another page count only if another user has opened the page in this scenario. `with the
+    message "TEXT"` requires that text instead. Without a URL, check the current page.
     """
     browser_sessions.select_user("" if visitor else user)
     url = journey.expand_url(url) if url else ""
     session = browser_sessions.get_session(None, url)
     if url:
         browser_sessions.open_url(session, url)
-    page_exists = browser_sessions.was_opened_by_another_user(session.window.page.url)
-    explain = partial(
-        page_checks.explain_no_denial, session.window, signed_in=session.is_signed_in, page_exists=page_exists
-    )
+    explain = partial(_explain_no_denial, browser_sessions, session, url, journey.expand_text(text or ""))
     browser_sessions.wait_until(session, "access is denied", explain, within, HOLD_SECONDS)
+
+
+def _explain_no_denial(
+    browser_sessions: BrowserSessions, session: BrowserSession, url: str, text: str, screen: Screen
+) -> str:
+    window = session.window
+    if text and window.status < HTTPStatus.INTERNAL_SERVER_ERROR:
+        is_shown = elements.shows_text(window.page, text)
+        return "" if is_shown else f"the page does not show {text!r}; {page_checks.describe_text(screen)}"
+    if window.status == HTTPStatus.NOT_FOUND:
+        page_exists = browser_sessions.was_opened_by_another_user(window.page.url)
+    else:
+        page_exists = browser_sessions.was_opened_by_another_user(url, stayed=True)
+    return page_checks.explain_no_denial(
+        window, screen, signed_in=session.is_signed_in, page_exists=page_exists, requested_url=url
+    )
 
 
 @library_step(

@@ -24,6 +24,7 @@ from clusterspec.probes import deadlines
 from clusterspec.probes.browser import elements, page_checks, user_login
 from clusterspec.probes.browser._interactions import ElementSearch, perform
 from clusterspec.probes.browser._matches import Match
+from clusterspec.probes.browser._page_tokens import PageTokens
 from clusterspec.probes.browser._urls import format_url
 from clusterspec.probes.browser.any_login import Outcome
 from clusterspec.probes.browser.errors import BrowserError
@@ -81,6 +82,10 @@ class BrowserSession:
     match: Match | None = None
 
 
+def _is_at(session: BrowserSession, url: str) -> bool:
+    return session.window.page.url == url
+
+
 class BrowserSessions:
     """Gives each user of a scenario a window."""
 
@@ -102,6 +107,8 @@ class BrowserSessions:
             timeouts,
         )
         self._sessions: dict[str, BrowserSession] = {}
+        self._tokens: dict[Window, PageTokens] = {}
+        self._users_by_shown_url: dict[str, set[str]] = {}
 
     def select_user(self, user: str | None) -> None:
         """Make a user the current one. A user without a base URL inherits the previous user's."""
@@ -113,8 +120,13 @@ class BrowserSessions:
         name = self._journey.act_as(user).name
         if name not in self._sessions:
             if name or not url:
+                advice = (
+                    f'begin with `"{name}" is signed in to "URL"`, which also answers an HTTP Basic prompt'
+                )
                 raise ValueError(
-                    f'no earlier step has signed "{name}" in' if name else "no earlier step has opened a page"
+                    f'no earlier step has signed "{name}" in; {advice}'
+                    if name
+                    else "no earlier step has opened a page"
                 )
             window = self._windows.open("anonymous", self._journey.sentence.vantage(None))
             self._register_session(BrowserSession(window, url, url))
@@ -124,6 +136,12 @@ class BrowserSessions:
     def _register_session(self, session: BrowserSession) -> None:
         self._sessions[self._journey.current.name] = session
         self._journey.current.get_cookie_header = partial(self._build_cookie_header, session.window)
+        self._journey.current.get_token_headers = partial(self._build_token_headers, session)
+
+    def _build_token_headers(self, session: BrowserSession, url: str) -> dict[str, str]:
+        tokens = self._tokens.get(session.window)
+        # A page discards its token at the sign-out, although the server may still accept it.
+        return tokens.get_headers(url) if tokens and session.is_signed_in else {}
 
     def _build_cookie_header(self, window: Window, url: str) -> str:
         self._windows.register_secrets()
@@ -136,9 +154,9 @@ class BrowserSessions:
         )
 
     def prepare_login(
-        self, user: str | None, url: str, *, form: bool = False, button: str = ""
+        self, user: str | None, url: str, *, form: bool = False, button: str = "", **texts: str | None
     ) -> LoginRequest:
-        """Make a user the current one, and load their credentials."""
+        """Make a user the current one, and load their credentials. `texts` are further fields of the request."""
         if not (name := self._journey.act_as(user).name):
             raise ValueError('the step needs a name from [users], as in "alice"')
         account, url = self._journey.load_account(name), self._journey.expand_url(url)
@@ -152,6 +170,9 @@ class BrowserSessions:
             account.totp_seed.reveal() if account.totp_seed else "",
             prefers_form=form or is_local_account,
             button=self._journey.expand_text(button),
+            requires_form=form,
+            **self._journey.login_overrides
+            | {key: self._journey.expand_text(text) for key, text in texts.items() if text},
         )
 
     def sign_in(self, login: LoginRequest, place: str | None = None, *, fresh: bool = False) -> Window:
@@ -169,7 +190,7 @@ class BrowserSessions:
             window = self._windows.open(name, vantage)
             require_login(window, has_session=False)
         else:
-            key = [name, strip_query(login.url).rstrip("/"), vantage.name, login.prefers_form, login.button]
+            key = [name, strip_query(login.url).rstrip("/"), vantage.name, login.requires_form, login.button]
             window = self._windows.open_shared(name, vantage, json.dumps(key), require_login)
         base_url = (
             urljoin(login.url, "/") if offers.rank_login_control("", login.url) else strip_query(login.url)
@@ -180,6 +201,8 @@ class BrowserSessions:
 
     def attempt_login(self, window: Window, login: LoginRequest, *, has_session: bool = False) -> Outcome:
         """Run a login once. Raises CannotObserve if it needs input that the inventory does not provide."""
+        if window not in self._tokens:
+            self._tokens[window] = PageTokens(window.visitor.context, self._journey.redact_value)
         try:
             outcome = user_login.sign_in(window, login, has_session=has_session)
         finally:
@@ -207,6 +230,7 @@ class BrowserSessions:
 
     def open_url(self, session: BrowserSession, url: str) -> None:
         """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects."""
+        self._note_shown_page(self._journey.current.name, session)
         window, session.opened_url = session.window, url
         actual: PageCheck | NetworkFailure
         window.activity.begin_action()
@@ -225,9 +249,20 @@ class BrowserSessions:
         if window.status < HTTPStatus.BAD_REQUEST:
             self._users_by_opened_url.setdefault(window.page.url, set()).add(self._journey.current.name)
 
-    def was_opened_by_another_user(self, url: str) -> bool:
-        """Return whether anyone but the current user was able to open a page in this scenario."""
-        return any(user != self._journey.current.name for user in self._users_by_opened_url.get(url, ()))
+    def was_opened_by_another_user(self, url: str, *, stayed: bool = False) -> bool:
+        """Return whether anyone but the current user was able to open a page in this scenario.
+
+        With `stayed`, that user must not have been redirected, not even later by a script.
+        """
+        users = self._users_by_opened_url.get(url, set())
+        if stayed:
+            still_there = {name for name, session in self._sessions.items() if _is_at(session, url)}
+            users = users & (self._users_by_shown_url.get(url, set()) | still_there)
+        return any(user != self._journey.current.name for user in users)
+
+    def _note_shown_page(self, user: str, session: BrowserSession) -> None:
+        if _is_at(session, session.opened_url):
+            self._users_by_shown_url.setdefault(session.opened_url, set()).add(user)
 
     def wait_until(
         self,

@@ -123,7 +123,7 @@ class HttpClient:
         lacks_login = header_names <= _CONTENT_HEADERS and self._lacks_login(request)
         sends_cookies = self._sends_cookies(request.actor)
         for _ in range(_MAX_REDIRECTS + 1):
-            response = self._send_hop(hop, is_redirect=hop is not request, sends_cookies=sends_cookies)
+            response = self._send_hop(hop, request, sends_cookies=sends_cookies)
             if not isinstance(response, Response):
                 return response
             seconds += response.seconds
@@ -174,10 +174,17 @@ class HttpClient:
     def _has_secret(self, template: str) -> bool:
         return any(map(self._journey.is_secret, placeholders.list_names(template)))
 
+    def _get_page_tokens(self, actor: Actor | None, url: str) -> dict[str, str]:
+        """Return the token headers of a user's browser, except those that the scenario has set or removed."""
+        if actor is None or actor.get_token_headers is None:
+            return {}
+        written = {name for user, name in self._journey.headers if user in {"", actor.name}}
+        return {name: value for name, value in actor.get_token_headers(url).items() if name not in written}
+
     def _send_hop(
-        self, request: Request, *, is_redirect: bool, sends_cookies: bool
+        self, request: Request, first: Request, *, sends_cookies: bool
     ) -> Response | NetworkFailure:
-        actor = request.actor
+        actor, is_redirect = request.actor, request is not first
         headers = {"content-type": request.body.content_type} if request.body else {}
         headers |= self._expand_headers(request, is_redirect=is_redirect)
         account = self.basic_accounts.get(actor.name) if actor else None
@@ -188,6 +195,8 @@ class HttpClient:
         if sends_cookies:
             if actor and actor.get_cookie_header and (cookies := actor.get_cookie_header(request.url)):
                 headers.setdefault("cookie", _merge_cookies(cookies, jar, request.url))
+            if get_origin(request.url) == get_origin(first.url):
+                headers |= self._get_page_tokens(actor, request.url)
             response = _send_unless_refused(request, headers, jar)
         else:
             # New cookies are kept, because a later step may ask for them.

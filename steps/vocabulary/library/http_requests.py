@@ -173,7 +173,7 @@ def send_request(
 ) -> None:
     """Send one request. It fails without a response in 30 seconds, and reads at most 16 MiB of the body.
 
-    A user sends their cookies and browser session, unless they use basic authentication or a token. `an anonymous
+    A user sends their cookies and their page's token, unless they use basic authentication or a token. `an anonymous
     user` sends no cookie and no credential. Every method except GET, HEAD, OPTIONS and PROPFIND counts as a write.
     Redirects are only followed on request, and never if that would repeat a write.
     """

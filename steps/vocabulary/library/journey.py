@@ -65,12 +65,14 @@ class Actor:
         name: The name in `[users]`, or "" for the anonymous user.
         base_url: The URL to which paths are appended.
         get_cookie_header: Takes a URL, and returns the Cookie header that the user's browser would send, or "".
+        get_token_headers: Takes a URL, and returns the token headers that the user's page sends to its origin.
 
     """
 
     name: str
     base_url: str = ""
     get_cookie_header: Callable[[str], str] | None = field(default=None, repr=False)
+    get_token_headers: Callable[[str], dict[str, str]] | None = field(default=None, repr=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,6 +111,8 @@ class Journey:
         self.is_csrf_scenario = False
         self.headers: dict[tuple[str, str], str] = {}
         """The request headers as written, by user ("" for all users) and lower-case name."""
+        self.login_overrides: dict[str, Any] = {}
+        """The fields of `LoginRequest` that the scenario has set for its later logins."""
         self._read_credential = read_credential
         self._make_secret = make_secret
         self._actors = {"": self.current}

@@ -34,10 +34,12 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Refused, 
 from clusterspec.probes.web.http import Response
 
 LEFT_OUT = {
+    "probes.browser._content.Content": "within one probe",
+    "probes.browser._login.request.LoginRequest": "holds a password",
+    "probes.browser.any_login.Account": "holds a password",
     "probes.browser.forms.Fields": "within one probe",
     "probes.browser.screens.Screen": "within one probe",
     "probes.browser.site.Held": "holds cookies",
-    "probes.browser.user_login.LoginRequest": "holds a password",
     "probes.cluster.forwarding.Forwarded": "a way to look",
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",
     "probes.cluster.labs.Guard": "a way to look",

@@ -32,6 +32,7 @@ class Said:
     status: int = 200
     location: str = ""
     cookies: tuple[str, ...] = ()
+    headers: tuple[tuple[str, str], ...] = ()
 
 
 Answer = Callable[[Asked], Said | None]
@@ -73,6 +74,8 @@ def sites(folder: Path, names: Sequence[str], answer: Answer) -> Iterator[Sites]
             self.send_response(said.status)
             for cookie in said.cookies:
                 self.send_header("Set-Cookie", cookie)
+            for header in said.headers:
+                self.send_header(*header)
             if said.location:
                 self.send_header("Location", said.location)
             self.send_header("Content-Length", str(len(data)))

@@ -75,3 +75,27 @@ def test_basic_authentication_withholds_cookies_until_a_step_asks_for_them(journ
     assert not sends_cookie()
     _allow_cookies(journey, client, "alice")
     assert sends_cookie()
+
+
+@pytest.mark.parametrize(
+    ("header", "expected"),
+    [
+        (None, ["Bearer harbor.test", "Bearer harbor.test", None]),
+        ("", [None, None, None]),
+        ("Bearer written", ["Bearer written", "Bearer written", None]),
+    ],
+)
+def test_a_page_token_stays_at_the_requested_origin(journey, client, monkeypatch, header, expected):
+    locations, seen = [{}, {"location": "https://other.test/"}, {"location": "/next"}], []
+
+    def request(*_, headers, **__):
+        seen.append(headers.get("authorization"))
+        return http.Response(302 if locations[1:] else 200, headers=locations.pop())
+
+    monkeypatch.setattr(http, "request", request)
+    alice = journey.act_as("alice")
+    alice.get_token_headers = lambda url: {"authorization": f"Bearer {url.split('/')[2]}"}
+    if header is not None:
+        set_header(journey, "Authorization", header, None)
+    client.send(Request("GET", URL, alice, MagicMock(), None, follows_redirects=True))
+    assert seen == expected

@@ -19,14 +19,24 @@ NOTES = Screen(URL, lines=("Notes",))
 LOGIN = Screen(URL, lines=("Notes",), controls=(NAME, PASSWORD))
 LONG_LOGIN = Screen(URL, lines=("x" * 401,), controls=(NAME, PASSWORD))
 READS = "the page reads 'Notes'"
+NO_DENIAL = 'the page states no denial; if it does in other words, add `with the message "TEXT"`'
+LONG_DENIAL = Screen(URL, lines=("Permission Denied", "x" * 400))
+TOO_LONG = (
+    "the page mentions a denial, but not as its main heading, and has 417 characters; the limit is 400, unless the "
+    f'step adds `with the message "TEXT"`; {page_checks.describe_text(LONG_DENIAL)}'
+)
+HOME = Screen("https://app.example.org/", lines=("Notes",))
+FLOW = "https://id.example.org/if/flow/default-authentication-flow/?next=%2F"
+AUTHORIZATION = "https://id.example.org/application/o/authorize/?client_id=a&response_type=code"
 JOURNEY = SimpleNamespace(expand_text=str, expand_url=str)
 
 
-def make_window(text="Notes", generated="", **fields):
+def make_window(text="Notes", generated="", heading="", main="", **fields):
     frame = SimpleNamespace(url=URL, evaluate=lambda _, options: text + generated * options[1])
-    defaults = {"status": 200, "failure": "", "failed_script_request": ""}
+    defaults = {"status": 200, "failure": "", "failed_script_request": "", "visited": [URL]}
     flags = {"is_awaiting_content": False, "was_redirected": False}
-    return SimpleNamespace(page=SimpleNamespace(url=URL, frames=[frame]), **defaults | flags | fields)
+    page = SimpleNamespace(url=URL, frames=[frame], evaluate=lambda _: [heading, main, []])
+    return SimpleNamespace(page=page, **defaults | flags | fields)
 
 
 def make_sessions(window, *, signed_in=True):
@@ -85,8 +95,34 @@ def test_an_absence_needs_a_complete_page(window, screen, signed_in, problem):
         ({}, Screen(URL, lines=("Access denied", "x " * 193 + "x")), True, ""),
         ({}, LOGIN, False, ""),
         ({"was_redirected": True}, LONG_LOGIN, False, ""),
-        ({}, LONG_LOGIN, False, page_checks.describe_text(LONG_LOGIN)),
-        ({}, NOTES, True, READS),
+        ({}, LONG_LOGIN, False, f"{NO_DENIAL}; {page_checks.describe_text(LONG_LOGIN)}"),
+        ({}, NOTES, True, f"{NO_DENIAL}; {READS}"),
+        ({"visited": [URL, AUTHORIZATION, FLOW]}, Screen(FLOW, "Welcome", controls=(NAME,)), False, ""),
+        ({"heading": "Permission Denied", "main": "Sorry"}, LONG_DENIAL, True, ""),
+        ({"main": "Permission Denied"}, LONG_DENIAL, True, ""),
+        ({"heading": "Permission Denied", "main": "x" * 401}, LONG_DENIAL, True, TOO_LONG),
+        ({"heading": "Permission denied errors"}, LONG_DENIAL, True, TOO_LONG),
+        (
+            {},
+            Screen(URL, lines=("No access tokens",)),
+            True,
+            f"{NO_DENIAL}; the page reads 'No access tokens'",
+        ),
+        (
+            {},
+            Screen(URL, lines=("No access yet",), controls=(Control(0, "button", "Proceed"),)),
+            True,
+            "the page mentions a denial, but offers the button 'Proceed'; the page reads 'No access yet'",
+        ),
+        (
+            {},
+            HOME,
+            True,
+            (
+                f"{URL} redirects to {HOME.url}, which counts as access denied only on the same host, and if another "
+                f"user has opened the page in this scenario; {READS}"
+            ),
+        ),
         ({}, LOGIN, True, "the page asks for a login, so the session may have ended"),
         ({"status": 400}, NOTES, True, f"this HTTP error does not show that access was denied; {READS}"),
         (
@@ -114,6 +150,30 @@ def test_a_page_that_another_user_has_opened_may_be_hidden():
     sessions.select_user.assert_called_once_with("")
     sessions.open_url.assert_not_called()
     assert explain(sessions, session, "access is denied", NOTES) == ""
+
+
+@pytest.mark.parametrize(
+    ("url", "is_denial"), [(HOME.url, True), (f"{URL}/users", False), ("https://other.example.org/", False)]
+)
+def test_a_redirect_away_from_a_page_that_another_user_sees_is_a_denial(url, is_denial):
+    sessions, session = make_sessions(make_window())
+    sessions.was_opened_by_another_user = lambda opened, *, stayed: (opened, stayed) == (URL, True)
+    browser_access.check_access_denied(JOURNEY, sessions, "bob", None, URL, "3 seconds")
+    assert (explain(sessions, session, "access is denied", Screen(url, lines=("Notes",))) == "") is is_denial
+
+
+@pytest.mark.parametrize(
+    ("window", "is_denial"),
+    [
+        ({"text": "Members only"}, True),
+        ({"status": 403}, False),
+        ({"text": "Members only", "status": 500}, False),
+    ],
+)
+def test_a_named_message_replaces_the_signs_of_a_denial(window, is_denial):
+    sessions, session = make_sessions(make_window(**window))
+    browser_access.check_access_denied(JOURNEY, sessions, "bob", None, URL, "3 seconds", "Members only")
+    assert (explain(sessions, session, "access is denied", NOTES) == "") is is_denial
 
 
 @pytest.mark.parametrize("status", [200, 403])
@@ -148,6 +208,8 @@ def test_a_signed_out_user_is_offered_a_login(window, screen, problem):
         (Screen(URL, "Sign in", controls=(PASSWORD,)), True),
         (Screen("https://app.example.org/login", controls=(NAME,)), True),
         (Screen(f"{URL}?client_id=a&response_type=code&redirect_uri=b", controls=(NAME,)), True),
+        (Screen(FLOW, "Welcome to authentik!", controls=(NAME,)), True),
+        (Screen("https://id.example.org/", controls=(Control(0, "text", "Search"),)), False),
         (Screen(URL, "Sign in"), False),
         (Screen(URL, controls=(NAME,)), False),
         (Screen(URL, controls=(NAME, PASSWORD, NEW_PASSWORD)), False),
@@ -173,7 +235,7 @@ def test_only_a_denial_proves_that_a_user_cannot_sign_in(outcome, holds):
     browser_access.check_login_denied(
         journey, sessions, windows, "bob", URL, "the login form", None, "the VPS"
     )
-    sessions.prepare_login.assert_called_once_with("bob", URL, form=True, button="")
+    sessions.prepare_login.assert_called_once_with("bob", URL, form=True, button="", denial_text=None)
     journey.sentence.vantage.assert_called_once_with("the VPS")
     windows.open.assert_called_once_with(journey.current.name, journey.sentence.vantage.return_value)
     window, expected = windows.open.return_value, f"the password is accepted, and access to {URL} is denied"

@@ -91,17 +91,18 @@ class Actions:
         if progress.is_back(screen) or progress.is_at_provider(screen) or progress.username_host:
             return False
         button = self._find_login_button(screen)
-        is_link = button and button.url.startswith("http") and strip_query(button.url) != strip_query(screen.url)
+        is_link = (
+            button and button.url.startswith("http") and strip_query(button.url) != strip_query(screen.url)
+        )
         return bool(is_link) and self._try_login_button(screen, button)
 
     def try_again(self, screen: Screen, *, may_resend: bool) -> bool:
         """Repeat the last action once if the page has sent nothing, as happens before its scripts are ready."""
         progress = self._progress
-        if self._has_retried or (progress.traffic.has_sent and not may_resend):
+        if self._has_retried or ((progress.traffic.has_sent or progress.redirects) and not may_resend):
             return False
         if progress.last_screen is progress.last_form and progress.last_form.fields:
-            is_same_form = screen.url == progress.last_form.url or may_resend
-            if progress.sent_code or not (is_same_form and screen.fields):
+            if progress.sent_code or not progress.shows_last_form(screen):
                 return False
             progress.forget_credentials()
         elif progress.is_unanswered(screen):
@@ -162,7 +163,9 @@ class Actions:
         if named := [button for button in screen.buttons if label and label in button.label.casefold()]:
             return min(named, key=lambda button: (button.index == controls.TEXT_INDEX, len(button.label)))
         # A proxy's own page has an error status.
-        allows_sso = not label and (not self._request.requires_form or progress.status >= HTTPStatus.BAD_REQUEST)
+        allows_sso = not label and (
+            not self._request.requires_form or progress.status >= HTTPStatus.BAD_REQUEST
+        )
         return controls.find_login_button(
             screen, progress.login_buttons, prefers_form=progress.prefers_form, allows_sso=allows_sso
         )

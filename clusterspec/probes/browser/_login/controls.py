@@ -72,13 +72,25 @@ def classify_fields(screen: Screen, request: LoginRequest) -> forms.Fields:
     return replace(fields, name=name, password=password, further=tuple(further))
 
 
-def add_text_buttons(screen: Screen) -> Screen:
-    """Treat short lines of text as buttons, since a script can make any element clickable."""
+def add_text_buttons(screen: Screen, request: LoginRequest) -> Screen:
+    """Add the lines that read like a button of a login, since a script can make any element clickable."""
     labels = {control.label for control in screen.controls}
-    lines = (line for line in screen.lines if len(line) <= _MAX_TEXT_BUTTON_LENGTH and line not in labels)
-    return replace(
-        screen, controls=(*screen.controls, *(Control(TEXT_INDEX, "button", line) for line in lines))
+    candidates = (Control(TEXT_INDEX, "button", line) for line in screen.lines if line not in labels)
+    buttons = (
+        button
+        for button in candidates
+        if find_named([button], request.button, *request.buttons)
+        or (
+            len(button.label) <= _MAX_TEXT_BUTTON_LENGTH
+            and not screen.fields
+            and _reads_like_button(button.label)
+        )
     )
+    return replace(screen, controls=(*screen.controls, *buttons))
+
+
+def _reads_like_button(line: str) -> bool:
+    return bool(offers.SIGN_IN.fullmatch(line) or LOCAL_LOGIN.search(line) or _TOTP_DEVICE.search(line))
 
 
 def is_sso_button(button: Control) -> bool:
@@ -114,6 +126,11 @@ def find_totp_device(screen: Screen, pressed: Collection[str]) -> Control | None
         if forms.get_button_key(button) not in pressed and not _OTHER_DEVICE.search(button.label)
     ]
     return next(
-        (button for words in (_TOTP_DEVICE, _DEVICE_LIST) for button in buttons if words.search(button.label)),
+        (
+            button
+            for words in (_TOTP_DEVICE, _DEVICE_LIST)
+            for button in buttons
+            if words.search(button.label)
+        ),
         None,
     )

@@ -24,6 +24,8 @@ from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, host_and_po
 from clusterspec.probes.oidc import offers
 
 _MAX_ACTIONS = 16
+_LONGEST_POLL_SECONDS = 0.3
+"""A poll that takes longer was blocked by the page's scripts or by a busy host, which is no time at rest."""
 _BUSY_ALLOWANCE = 2.0
 """A page that never becomes idle gets its verdict this much later, as a multiple of the patience."""
 
@@ -95,43 +97,40 @@ class Engine:
         window, traffic = self._window, self.progress.traffic
         previous: Screen | None = None
         verdict = Verdict(Stuck(strip_query(window.page.url), "", "the page does not finish loading"), NORMAL)
-        started_at = changed_at = busy_at = decided_at = time.monotonic()
-        deadline = deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
-        while time.monotonic() < started_at + deadline.limit:
+        # For how long, in multiples of the patience, the page has been idle and unchanged, and has had this verdict.
+        idle = stable = decided = 0.0
+        started_at, deadline = time.monotonic(), deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
+        while (polled_at := time.monotonic()) < started_at + deadline.limit:
             traffic.wait_for_document()
             if outcome := self._has_ended(None):
                 return outcome
-            asked_at, visit_count = time.monotonic(), len(window.visited)
-            screen = window.read_screen()
-            now, patience = time.monotonic(), deadlines.scale_timeout(self._patience)
+            visit_count, screen = len(window.visited), window.read_screen()
             # The status and the history must describe the page that was read.
             if screen is None or visit_count != len(window.visited):
-                previous, decided_at = None, now
+                previous = None
                 continue
             if outcome := self._has_ended(screen):
                 return outcome
-            if screen != previous:
-                changed_at = now
-            is_busy = traffic.is_navigating or window.is_awaiting_content or verdicts.is_placeholder(screen)
-            # A read blocks while the page's scripts run.
-            if screen != previous or (is_busy and not window.failure) or now - asked_at > BRIEF * self._patience:
-                busy_at = now
+            elapsed = min(time.monotonic() - polled_at, _LONGEST_POLL_SECONDS) / self._patience
             is_new_document = previous is None and bool(self.progress.redirects) and not window.is_loading
-            is_ready = is_new_document or (screen == previous and not window.is_changing)
-            previous, idle, stable = screen, (now - busy_at) / patience, (now - changed_at) / patience
+            is_same, previous = screen == previous, screen
+            is_busy = traffic.is_navigating or window.is_awaiting_content or verdicts.is_placeholder(screen)
+            idle = idle + elapsed if is_same and not is_busy else 0.0
+            stable = stable + elapsed if is_same else 0.0
             if traffic.is_navigating and stable < NORMAL:
                 continue
-            if self._try_action(screen, idle, is_ready=is_ready or stable >= NORMAL):
+            is_ready = is_new_document or (is_same and not window.is_changing) or stable >= NORMAL
+            if self._try_action(screen, verdict.outcome, idle, is_ready=is_ready):
                 return None
             last_verdict, verdict = verdict, self._assess(screen)
-            if traffic.is_navigating or (verdict.outcome, verdict.wait) != (last_verdict.outcome, last_verdict.wait):
-                decided_at = now
-            if self._is_final(verdict, idle, (now - decided_at) / patience):
+            decided = decided + elapsed if verdict == last_verdict and not traffic.is_navigating else 0.0
+            if self._is_final(verdict, idle, decided):
                 return None if self._try_reopening(screen, verdict.outcome) else verdict.outcome
         deadline.record_expiry()
         return verdict.outcome
 
-    def _try_action(self, screen: Screen, idle: float, *, is_ready: bool) -> bool:
+    def _try_action(self, screen: Screen, outcome: Outcome, idle: float, *, is_ready: bool) -> bool:
+        """Act on a page for which the last poll expected `outcome`. Less certain actions wait for an idle page."""
         progress, actions = self.progress, self._actions
         if progress.traffic.challenge_url:
             return actions.try_challenge(screen)
@@ -145,7 +144,8 @@ class Engine:
             return True
         if idle >= BRIEF and self._try_new_login(screen, idle):
             return True
-        return idle >= NORMAL and actions.try_page(controls.add_text_buttons(screen))
+        is_stalled = idle >= NORMAL and isinstance(outcome, Stuck | NeedsPerson)
+        return is_stalled and actions.try_page(controls.add_text_buttons(screen, self._request))
 
     def _try_new_login(self, screen: Screen, idle: float) -> bool:
         """Begin again if a saved session has ended, or if the application has its own login behind a proxy's."""
@@ -174,6 +174,11 @@ class Engine:
         if self._actions.bypasses_form(screen) and screen.fields:
             return Verdict(self._report_bypass(screen.url), BRIEF)
         verdict = verdicts.assess(progress, screen)
+        is_unsent = progress.last_form is progress.last_screen and not (
+            progress.traffic.has_sent or progress.redirects
+        )
+        if isinstance(verdict.outcome, Refused) and verdict.wait == BRIEF and is_unsent:
+            return Verdict(verdict.outcome, NORMAL)  # `try_again` comes first
         if progress.is_back(screen) and not isinstance(verdict.outcome, Arrived):
             is_saved = not (progress.sent_password or progress.has_returned)
             if is_saved and isinstance(verdict.outcome, Refused):
@@ -201,7 +206,9 @@ class Engine:
             return False
         is_elsewhere = strip_query(screen.url) != strip_query(start_url)
         # Some applications show their login page to signed-in users too.
-        is_deep_link = urlsplit(start_url).path not in {"", "/"} and not offers.rank_login_control("", start_url)
+        is_deep_link = urlsplit(start_url).path not in {"", "/"} and not offers.rank_login_control(
+            "", start_url
+        )
         # A page that has not been reloaded since the login may keep its session only in memory.
         may_be_error_page = (
             bool(progress.urls_after_password)
@@ -210,7 +217,9 @@ class Engine:
             and verdicts.is_bare(screen)
             and not screen.has_sign_out
         )
-        self._has_reopened = may_be_error_page or (is_deep_link and is_elsewhere and bool(progress.login_buttons))
+        self._has_reopened = may_be_error_page or (
+            is_deep_link and is_elsewhere and bool(progress.login_buttons)
+        )
         if self._has_reopened:
             self._actions.open(start_url)
         return self._has_reopened

@@ -122,7 +122,9 @@ class Progress:
     @property
     def may_use_form(self) -> bool:
         """Whether the password may be typed into the application's own form."""
-        return not (self.request.button or self.request.provider) and self.request.is_allowed(self.request.url)
+        return not (self.request.button or self.request.provider) and self.request.is_allowed(
+            self.request.url
+        )
 
     def is_on_application(self, url: str) -> bool:
         """Return whether a URL has the application's host."""
@@ -158,6 +160,11 @@ class Progress:
             and (screen.url, screen.lines) == (before.url, before.lines)
             and set(map(_identify, screen.controls)) <= set(map(_identify, before.controls))
         )
+
+    def shows_last_form(self, screen: Screen) -> bool:
+        """Return whether a page has the fields that were submitted last."""
+        fields = list(map(_identify, screen.fields))
+        return bool(fields) and fields == list(map(_identify, self.last_form.fields))
 
     def asks_for_credentials(self, screen: Screen) -> bool:
         """Return whether a page of the application is a login page, or still a page of its own login form."""

@@ -71,6 +71,8 @@ def assess(progress: Progress, screen: Screen) -> Verdict:
     if verdict := match_requested_texts(progress, screen):
         return verdict
     if denial := _detect_denial(progress, screen):
+        if progress.request.denial_text:
+            return _stop(screen, f"{denial}, but without the text {progress.request.denial_text!r}", NORMAL)
         return Verdict(denial, BRIEF)
     if url := progress.traffic.challenge_url:
         return Verdict(_explain_challenge(progress, url), NOW)
@@ -146,7 +148,9 @@ def _detect_denial(progress: Progress, screen: Screen) -> Refused | None:
         return None
     is_at_callback = progress.is_at_callback(screen)
     # A proxy also shows its login button with the status 403.
-    is_forbidden = status == HTTPStatus.FORBIDDEN and (is_at_callback or not progress.looks_signed_out(screen))
+    is_forbidden = status == HTTPStatus.FORBIDDEN and (
+        is_at_callback or not progress.looks_signed_out(screen)
+    )
     is_error_page = progress.is_at_provider(screen) or is_at_callback or status >= HTTPStatus.BAD_REQUEST
     if (is_forbidden and progress.is_accepted) or (
         forms.shows_access_denied(screen)
@@ -158,8 +162,12 @@ def _detect_denial(progress: Progress, screen: Screen) -> Refused | None:
 
 def _explain_challenge(progress: Progress, url: str) -> Outcome:
     if progress.request.is_allowed(url):
-        return Refused(host_and_port_of(url), "HTTP 401: the password was rejected at the HTTP authentication prompt")
-    return Stuck(strip_query(url), "", f"HTTP authentication is requested by {_name_foreign_host(progress, url)}")
+        return Refused(
+            host_and_port_of(url), "HTTP 401: the password was rejected at the HTTP authentication prompt"
+        )
+    return Stuck(
+        strip_query(url), "", f"HTTP authentication is requested by {_name_foreign_host(progress, url)}"
+    )
 
 
 def _name_foreign_host(progress: Progress, url: str) -> str:
@@ -177,19 +185,26 @@ def _assess_landing_page(progress: Progress, screen: Screen) -> Verdict:
     if status >= HTTPStatus.BAD_REQUEST:
         wait = NORMAL if status == HTTPStatus.NOT_FOUND else BRIEF
         return Verdict(Refused(screen.host, f"HTTP {status} at {url}: {text}"), wait)
-    is_signed_out, is_failure = progress.looks_signed_out(screen), any(map(_LOGIN_FAILURE.search, screen.lines))
+    is_signed_out, is_failure = (
+        progress.looks_signed_out(screen),
+        any(map(_LOGIN_FAILURE.search, screen.lines)),
+    )
     if (is_signed_out or (is_failure and is_bare(screen))) and (errors := find_errors(progress, screen)):
         wait = BRIEF if is_failure or progress.asks_for_credentials(screen) else NORMAL
         return Verdict(Refused(host_and_port_of(url), errors), wait)
     if is_signed_out:
         return _stop(screen, f"the application asks for a login again, and shows no error: {text}", LONG)
     if progress.request.success_text:
-        return _stop(screen, f"the page does not show {progress.request.success_text!r}: {text}", UNTIL_TIMEOUT)
+        return _stop(
+            screen, f"the page does not show {progress.request.success_text!r}: {text}", UNTIL_TIMEOUT
+        )
     if progress.is_at_callback(screen) and is_bare(screen):
         return _stop(screen, f"the website stays on its callback page: {text}", LONG)
     if is_placeholder(screen) or progress.is_unanswered(screen):
         return _stop(screen, f"the page does not finish loading: {text or 'it is empty'}", UNTIL_TIMEOUT)
-    return Verdict(Arrived(url, screen.title), _choose_arrival_wait(progress, screen))
+    # The denial may take longer to appear than the rest of the page.
+    wait = NORMAL if progress.request.denial_text else _choose_arrival_wait(progress, screen)
+    return Verdict(Arrived(url, screen.title), wait)
 
 
 def _choose_arrival_wait(progress: Progress, screen: Screen) -> float:
@@ -208,7 +223,9 @@ def _assess_login_page(progress: Progress, screen: Screen) -> Verdict:
     if progress.is_accepted:
         application = host_and_port_of(progress.request.url)
         return _stop(
-            screen, f"the password is accepted, and {application} sends the browser to the login again", NORMAL
+            screen,
+            f"the password is accepted, and {application} sends the browser to the login again",
+            NORMAL,
         )
     if wanted := _describe_missing_input(progress, screen):
         return Verdict(NeedsPerson(strip_query(screen.url), wanted, progress.sent_password), NORMAL)
@@ -221,8 +238,9 @@ def _assess_login_page(progress: Progress, screen: Screen) -> Verdict:
     if errors := find_errors(progress, screen):
         return Verdict(Refused(server, prefix + errors), BRIEF)
     # In any language, a server rejects a form with an error status, or by sending the same form again.
-    field_names = [[field.hints for field in page.fields] for page in (screen, progress.last_form)]
-    has_come_back = bool(progress.redirects) and progress.traffic.has_sent and field_names[0] == field_names[1]
+    has_come_back = (
+        bool(progress.redirects) and progress.traffic.has_sent and progress.shows_last_form(screen)
+    )
     if progress.traffic.rejection or has_come_back:
         message = new_text or progress.traffic.rejection or "the server shows the same form again"
         return Verdict(Refused(server, prefix + message), NORMAL)
@@ -252,7 +270,11 @@ def _describe_missing_input(progress: Progress, screen: Screen) -> str:
 
 def _name_missing_field(progress: Progress) -> str:
     request = progress.request
-    names = (request.password_field,) if progress.username_host else (request.username_field, request.password_field)
+    names = (
+        (request.password_field,)
+        if progress.username_host
+        else (request.username_field, request.password_field)
+    )
     return f"field {' or '.join(map(repr, filter(None, names)))}" if any(names) else "password form"
 
 
@@ -268,7 +290,9 @@ def _explain_no_login(progress: Progress, screen: Screen) -> str:
         return f"the login continues at {_name_foreign_host(progress, screen.url)}"
     if forms.classify_fields(screen).password:
         wanted = forms.describe_extra_input(screen, after_password=False)
-        reason = f"the form asks for {wanted}" if wanted else f"the page has no {_name_missing_field(progress)}"
+        reason = (
+            f"the form asks for {wanted}" if wanted else f"the page has no {_name_missing_field(progress)}"
+        )
         return f'{reason}; name its fields with `the login uses the password field "LABEL"`'
     labels = ", ".join(map(repr, dict.fromkeys(button.label for button in screen.buttons if button.label)))
     return (

@@ -78,7 +78,7 @@ KANIDM: Answers = {
     f"{AT}/pw": page(form("/check", '<input type="password" name="pw"><button>Submit</button>')),
     f"{AT}/check": checked(
         page(form("/back", "<button>Proceed</button>")),
-        page('<p>Not you</p><a href="/"><button type="button">Return to Login</button></a>'),
+        page('<p>Login Failed</p><a href="/"><button type="button">Return to Login</button></a>'),
     ),
     f"{AT}/back": BACK,
 }
@@ -184,7 +184,7 @@ def test_the_account_arrives(sign_in: SignIn, served: Sites, answers: Answers) -
 @pytest.mark.parametrize("name", ["Kanidm", "Authelia", "authentik"])
 def test_a_wrong_password_is_sent_once(sign_in: SignIn, served: Sites, name: str) -> None:
     outcome = sign_in(PROVIDERS[name], WRONG)
-    assert (outcome.by, outcome.message[:7]) == (IDENTITY_PROVIDER_LABEL, "Not you")
+    assert outcome == Refused(IDENTITY_PROVIDER_LABEL, "Login Failed" if name == "Kanidm" else "Not you")
     assert sent(served, WRONG) == [f"{AT}/check"]
 
 
@@ -317,7 +317,7 @@ def test_the_account_does_not_arrive(sign_in: SignIn, answers: Answers, words: s
 def test_the_password_is_typed_only_at_the_named_provider(sign_in: SignIn, served: Sites) -> None:
     outcome = sign_in({}, account=Account(OTHER, "anna", RIGHT))
     assert str(outcome).endswith(
-        f"the login continues at {PROVIDER}, but the password is only entered at {OTHER}"
+        f"the login continues at {AT}, but the password is only entered at https://{OTHER}"
     )
     assert sent(served, RIGHT) == sent(served, "anna") == []
 

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 import pytest
 
 from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
-from clusterspec.probes.browser.providers import authentik
+from clusterspec.probes.browser.providers import _flow, authentik
 from clusterspec.probes.browser.session import Browser, BrowserTimedOut, Visitor
 from tests.recorded import answers
 from tests.unit.probes.browser.places import Reply, World, site
@@ -27,6 +27,8 @@ const password = '<input name="password" type="password">';
 stage("ak-stage-identification", '<input name="uidField">' + (together ? password : ""));
 stage("ak-stage-password", '<div><div class="pf-m-error" hidden>Invalid password</div></div>' + password);
 stage("ak-stage-consent", "<p>Allow</p>");
+customElements.define("ak-stage-captcha", class extends HTMLElement {
+    connectedCallback() { this.attachShadow({mode: "open"}).innerHTML = "Are you human?"; } });
 customElements.define("ak-stage-access-denied", class extends HTMLElement {
     connectedCallback() { this.attachShadow({mode: "open"}).innerHTML = `DENIED`; } });
 customElements.define("ak-flow-executor", class extends HTMLElement {
@@ -89,10 +91,12 @@ def test_a_refusal_is_told_in_its_own_words(
     assert " ".join(refused.message.split()) == message
 
 
-def test_a_stage_that_nobody_knows_leads_nowhere(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(authentik, "PAGE_TIMEOUT_SECONDS", 2.0)
+def test_an_unknown_stage_is_quoted(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_flow, "PATIENCE_SECONDS", 1.0)
     with flow(browser, '["ak-stage-identification", "ak-stage-captcha"]') as visitor:
-        assert isinstance(authentik.sign_in(visitor.page, "ada", "right"), Stuck)
+        outcome = authentik.sign_in(visitor.page, "ada", "right")
+    assert isinstance(outcome, Stuck)
+    assert "Are you human" in str(outcome)
 
 
 def test_whom_the_provider_still_knows_it_does_not_ask(browser: Browser) -> None:

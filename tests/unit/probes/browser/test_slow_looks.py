@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
 from clusterspec.probes.browser import any_login
+from clusterspec.probes.browser._login import engine
 from clusterspec.probes.browser.any_login import Account
 from clusterspec.probes.browser.outcomes import Arrived, Stuck
 from clusterspec.probes.browser.screens import Screen
@@ -20,11 +22,15 @@ REDEEMING = Screen(f"{CALLBACK}?code=c", lines=("Signing in",))
 class Scripted:
     """A window whose first look takes longer than the patience, and whose last screen stays."""
 
-    status, failure, is_loading, is_changing = 200, "", False, False
+    status, failure = 200, ""
+    is_loading = is_changing = is_awaiting_content = False
 
     def __init__(self, *screens: Screen) -> None:
-        self.visited, self.now, self._screens = [REQUEST, REDEEMING.url], 0.0, list(screens)
-        self.page = SimpleNamespace(goto=lambda *_, **__: None)
+        self.visited, self.now, self._screens = [], 0.0, list(screens)
+        self.page = SimpleNamespace(
+            goto=lambda *_, **__: self.visited.extend([REQUEST, REDEEMING.url]), url=FRONT
+        )
+        self.visitor = SimpleNamespace(context=Mock(pages=[]))
 
     def read_screen(self) -> Screen:
         self.now += 0.1 if self.now else any_login.PATIENCE_SECONDS + 1
@@ -39,6 +45,6 @@ def test_a_callback_has_its_whole_time_after_a_slow_look(
 ) -> None:
     window: Any = Scripted(REDEEMING, REDEEMING, REDEEMING, last)
     monkeypatch.setattr(any_login, "Window", lambda _: window)
-    monkeypatch.setattr(any_login, "time", SimpleNamespace(monotonic=lambda: window.now))
+    monkeypatch.setattr(engine, "time", SimpleNamespace(monotonic=lambda: window.now))
     account = Account("sso.example.org", "anna", "right-password")
     assert isinstance(any_login.sign_in(window, FRONT, account, lambda _: False), outcome)
