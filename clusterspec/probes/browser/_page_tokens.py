@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import re
+from base64 import b64encode
 from collections.abc import Callable
 from contextlib import suppress
+from http import HTTPStatus
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser.errors import BrowserError
 
 if TYPE_CHECKING:
-    from playwright.sync_api import BrowserContext, Page, Request, WebSocket
+    from playwright.sync_api import BrowserContext, Page, Request, Response, WebSocket
+
+    from clusterspec.probes.browser._login.request import LoginRequest
 
 _TOKEN_HEADER = re.compile(
     r"authorization|x-(?![\w-]*[cx]srf)(?:[\w-]+-)?(?:auth|authorization|token|api-?key)"
@@ -41,12 +45,15 @@ def _extract_token(value: str) -> str:
 class PageTokens:
     """The latest token headers that a window has sent to each origin. `redact` receives each name and token."""
 
-    def __init__(self, context: BrowserContext, redact: Callable[[str, str], None]) -> None:
-        self._redact = redact
+    def __init__(
+        self, context: BrowserContext, login: LoginRequest, redact: Callable[[str, str], None]
+    ) -> None:
+        self._login, self._redact = login, redact
         self._headers: dict[_Origin, dict[str, str]] = {}
         self._navigations: dict[_Origin, Request] = {}
         self._tokens: set[str] = set()
         context.on("request", self._on_request)
+        context.on("response", self._on_response)
         context.on("page", self._on_page)
         for page in context.pages:
             self._on_page(page)
@@ -54,7 +61,7 @@ class PageTokens:
     def get_headers(self, url: str) -> dict[str, str]:
         """Return the headers that the window itself sends to a URL's origin."""
         origin = _get_origin(url)
-        # After an HTTP authentication prompt, the browser adds a header that scripts do not see.
+        # A browser that has answered a prompt in an earlier scenario adds a header that scripts do not see.
         if navigation := self._navigations.pop(origin, None):
             with suppress(BrowserError):
                 value = navigation.header_value("authorization") or ""
@@ -79,6 +86,14 @@ class PageTokens:
                 is_client = value.startswith("Basic ") and "token" in urlsplit(request.url).path
                 if _TOKEN_HEADER.fullmatch(name) and not is_client:
                     self._remember(request.url, name, value)
+
+    def _on_response(self, response: Response) -> None:
+        login, url = self._login, response.url
+        if response.status != HTTPStatus.UNAUTHORIZED or not response.request.is_navigation_request():
+            return
+        if response.headers.get("www-authenticate", "").lower().startswith("basic") and login.is_allowed(url):
+            encoded = b64encode(f"{login.username}:{login.password}".encode()).decode()
+            self._remember(url, "authorization", f"Basic {encoded}")
 
     def _on_page(self, page: Page) -> None:
         page.on("websocket", self._on_socket)

@@ -61,7 +61,8 @@ def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:
     """
     fields, layout = forms.classify_fields(screen), _build_layout(screen)
     barrier = barriers.classify_layout("", (*redirects, screen.url), layout)
-    if barrier.kind == "none" or (screen.has_sign_out and barrier.kind == "unclear"):
+    is_named_login = layout.has_login_title or barriers.is_login_endpoint(screen.url)
+    if barrier.kind == "none" or (screen.has_sign_out and not is_named_login):
         return False
     if fields.password:
         return layout.login_form is not None and (barrier.kind == "login" or fields.name is not None)

@@ -202,7 +202,7 @@ class BrowserSessions:
     def attempt_login(self, window: Window, login: LoginRequest, *, has_session: bool = False) -> Outcome:
         """Run a login once. Raises CannotObserve if it needs input that the inventory does not provide."""
         if window not in self._tokens:
-            self._tokens[window] = PageTokens(window.visitor.context, self._journey.redact_value)
+            self._tokens[window] = PageTokens(window.visitor.context, login, self._journey.redact_value)
         try:
             outcome = user_login.sign_in(window, login, has_session=has_session)
         finally:

@@ -35,6 +35,7 @@ from tests.unit.probes.sites import Asked, Said, Sites, sites
 
 SignIn = Callable[..., user_login.Outcome]
 CHECK, BOTH = f"{FRONT}check", (APP, PROVIDER)
+REQUEST = user_login.LoginRequest(FRONT, "anna", RIGHT, lambda url: host_of(url) == APP)
 NAME = '<input name="uidField" autocomplete="username"><button>Log in</button>'
 PASSWORD = page(form("/check", '<input type="password" name="pw"><button>Continue</button>'))
 CODE = form("/code", '<label>Two-factor authentication code <input name="otp"></label><button>Go</button>')
@@ -243,15 +244,17 @@ def test_a_denial_heading_counts_inside_the_usual_layout(sign_in: SignIn) -> Non
 
 
 def test_an_answered_prompt_also_authenticates_later_requests(sign_in: SignIn, window: Window) -> None:
-    tokens = PageTokens(window.visitor.context, lambda *_: None)
+    tokens = PageTokens(window.visitor.context, REQUEST, lambda *_: None)
     assert sign_in({FRONT: prompt}, hosts=[APP]) == Arrived(FRONT)
     assert tokens.get_headers(f"{FRONT}api") == {"authorization": BASIC}
+    later_tokens = PageTokens(window.visitor.context, REQUEST, lambda *_: None)
     assert window.page.goto(FRONT).status == 200
+    assert later_tokens.get_headers(FRONT) == {"authorization": BASIC}
 
 
 def test_a_token_is_redacted_and_known_only_for_its_origin(servers: Sites, window: Window) -> None:
     redacted: list[str] = []
-    tokens = PageTokens(window.visitor.context, lambda _name, token: redacted.append(token))
+    tokens = PageTokens(window.visitor.context, REQUEST, lambda _name, token: redacted.append(token))
     servers.answer = Web({FRONT: page("Notes"), f"{FRONT}api": redirect(f"https://{OTHER}/")})
     window.page.goto(FRONT)
     headers = {"authorization": "Bearer first-token-1", "x-auth": "second-token-2"}
