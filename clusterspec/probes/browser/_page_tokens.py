@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from playwright.sync_api import BrowserContext, Page, Request, Response, WebSocket
 
     from clusterspec.probes.browser._login.request import LoginRequest
+    from clusterspec.probes.browser.screens import Window
 
 _TOKEN_HEADER = re.compile(
     r"authorization|x-(?![\w-]*[cx]srf)(?:[\w-]+-)?(?:auth|authorization|token|api-?key)"
@@ -24,6 +25,7 @@ _NAMED_TOKEN = re.compile(r'token="([^"]+)"', re.IGNORECASE)
 _SOCKET_TOKEN = re.compile(r'"access_?token"\s*:\s*"([\w.~+/=-]+)"', re.IGNORECASE)
 """A WebSocket cannot have headers, so a page such as Home Assistant's sends its bearer token in a message."""
 _MAX_SOCKET_MESSAGES = 3
+_MAX_POLLS, _POLL_MILLISECONDS = 30, 100
 _MIN_TOKEN_LENGTH = 10
 """Longer than "undefined", which a page may send before it has a token."""
 _Origin = tuple[bool, str, int]
@@ -51,12 +53,21 @@ class PageTokens:
         self._login, self._redact = login, redact
         self._headers: dict[_Origin, dict[str, str]] = {}
         self._navigations: dict[_Origin, Request] = {}
+        self._polls_left = _MAX_POLLS
         self._tokens: set[str] = set()
         context.on("request", self._on_request)
         context.on("response", self._on_response)
         context.on("page", self._on_page)
         for page in context.pages:
             self._on_page(page)
+
+    def wait_for_first_requests(self, window: Window) -> None:
+        """Give a page that is still loading a moment to send its token. Only the first call waits."""
+        with suppress(BrowserError):
+            while self._polls_left and not self._headers and window.is_awaiting_content:
+                self._polls_left -= 1
+                window.page.wait_for_timeout(_POLL_MILLISECONDS)
+        self._polls_left = 0
 
     def get_headers(self, url: str) -> dict[str, str]:
         """Return the headers that the window itself sends to a URL's origin."""

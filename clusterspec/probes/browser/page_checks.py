@@ -6,6 +6,7 @@ Each `explain_…` function returns why its condition does not hold, or "" if it
 from __future__ import annotations
 
 import html
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from http import HTTPStatus
@@ -27,6 +28,9 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen, Window
 
 STILL_LOADING = "the page is still loading"
+_LOGIN_PAGE_EXTRAS = re.compile(r"account|register|sign.?up|language|theme", re.IGNORECASE)
+"""Buttons that change something, but are no sign of an application behind the login."""
+_MAX_HEADING_LENGTH = 40
 _MAX_LISTED_CONTROLS = 25
 
 
@@ -78,14 +82,17 @@ def _build_layout(screen: Screen) -> Layout:
     inputs = ["<input>"] * bool(fields.name) + ["<input type=password>"] * (
         bool(fields.password) + fields.new_password
     )
-    # "Create account" is as common on a login page as "Save" is elsewhere.
     buttons = [
-        button.label for button in screen.buttons if not button.url and "account" not in button.label.lower()
+        button for button in screen.buttons if not (button.url or _LOGIN_PAGE_EXTRAS.search(button.label))
     ]
+    # The first lines, or the button after the username, say what a form is for.
+    headings = [line for line in screen.lines[:5] if line not in labels and len(line) <= _MAX_HEADING_LENGTH]
+    headings += [button.label for button in buttons if fields.name and button.index == fields.name.index + 1]
     parts = (
         f"<title>{html.escape(screen.title)}</title>",
+        *(f"<h1>{html.escape(text)}</h1>" for text in headings if screen.fields and LOGIN_WORDS.search(text)),
         *inputs,
-        *(f"<button>{html.escape(label)}</button>" for label in buttons),
+        *(f"<button>{html.escape(button.label)}</button>" for button in buttons),
         *(
             f"<a>{html.escape(button.label)}</a>"
             for button in screen.buttons
@@ -137,6 +144,14 @@ def explain_no_denial(
         )
     if window.status >= HTTPStatus.BAD_REQUEST:
         return f"this HTTP error does not show that access was denied; {describe_text(screen)}"
+    return _explain_no_denial_page(
+        window, screen, requested_url, signed_in=signed_in, page_exists=page_exists
+    )
+
+
+def _explain_no_denial_page(
+    window: Window, screen: Screen, requested_url: str, *, signed_in: bool, page_exists: bool
+) -> str:
     if is_login_page(screen, _list_redirects(window, requested_url)):
         if signed_in:
             return "the page asks for a login, so the session may have ended"

@@ -141,7 +141,10 @@ class BrowserSessions:
     def _build_token_headers(self, session: BrowserSession, url: str) -> dict[str, str]:
         tokens = self._tokens.get(session.window)
         # A page discards its token at the sign-out, although the server may still accept it.
-        return tokens.get_headers(url) if tokens and session.is_signed_in else {}
+        if tokens is None or not session.is_signed_in:
+            return {}
+        tokens.wait_for_first_requests(session.window)
+        return tokens.get_headers(url)
 
     def _build_cookie_header(self, window: Window, url: str) -> str:
         self._windows.register_secrets()

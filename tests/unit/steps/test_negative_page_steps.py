@@ -210,6 +210,8 @@ def test_a_signed_out_user_is_offered_a_login(window, screen, problem):
         (Screen(f"{URL}?client_id=a&response_type=code&redirect_uri=b", controls=(NAME,)), True),
         (Screen(FLOW, "Welcome to authentik!", controls=(NAME,)), True),
         (Screen("https://id.example.org/", controls=(Control(0, "text", "Search"),)), False),
+        (Screen(URL, lines=("Sign in to Notes",), controls=(NAME, Control(1, "button", "Register"))), True),
+        (Screen(URL, lines=("Notes",), controls=(NAME, Control(1, "button", "Log in"))), True),
         (Screen(URL, "Sign in"), False),
         (Screen(URL, controls=(NAME,)), False),
         (Screen(URL, controls=(NAME, PASSWORD, NEW_PASSWORD)), False),

@@ -13,7 +13,8 @@ from clusterspec.probes.browser._content import find_way_forward
 from clusterspec.probes.browser._login import controls
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.screens import Control, Screen
-from clusterspec.probes.browser.session import host_and_port_of, strip_query
+from clusterspec.probes.browser.session import host_and_port_of, host_of, strip_query
+from clusterspec.probes.oidc import offers
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser._login.credentials import Credentials
@@ -166,8 +167,20 @@ class Actions:
         allows_sso = not label and (
             not self._request.requires_form or progress.status >= HTTPStatus.BAD_REQUEST
         )
+        # A link to another website is documentation, even if its address mentions OAuth.
+        candidates = (
+            control
+            for control in screen.controls
+            if not control.url.startswith("http")
+            or host_of(control.url) == screen.host
+            or self._request.is_allowed(control.url)
+            or offers.SIGN_IN.match(control.label)
+        )
         return controls.find_login_button(
-            screen, progress.login_buttons, prefers_form=progress.prefers_form, allows_sso=allows_sso
+            replace(screen, controls=tuple(candidates)),
+            progress.login_buttons,
+            prefers_form=progress.prefers_form,
+            allows_sso=allows_sso,
         )
 
     def _try_login_button(self, screen: Screen, button: Control | None) -> bool:

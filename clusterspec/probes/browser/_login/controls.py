@@ -31,6 +31,7 @@ _DEVICE_LIST = re.compile(
     r"^methods$|\b(?:another|other|different) (?:\w+ )?(?:way|method|option|factor|device)", re.IGNORECASE
 )
 _MAX_TEXT_BUTTON_LENGTH = 40
+_MAX_BARE_CONTROLS = 4
 
 
 def _normalize(label: str) -> str:
@@ -91,6 +92,11 @@ def add_text_buttons(screen: Screen, request: LoginRequest) -> Screen:
 
 def _reads_like_button(line: str) -> bool:
     return bool(offers.SIGN_IN.fullmatch(line) or LOCAL_LOGIN.search(line) or _TOTP_DEVICE.search(line))
+
+
+def is_bare(screen: Screen) -> bool:
+    """Return whether a page has as few controls as an error page."""
+    return len(screen.controls) <= _MAX_BARE_CONTROLS
 
 
 def is_sso_button(button: Control) -> bool:

@@ -31,7 +31,8 @@ class Credentials:
 
     def __init__(self, request: LoginRequest, cleanup: ExitStack | None) -> None:
         self._request, self._cleanup = request, cleanup
-        self._totp = totp.parse_seed(request.totp_seed) if request.totp_seed else None
+        if request.totp_seed:
+            totp.parse_seed(request.totp_seed)  # a malformed seed must fail before the password is sent
         self._attempts: dict[refusals.Credential, refusals.Attempt] = {}
         self._guards: dict[tuple[Page, str], RequestGuard] = {}
 
@@ -47,8 +48,8 @@ class Credentials:
 
     def release_code(self, page: Page) -> str:
         """Return a one-time code that the page's server has not seen, once it is valid."""
-        assert self._totp is not None
-        code, delay_seconds = totp.reserve_code(self._totp, self._identify(page.url))
+        generator = totp.parse_seed(self._request.totp_seed)
+        code, delay_seconds = totp.reserve_code(generator, self._identify(page.url))
         page.wait_for_timeout(delay_seconds * 1000)
         return self._guard(page, code)
 

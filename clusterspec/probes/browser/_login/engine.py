@@ -142,10 +142,10 @@ class Engine:
             return False
         if actions.try_link(screen) or (is_ready and actions.try_page(screen)):
             return True
-        if idle >= BRIEF and self._try_new_login(screen, idle):
-            return True
         is_stalled = idle >= NORMAL and isinstance(outcome, Stuck | NeedsPerson)
-        return is_stalled and actions.try_page(controls.add_text_buttons(screen, self._request))
+        return (idle >= BRIEF and self._try_new_login(screen, idle)) or (
+            is_stalled and actions.try_page(controls.add_text_buttons(screen, self._request))
+        )
 
     def _try_new_login(self, screen: Screen, idle: float) -> bool:
         """Begin again if a saved session has ended, or if the application has its own login behind a proxy's."""
@@ -193,7 +193,11 @@ class Engine:
             # A hidden sign-out control proves a session at once only if the application was seen without one.
             is_proven = self._request.success_text or self.progress.has_static_sign_out is False
             is_settled = not self._window.is_awaiting_content and idle > 0
-            if is_proven or is_settled or not isinstance(verdict.outcome, Arrived):
+            if (
+                (is_proven and not self._window.is_changing)
+                or is_settled
+                or not isinstance(verdict.outcome, Arrived)
+            ):
                 return not self.progress.traffic.is_navigating
         elif min(idle, decided) >= verdict.wait:
             return True
@@ -214,7 +218,7 @@ class Engine:
             bool(progress.urls_after_password)
             and (progress.uses_form or bool(progress.login_buttons))
             and (is_elsewhere or not self._window.was_redirected)
-            and verdicts.is_bare(screen)
+            and controls.is_bare(screen)
             and not screen.has_sign_out
         )
         self._has_reopened = may_be_error_page or (

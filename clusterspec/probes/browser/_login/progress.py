@@ -191,10 +191,18 @@ class Progress:
             offers.is_sign_out(button.label, button.url) for button in screen.buttons
         ):
             return False
+        if not self.sent_password and self.status == HTTPStatus.UNAUTHORIZED:
+            return True
+        # Among the many controls of an application, "Login" may also be a tab or a filter.
+        trusts_label = bool(self.login_buttons) or not self.sent_password or controls.is_bare(screen)
         return any(
-            offers.SIGN_IN.fullmatch(button.label) or forms.get_button_key(button) in self.login_buttons
+            forms.get_button_key(button) in self.login_buttons
+            or (
+                offers.SIGN_IN.fullmatch(button.label)
+                and (trusts_label or offers.rank_login_control("", button.url))
+            )
             for button in screen.buttons
-        ) or (not self.sent_password and self.status == HTTPStatus.UNAUTHORIZED)
+        )
 
     def name_server(self, screen: Screen) -> str:
         """Return who shows a page: the application's host, or the identity provider."""

@@ -43,7 +43,6 @@ _WAITING = re.compile(
     re.IGNORECASE,
 )
 _MAX_MESSAGE_LENGTH = 300
-_MAX_BARE_CONTROLS = 4
 _SUCCESS_ADVICE = 'if the login has succeeded, add `until she sees "TEXT"`'
 
 
@@ -54,26 +53,25 @@ class Verdict(NamedTuple):
     wait: float
 
 
-def is_bare(screen: Screen) -> bool:
-    """Return whether a page has as few controls as an error page."""
-    return len(screen.controls) <= _MAX_BARE_CONTROLS
-
-
 def is_placeholder(screen: Screen) -> bool:
     """Return whether a page is blank, or says little more than that it is loading."""
-    is_waiting = is_bare(screen) and not screen.fields and any(map(_WAITING.match, screen.lines))
+    is_waiting = controls.is_bare(screen) and not screen.fields and any(map(_WAITING.match, screen.lines))
     return is_waiting or not (screen.lines or screen.controls)
 
 
 def assess(progress: Progress, screen: Screen) -> Verdict:
     """Return the verdict for a page on which there is nothing more to do."""
-    window = progress.window
     if verdict := match_requested_texts(progress, screen):
         return verdict
     if denial := _detect_denial(progress, screen):
         if progress.request.denial_text:
             return _stop(screen, f"{denial}, but without the text {progress.request.denial_text!r}", NORMAL)
         return Verdict(denial, BRIEF)
+    return _assess_page(progress, screen)
+
+
+def _assess_page(progress: Progress, screen: Screen) -> Verdict:
+    window = progress.window
     if url := progress.traffic.challenge_url:
         return Verdict(_explain_challenge(progress, url), NOW)
     if window.failure:
@@ -101,7 +99,9 @@ def match_requested_texts(progress: Progress, screen: Screen) -> Verdict | None:
         is_due = progress.sent_password or (bool(progress.username_host) and not is_denial)
         if is_due and shows(text) and not has_words("\n".join(progress.last_form.lines), text):
             return Verdict(Refused(progress.name_server(screen), text, access_denied=is_denial), NOW)
-    has_left_login = progress.is_back(screen) or (progress.is_accepted and not request.is_allowed(screen.url))
+    has_left_login = progress.is_back(screen) or (
+        progress.sent_password and not request.is_allowed(screen.url)
+    )
     if (
         has_left_login
         and progress.status < HTTPStatus.INTERNAL_SERVER_ERROR
@@ -189,16 +189,27 @@ def _assess_landing_page(progress: Progress, screen: Screen) -> Verdict:
         progress.looks_signed_out(screen),
         any(map(_LOGIN_FAILURE.search, screen.lines)),
     )
-    if (is_signed_out or (is_failure and is_bare(screen))) and (errors := find_errors(progress, screen)):
+    if (is_signed_out or (is_failure and controls.is_bare(screen))) and (
+        errors := find_errors(progress, screen)
+    ):
         wait = BRIEF if is_failure or progress.asks_for_credentials(screen) else NORMAL
         return Verdict(Refused(host_and_port_of(url), errors), wait)
     if is_signed_out:
-        return _stop(screen, f"the application asks for a login again, and shows no error: {text}", LONG)
+        advice = "" if progress.asks_for_credentials(screen) else f"; {_SUCCESS_ADVICE}"
+        return _stop(
+            screen, f"the application asks for a login again, and shows no error: {text}{advice}", LONG
+        )
+    return _assess_arrival(progress, screen)
+
+
+def _assess_arrival(progress: Progress, screen: Screen) -> Verdict:
+    """Assess a page of the application that does not ask for a login."""
+    url, text = strip_query(screen.url), format_excerpt(screen.lines)
     if progress.request.success_text:
         return _stop(
             screen, f"the page does not show {progress.request.success_text!r}: {text}", UNTIL_TIMEOUT
         )
-    if progress.is_at_callback(screen) and is_bare(screen):
+    if progress.is_at_callback(screen) and controls.is_bare(screen):
         return _stop(screen, f"the website stays on its callback page: {text}", LONG)
     if is_placeholder(screen) or progress.is_unanswered(screen):
         return _stop(screen, f"the page does not finish loading: {text or 'it is empty'}", UNTIL_TIMEOUT)
@@ -211,7 +222,7 @@ def _choose_arrival_wait(progress: Progress, screen: Screen) -> float:
     if progress.is_at_callback(screen):
         return NORMAL
     if progress.has_new_sign_out(screen):
-        return NOW
+        return BRIEF if "code=" in screen.url else NOW  # a script may still be redeeming the code
     # A script may hide the form while it checks the password, or redirect to the login once it has loaded.
     is_same_page = progress.uses_form and not progress.urls_after_password
     is_similar = 2 * len(_list_new_lines(progress, screen)) < len(screen.lines)
@@ -233,6 +244,10 @@ def _assess_login_page(progress: Progress, screen: Screen) -> Verdict:
     if not (progress.username_host or progress.sent_password):
         reason = f"the page has no {_name_missing_field(progress)} (HTTP {progress.status}): {new_text}"
         return _stop(screen, reason, BRIEF if progress.status >= HTTPStatus.BAD_REQUEST else LONG)
+    return _assess_submitted_form(progress, screen, new_text)
+
+
+def _assess_submitted_form(progress: Progress, screen: Screen, new_text: str) -> Verdict:
     is_code = progress.sent_code and bool(controls.find_code_fields(screen, progress.request))
     prefix, server = "the one-time code was rejected: " if is_code else "", progress.name_server(screen)
     if errors := find_errors(progress, screen):

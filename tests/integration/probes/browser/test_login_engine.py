@@ -30,7 +30,7 @@ from tests.integration.probes.browser.test_any_login import (
 )
 from tests.integration.probes.browser.test_user_login import SEED, check_code
 from tests.unit.probes import logins
-from tests.unit.probes.logins import APP, CALLBACK, FIELDS, FORM, FRONT, OTHER, PROVIDER, Web, page, redirect
+from tests.unit.probes.logins import APP, CALLBACK, FORM, FRONT, OTHER, PROVIDER, Web, page, redirect
 from tests.unit.probes.sites import Asked, Said, Sites, sites
 
 SignIn = Callable[..., user_login.Outcome]
@@ -67,7 +67,7 @@ def single_page(on_success: str, extra: str = "") -> Answers:
     """An application that keeps its session in memory."""
     send = f"""fetch('/check', {{method: 'POST', body: pw.value}})
         .then(reply => reply.ok ? {on_success} : out.innerText = 'Nein')"""
-    body = f'<input name="user"><input id="pw" type="password"><button onclick="{send}">Sign in</button><p id="out"></p>'
+    body = f'<input><input id="pw" type="password"><button onclick="{send}">Sign in</button><p id="out"></p>'
     return {FRONT: page(body + extra), CHECK: checked(Said("{}"), Said("{}", 401))}
 
 
