@@ -31,7 +31,8 @@ class Actions:
 
     """
 
-    def __init__(self, progress: Progress, credentials: Credentials) -> None:
+    def __init__(self, progress: Progress, credentials: Credentials, *, is_known_provider: bool) -> None:
+        self._is_known_provider = is_known_provider
         self._progress, self._credentials = progress, credentials
         self._window, self._request = progress.window, progress.request
         self.may_have_proxy = True
@@ -97,10 +98,12 @@ class Actions:
         )
         return bool(is_link) and self._try_login_button(screen, button)
 
-    def try_again(self, screen: Screen, *, may_resend: bool) -> bool:
+    def try_again(self, screen: Screen) -> bool:
         """Repeat the last action once if the page has sent nothing, as happens before its scripts are ready."""
         progress = self._progress
-        if self._has_retried or ((progress.traffic.has_sent or progress.redirects) and not may_resend):
+        # The Vault UI may load the provider's page a second time while the form is being filled in.
+        has_effect = progress.traffic.has_sent or progress.redirects
+        if self._has_retried or (has_effect and not self._is_known_provider):
             return False
         if progress.last_screen is progress.last_form and progress.last_form.fields:
             if progress.sent_code or not progress.shows_last_form(screen):
@@ -309,6 +312,9 @@ class Actions:
     def _fill(self, control: Control, text: str) -> bool:
         """Fill in a field, and return whether the page has run a delayed validation."""
         timeout = deadlines.scale_timeout(_ACTION_MILLISECONDS)
+        if self._is_known_provider:  # it validates nothing while the user types
+            self._window.element(control).fill(text, timeout=timeout)
+            return False
         if was_validated := debounce.fill_and_wait(self._window.element(control), text, timeout):
             self._window.wait_for_writes()
         return was_validated

@@ -31,7 +31,10 @@ _BUSY_ALLOWANCE = 2.0
 
 
 class Engine:
-    """One login. Each poll of the page leads to an action, an outcome or another poll."""
+    """One login. Each poll of the page leads to an action, an outcome or another poll.
+
+    `is_built_in` marks the login of a temporary user at a provider that has an adapter.
+    """
 
     def __init__(
         self,
@@ -41,13 +44,12 @@ class Engine:
         patience: float,
         *,
         has_session: bool = False,
-        is_temporary_user: bool = False,
+        is_built_in: bool = False,
     ) -> None:
         self._window, self._request, self._patience = window, request, patience
-        self._is_temporary_user = is_temporary_user
-        self._credentials = Credentials(request, None if is_temporary_user else cleanup)
+        self._credentials = Credentials(request, None if is_built_in else cleanup)
         self.progress = Progress(window, request, Traffic(window, cleanup), has_session=has_session)
-        self._actions = Actions(self.progress, self._credentials)
+        self._actions = Actions(self.progress, self._credentials, is_known_provider=is_built_in)
         self._has_reopened = False
         self._is_public: Callable[[str], bool] = lambda _url: True
         self._has_ended: Callable[[Screen | None], Outcome | None] = lambda _screen: None
@@ -136,7 +138,7 @@ class Engine:
             return actions.try_challenge(screen)
         if verdicts.match_requested_texts(progress, screen):
             return False
-        if idle >= NORMAL and actions.try_again(screen, may_resend=self._is_temporary_user):
+        if idle >= NORMAL and actions.try_again(screen):
             return True
         if progress.is_unanswered(screen) and idle < NORMAL:
             return False

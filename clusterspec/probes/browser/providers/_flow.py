@@ -57,7 +57,7 @@ def complete_flow(
     window.visited.append(page.url)
     with ExitStack() as cleanup:
         request = LoginRequest("", username, password, is_in_flow)
-        engine = Engine(window, request, cleanup, PATIENCE_SECONDS, is_temporary_user=True)
+        engine = Engine(window, request, cleanup, PATIENCE_SECONDS, is_built_in=True)
         try:
             outcome = engine.resume(has_ended)
         except BrowserError:
