@@ -164,6 +164,8 @@ class BrowserSessions:
             raise ValueError('the step needs a name from [users], as in "alice"')
         account, url = self._journey.load_account(name), self._journey.expand_url(url)
         is_local_account = account.allows(url) and len(account.hosts) == 1
+        overrides = dict(self._journey.login_overrides)
+        overrides.update((key, self._journey.expand_text(text)) for key, text in texts.items() if text)
         return LoginRequest(
             # Spell the URL as the browser does, so that the login recognizes its start page.
             urlsplit(url)._replace(path=urlsplit(url).path or "/").geturl(),
@@ -174,8 +176,7 @@ class BrowserSessions:
             prefers_form=form or is_local_account,
             button=self._journey.expand_text(button),
             requires_form=form,
-            **self._journey.login_overrides
-            | {key: self._journey.expand_text(text) for key, text in texts.items() if text},
+            **overrides,
         )
 
     def sign_in(self, login: LoginRequest, place: str | None = None, *, fresh: bool = False) -> Window:
