@@ -106,6 +106,9 @@ class Engine:
             traffic.wait_for_document()
             if outcome := self._has_ended(None):
                 return outcome
+            # A page whose last script never loads can still be usable.
+            if traffic.is_navigating and time.monotonic() < started_at + 2 * self._patience:
+                continue
             visit_count, screen = len(window.visited), window.read_screen()
             # The status and the history must describe the page that was read.
             if screen is None or visit_count != len(window.visited):
@@ -119,7 +122,7 @@ class Engine:
             is_busy = traffic.is_navigating or window.is_awaiting_content or verdicts.is_placeholder(screen)
             idle = idle + elapsed if is_same and not is_busy else 0.0
             stable = stable + elapsed if is_same else 0.0
-            if traffic.is_navigating and stable < NORMAL:
+            if traffic.is_navigating and stable < BRIEF:
                 continue
             is_ready = is_new_document or (is_same and not window.is_changing) or stable >= NORMAL
             if self._try_action(screen, verdict.outcome, idle, is_ready=is_ready):

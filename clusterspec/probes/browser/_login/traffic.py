@@ -54,7 +54,7 @@ class Traffic:
     def wait_for_document(self) -> None:
         """Wait briefly for a pending navigation. The event comes sooner than the next poll, and costs no CPU."""
         if self.is_navigating:
-            with suppress(BrowserError):
+            with suppress(BrowserError):  # the wait has expired, or a popup has closed itself
                 self._window.page.wait_for_event("domcontentloaded", timeout=_NAVIGATION_WAIT_MILLISECONDS)
 
     def _listen(self, emitter: Any, **handlers: object) -> None:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from http import HTTPStatus
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser._login import verdicts
@@ -28,6 +28,27 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.session import Visitor
 
 _READ_STATUS_SCRIPT = "() => performance.getEntriesByType('navigation')[0]?.responseStatus ?? 0"
+
+
+class _BorrowedContext:
+    """A browser context on which a `Window` leaves no listener or script that would slow the adapter's later pages."""
+
+    def __init__(self, context: Any, cleanup: ExitStack) -> None:
+        self._context, self._cleanup = context, cleanup
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._context, name)
+
+    def add_init_script(self, _script: str) -> None:
+        pass
+
+    def on(self, event: str, handler: object) -> None:
+        self._context.on(event, handler)
+        self._cleanup.callback(self._remove_listener, event, handler)
+
+    def _remove_listener(self, event: str, handler: object) -> None:
+        with suppress(KeyError, ValueError):  # its owner has removed it
+            self._context.remove_listener(event, handler)
 
 
 def complete_flow(
@@ -53,9 +74,10 @@ def complete_flow(
 
     if not is_in_flow(page.url):
         return SignedIn(asked=False)
-    window = Window(cast("Visitor", SimpleNamespace(context=page.context, page=page)))
-    window.visited.append(page.url)
     with ExitStack() as cleanup:
+        context = _BorrowedContext(page.context, cleanup)
+        window = Window(cast("Visitor", SimpleNamespace(context=context, page=page)))
+        window.visited.append(page.url)
         request = LoginRequest("", username, password, is_in_flow)
         engine = Engine(window, request, cleanup, PATIENCE_SECONDS, is_built_in=True)
         try:
