@@ -174,6 +174,11 @@ FAILURES: dict[str, tuple[Answers, dict[str, object], str]] = {
         {"hosts": BOTH, "requires_form": True},
         f"goes through {PROVIDER} instead of the application's own form",
     ),
+    "a redirected password": (
+        {f"{AT}/check": Said(status=307, location=f"https://{OTHER}/")},
+        {},
+        f"a credential was withheld from https://{OTHER}/",
+    ),
     "a prompt on another host": ({FRONT: PROMPT}, {}, f"requested by https://{APP}, which is not among"),
     "a wrong password at a prompt": (
         {FRONT: prompt},
