@@ -116,8 +116,11 @@ class Actions:
             self._pressed_named.clear()
         else:
             return False
-        self._has_retried = True
-        return self.try_page(screen)
+        self._has_retried, lines = True, progress.last_form.lines
+        has_acted = self.try_page(screen)
+        # An error message from the first attempt is still evidence.
+        progress.last_form = replace(progress.last_form, lines=lines)
+        return has_acted
 
     def bypasses_form(self, screen: Screen) -> bool:
         """Return whether the application has sent the user to a provider, although its own form is required."""
