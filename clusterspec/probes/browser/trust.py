@@ -37,6 +37,7 @@ def create_trust_store(home: Path, roots: Path | None) -> None:
     if roots is None:
         return
     store = home / NSS_DATABASES[0]
+    shutil.rmtree(store, ignore_errors=True)  # An earlier attempt may have timed out.
     store.mkdir(parents=True)
     _run_certutil(store, "-N", "--empty-password")
     # A system bundle can add dozens of CAs, so one process imports them all.
