@@ -293,7 +293,8 @@ def list_run_reasons(judged: RunEvaluation, root_causes: Iterable[RootCause]) ->
         text.ensure_full_stop(describe_clean_up_failure(result.scenario))
         for root in root_causes
         for result in root.results
-        if result.scenario.clean_up
+        # A journey's leftover needs someone's action, whatever the root is.
+        if result.scenario.clean_up and "Data may be left behind" not in result.scenario.clean_up
     )
     return tuple(reason for reason in judged.run_reasons if not counted[reason])
 

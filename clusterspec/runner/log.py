@@ -25,7 +25,7 @@ from clusterspec.findings.blame import get_attached_finding
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.health.settings.acceptance import ACCEPTED_LABEL, Sorted
 from clusterspec.jsonobjects import mapping_or_empty
-from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.outcomes import CannotObserve, CleanupFailed
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.model import Attachment, NotJudged, Observation, Scenario, Step, Verdict, Violation
@@ -45,6 +45,8 @@ class ScenarioLog:
     Attributes:
         scenario: The scenario's record, without the progress of its steps.
         rights: The RBAC permissions that the scenario's API requests have used.
+        step_index: The position of the step that runs, or ran last.
+        page_errors: The errors that the browser's pages have reported, which the current step quotes if it fails.
 
     """
 
@@ -55,7 +57,8 @@ class ScenarioLog:
         """The part of a failed wait's last observation that does not meet the condition."""
         self._store_attachment = keep
         self._steps = list(scenario.steps)
-        self._step_index = -1
+        self.step_index = -1
+        self.page_errors = ""
         self._running = False
         self._started_at = self._step_started_at = time.monotonic()
 
@@ -72,9 +75,21 @@ class ScenarioLog:
         """Add an observation to the current step, as text and as data. `Observation` describes the fields."""
         self._add(observation=Observation(what, value, vantage, current_timestamp(), fact, waited, within))
 
-    def attach(self, name: str, content: str | bytes, media_type: str = "text/plain") -> None:
-        """Attach multi-line or binary evidence to the current step."""
-        self._add(attachment=self._store_attachment(self.scenario.id, name, content, media_type))
+    def attach(
+        self,
+        name: str,
+        content: str | bytes,
+        media_type: str = "text/plain",
+        *,
+        step_index: int | None = None,
+    ) -> None:
+        """Attach multi-line or binary evidence to the current step, or to an earlier one."""
+        attachment = self._store_attachment(self.scenario.id, name, content, media_type)
+        if step_index is None:
+            self._add(attachment=attachment)
+        else:
+            step = self._steps[step_index]
+            self._steps[step_index] = replace(step, attachments=(*step.attachments, attachment))
 
     def refer(self, attachment: Attachment) -> None:
         """Link to an attachment that is already stored and shared by several scenarios."""
@@ -121,30 +136,39 @@ class ScenarioLog:
     @property
     def current(self) -> Step:
         """The step that runs, or ran last."""
-        return self._steps[self._step_index]
+        return self._steps[self.step_index]
 
     def waits_from(self, vantage: str) -> None:
         """Record the vantage point of a wait that has failed."""
         if self._running and vantage:
             self._update_step(vantage=vantage)
 
-    def step_begins(self) -> None:
-        """Continue with the next step."""
-        self._step_index += 1
-        self.failing = None
+    def step_begins(self, *, step_index: int | None = None) -> None:
+        """Continue with the next step, or return to a step that was deferred to the clean-up."""
+        self.step_index = self.step_index + 1 if step_index is None else step_index
+        self.failing, self.page_errors = None, ""
         self._running = True
         self._step_started_at = time.monotonic()
         self._update_step(verdict=Verdict.UNKNOWN)
 
     def drop_next_steps(self, count: int) -> None:
         """Remove the steps after the current one from the record, because they do not apply to this run."""
-        del self._steps[self._step_index + 1 : self._step_index + 1 + count]
+        del self._steps[self.step_index + 1 : self.step_index + 1 + count]
 
-    def step_ends(self, error: BaseException | None = None, compared: tuple[str, str] | None = None) -> None:
-        """Record the outcome of the step. ``compared`` has a failed assertion's observed and expected values."""
+    def step_ends(
+        self,
+        error: BaseException | None = None,
+        compared: tuple[str, str] | None = None,
+        *,
+        verdict: Verdict = Verdict.PASS,
+    ) -> None:
+        """Record the outcome of the step, which is ``verdict`` unless there is an error.
+
+        ``compared`` has a failed assertion's observed and expected values.
+        """
         self._update_step(seconds=time.monotonic() - self._step_started_at)
         if error is None:
-            self._update_step(verdict=Verdict.PASS)
+            self._update_step(verdict=verdict)
         else:
             self._add_error(error, compared)
         self._running = False
@@ -170,12 +194,25 @@ class ScenarioLog:
         elif isinstance(error, AssertionError):
             details, message = self._describe_assertion(verdicts.get_assertion_message(error), compared)
         self._update_step(verdict=verdicts.classify_error(error), error=message, **details)
+        if self.page_errors and isinstance(error, AssertionError | CleanupFailed):
+            self._quote_page_errors()
         if finding := get_attached_finding(error):
             cause = finding_to_cause(replace(finding, message=_summarize_step(self.current)))
             self._update_step(blamed=replace(cause, blamed=True))
-        if not isinstance(error, AssertionError) and verdicts.classify_error(error) is Verdict.UNKNOWN:
+        is_expected = isinstance(error, AssertionError | CleanupFailed)
+        if not is_expected and verdicts.classify_error(error) is Verdict.UNKNOWN:
             # Only an error of the suite's own code needs its traceback.
             self.attach("traceback", "".join(traceback.format_exception(error)))
+
+    def _quote_page_errors(self) -> None:
+        step = self.current
+        # The first line of a failed wait says what was expected, and identifies the step as a wait.
+        first_line, _, rest = step.error.partition("\n")
+        if step.observed and not _is_failed_wait(step):
+            error = f"{self.page_errors}; then {step.error}"
+        else:
+            error = f"{first_line}\nthe application reported: {self.page_errors}\n{rest}".rstrip()
+        self._update_step(error=error, observed=step.observed and f"{self.page_errors}; then {step.observed}")
 
     def _describe_assertion(
         self, message: str, compared: tuple[str, str] | None
@@ -184,7 +221,7 @@ class ScenarioLog:
 
         The observed value is the assertion's message, the compared value, or else the last observation.
         """
-        step = self._steps[self._step_index]
+        step = self._steps[self.step_index]
         observed, expected = compared or ("", "")
         if not (message or compared):
             earlier = (
@@ -224,16 +261,18 @@ class ScenarioLog:
 
     def _describe_failure(self, outcome: Outcome) -> str:
         """Summarise the step that failed or timed out while waiting. Return "" if there is no such step."""
-        step = next((step for step in self._steps if step.error and step.verdict is outcome.verdict), None)
+        step = next(
+            (step for step in reversed(self._steps) if step.error and step.verdict is outcome.verdict), None
+        )
         return (
             _summarize_step(step) if step and (_is_failed_wait(step) or step.verdict is Verdict.FAIL) else ""
         )
 
     def _update_step(self, **changes: Any) -> None:
-        self._steps[self._step_index] = replace(self._steps[self._step_index], **changes)
+        self._steps[self.step_index] = replace(self._steps[self.step_index], **changes)
 
     def _add(self, observation: Observation | None = None, attachment: Attachment | None = None) -> None:
-        holder = self._steps[self._step_index] if self._running else self.scenario
+        holder = self._steps[self.step_index] if self._running else self.scenario
         observations = (*holder.observations, observation) if observation else holder.observations
         attachments = (*holder.attachments, attachment) if attachment else holder.attachments
         if isinstance(holder, Scenario):

@@ -134,7 +134,7 @@ class ScenarioDependencies:
         texts = [scenario.name]
         for step in scenario.steps:
             texts += (step.text, step.docstring, *(cell for row in step.table for cell in row))
-        failed = next((step for step in scenario.steps if step.error), None)
+        failed = next((step for step in reversed(scenario.steps) if step.error), None)
         failure = Failure(scenario, failed, None, self._settings) if failed else None
         # A DNS failure does not depend on the backend behind the hostname, so `alone` stops tracing at its routes.
         is_dns_failure = failure is not None and failure.asked == "name"

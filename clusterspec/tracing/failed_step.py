@@ -177,7 +177,7 @@ def list_failed_urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
 
 def find_tls_failure_hosts(scenario: Scenario) -> tuple[str, ...]:
     """Return the hostnames in the failed step, if its last observation was a TLS failure."""
-    step = next((step for step in scenario.steps if step.error), None)
+    step = next((step for step in reversed(scenario.steps) if step.error), None)
     if step is None:
         return ()
     last = step.observations[-1:] if step.fact is None else ()

@@ -34,7 +34,7 @@ class Printer:
 def describe_failure(scenario: Scenario, verdict: Verdict, reason: str, evidence: Path) -> Iterator[str]:
     """Yield the failed step with its error and evidence, or `reason` if no step failed."""
     yield f"{verdict.value.upper()} {scenario.name} [{scenario.id}]"
-    step = next((step for step in scenario.steps if step.error), None)
+    step = next((step for step in reversed(scenario.steps) if step.error), None)
     if step is None:
         yield from indent_lines(reason)
         return

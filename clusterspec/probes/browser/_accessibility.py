@@ -31,15 +31,16 @@ _ROLES: dict[Kind, tuple[str, ...]] = {
     "file field": ("button",),
 }
 _NODE = re.compile(r"""^ *- ('?)([a-z]+)(?: ("(?:[^"\\\n]|\\.)*"))?""", re.MULTILINE)
+_POSSIBLE_TOKEN = re.compile(r"(?<![\w+=])(?=[\w+=]*\d)[\w+=]{24,}", re.ASCII)
 _LINK_TARGET = re.compile(r"^( *- /url: )(.*)", re.MULTILINE)
 _READ_SECRETS_SCRIPT = build_script("""selector => listRoots()
     .flatMap(root => [...root.querySelectorAll(selector)])
     .filter(field => field.type !== "hidden" && field.matches("input, textarea, [contenteditable]"))
     .filter(field => !/^(checkbox|radio|submit|button)$/.test(field.type))
     .map(field => tidy(readValue(field)))""")
-_UNLABELLED_FIELDS_SCRIPT = """fields => fields
-    .filter(field => !field.labels.length && !field.ariaLabel && !field.placeholder).map(field => field.name)"""
-_TEXT_FIELDS = "textarea[name], input[name]:read-write"
+_OTHER_FIELD_NAMES_SCRIPT = """fields => fields
+    .map(field => field.placeholder || (field.labels.length || field.ariaLabel ? "" : field.name)).filter(Boolean)"""
+_TEXT_FIELDS = "textarea, input:read-write"
 _TIMEOUT_MS = 5000
 _MAX_SUGGESTIONS, _MAX_NAME_LENGTH = 6, 60
 
@@ -53,12 +54,17 @@ def read_tree(page: Page) -> str:
     return "".join(trees)
 
 
+def format_tree(page: Page) -> str:
+    """Return the tree for a report, which also lacks the displayed tokens that no step has saved as secrets."""
+    tree = read_tree(page)
+    return _POSSIBLE_TOKEN.sub("(not shown)", _excerpts.hide_known_secrets(tree, len(tree)))
+
+
 def _read_frame_tree(frame: Frame) -> str:
     tree = frame.locator(":root").aria_snapshot(timeout=deadlines.scale_timeout(_TIMEOUT_MS))
     # A field's value is also a part of the names of its row and its cell.
-    for value in sorted(
-        filter(None, frame.evaluate(_READ_SECRETS_SCRIPT, SECRET_FIELDS)), key=len, reverse=True
-    ):
+    values: list[str] = frame.evaluate(_READ_SECRETS_SCRIPT, SECRET_FIELDS)
+    for value in sorted(filter(None, values), key=len, reverse=True):
         escaped = json.dumps(value, ensure_ascii=False)[1:-1]
         for spelling in (escaped.replace("'", "''"), escaped, value):
             tree = re.sub(rf"(?<!\w){re.escape(spelling)}(?!\w)", "(not shown)", tree)
@@ -73,7 +79,7 @@ def suggest_controls(page: Page, kind: Kind, wanted: str) -> str:
     if kind == "field":
         for frame in list_loaded_frames(page):
             by_attribute = (
-                frame.locator(_TEXT_FIELDS).filter(visible=True).evaluate_all(_UNLABELLED_FIELDS_SCRIPT)
+                frame.locator(_TEXT_FIELDS).filter(visible=True).evaluate_all(_OTHER_FIELD_NAMES_SCRIPT)
             )
             names, unnamed_count = [*names, *by_attribute], unnamed_count - len(by_attribute)
     ranked = sorted(dict.fromkeys(filter(None, names)), key=lambda name: -measure_similarity(name, wanted))
@@ -83,11 +89,11 @@ def suggest_controls(page: Page, kind: Kind, wanted: str) -> str:
     other_roles = {role for roles in _ROLES.values() for role in roles} - set(_ROLES[kind])
     namesakes = [role for role, name in nodes if role in other_roles and name.casefold() == wanted.casefold()]
     hints = (
-        namesakes and f"that name belongs to an element with the role {namesakes[0]}",
-        quoted and f"the most similar are {', '.join(quoted)}",
-        unnamed_count > 0 and f'{unnamed_count} without a name can be used as `the element "CSS"`',
+        f"that name belongs to an element with the role {namesakes[0]}" if namesakes else "",
+        f"the most similar are {', '.join(quoted)}" if quoted else "",
+        f'{unnamed_count} without a name can be used as `the element "CSS"`' if unnamed_count > 0 else "",
     )
-    return "; ".join(hint for hint in hints if hint)
+    return "; ".join(filter(None, hints))
 
 
 def measure_similarity(name: str, wanted: str) -> float:

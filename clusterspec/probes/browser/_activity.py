@@ -40,17 +40,26 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
     const NOTICE = [LIVE, ...[...ERROR_CLASSES, ...NOTICE_CLASSES].map(word => `[class*=${word} i]`)].join();
     const NOTICE_TAG = /-(toast|snackbar|alert|notification)\b/;
     const NO_NOTICE = "a, button, [role=button], nav, [role=navigation], [role=menu], [contenteditable], textarea";
-    const ERROR_CLASS = new RegExp(ERROR_CLASSES.join("|"), "i");
+    const [ERROR_CLASS, NOTICE_CLASS] = [ERROR_CLASSES, NOTICE_CLASSES].map(words => RegExp(words.join("|"), "i"));
+    // A utility class with a condition, such as "invalid:border-red", says nothing about the element.
+    const readStyle = element => ["class", "variant", "alert-type", "data-type"]
+        .map(name => element.getAttribute(name)).join(" ").replace(/\S*[:[]\S*/g, "");
+    const isNotice = element => element.matches(LIVE) || NOTICE_TAG.test(element.localName)
+        || NOTICE_CLASS.test(readStyle(element));
     const ERROR_TEXT = /error|fail|could ?n.t|can ?n.t|can.t|unable|denied|invalid|went wrong|not allowed|refused/i;
     const texts = new Map(), changedRoots = new Set();
-    let isScheduled = false, hasInput = false, lateScan;
-    const add = element => texts.has(element) || texts.size > 300 || texts.set(element, "");
+    let isScheduled = false, lastInput = "", lateScan;
+    const add = element => {
+        if (texts.has(element) || element.matches("html, body, h1, h2, h3, h4") || element.closest(NO_NOTICE)) return;
+        if (texts.size < 500 || element.matches(LIVE)) texts.set(element, "");
+    };
     const scan = () => {
         isScheduled = false;
-        for (const root of changedRoots) for (const element of root.querySelectorAll(NOTICE)) add(element);
+        for (const root of changedRoots) for (const element of root.querySelectorAll(NOTICE))
+            if (isNotice(element) || ERROR_CLASS.test(readStyle(element))) add(element);
         changedRoots.clear();
         for (const [element, previous] of texts) {
-            if (!element.isConnected || element.matches("html, body, h1, h2, h3, h4") || element.closest(NO_NOTICE)) {
+            if (!element.isConnected) {
                 texts.delete(element);
                 continue;
             }
@@ -60,8 +69,9 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
             texts.set(element, text);
             if (text === previous || !/\p{L}{2}/u.test(text)) continue;
             if (text.length > 400 && element.role !== "alert") continue;
-            const style = ["class", "variant", "alert-type", "data-type"].map(name => element.getAttribute(name));
-            report(ERROR_CLASS.test(style.join()) || ERROR_TEXT.test(text) ? "error" : "notice", text);
+            // One sign alone is often just a red label.
+            const signs = ERROR_CLASS.test(readStyle(element)) + ERROR_TEXT.test(text);
+            report(signs > 1 || (signs && (lastInput || isNotice(element))) ? "error" : "notice", text);
         }
     };
     const state = {changedAt: 0, restructuredAt: 0, scan};
@@ -79,7 +89,7 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
             changedRoots.add(target.getRootNode());
             if (type !== "attributes") state.restructuredAt = state.changedAt;
             // Without a role or a class, only the words of new text tell an error.
-            for (const node of !hasInput ? [] : type === "characterData" ? [target] : addedNodes) {
+            for (const node of !lastInput ? [] : type === "characterData" ? [target] : addedNodes) {
                 const element = node.nodeType === 1 ? node : node.parentElement, text = node.textContent;
                 if (element && text.length < 400 && ERROR_TEXT.test(text)) add(element);
             }
@@ -98,16 +108,23 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
     Element.prototype.attachShadow = function (options) { return observe(attachShadow.call(this, options)); };
     addEventListener("DOMContentLoaded", () => { listRoots().forEach(observe); scan(); });
     addEventListener("pagehide", scan);
-    for (const type of ["pointerdown", "keydown", "input"]) addEventListener(type, () => { hasInput = true; }, true);
+    for (const type of ["pointerdown", "keydown", "input"])
+        addEventListener(type, () => { lastInput = type; }, true);
     for (const type of ["input", "copy", "scroll", "toggle", "play", "pause", "hashchange", "focusin"])
         addEventListener(type, () => {
             if (type !== "focusin" || isEditable(getFocused())) state.changedAt = now();
         }, true);
     addEventListener("invalid", ({target}) => {
         const label = tidy(target.labels?.[0]?.innerText || target.ariaLabel || target.name);
-        if (hasInput && target.type !== "password" && navigator.userActivation.isActive)
+        // A refused form moves the focus to the field. Scripts also check fields while the user types.
+        if (lastInput && lastInput !== "input")
             setTimer(() => getFocused() === target && report("error", `${label}: ${target.validationMessage}`));
     }, true);
+    // Chromium keeps the body of an uncached response only if the page reads it, and many pages ignore an error's.
+    window.fetch = new Proxy(fetch, {apply: (...call) => Reflect.apply(...call).then(response => {
+        if (response.status >= 400) response.clone().arrayBuffer().catch(() => {});
+        return response;
+    })});
     // A listener for Playwright's "dialog" event would have to answer the dialog.
     for (const name of ["alert", "confirm", "prompt"]) {
         const open = window[name].bind(window);
@@ -122,7 +139,7 @@ _HAS_CHANGED_SCRIPT = """([key, since]) => (window[Symbol.for("clusterspec")]?.[
 _REPORT = re.compile(r"clusterspec:(error|notice|alert|confirm|prompt):(.+)", re.DOTALL)
 _POSSIBLE_TOKEN = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}")
 _MAX_EVENTS, _MAX_QUOTED_EVENTS, _MAX_REMEMBERED_WRITES = 100, 3, 5
-_MAX_BODY_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 200
+_MAX_BODY_LENGTH, _MAX_LISTED_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 2000, 200
 _ERROR, _NOTICE, _MINOR = range(3)
 
 
@@ -204,14 +221,9 @@ class PageActivity:
 
     def has_reacted(self, page: Page, *, ignore_attributes: bool = False) -> bool:
         """Return whether there was a request, a navigation or a DOM change since the action began."""
-        arguments = [
-            "restructuredAt" if ignore_attributes else "changedAt",
-            int(self.action_started_at * 1000),
-        ]
+        since = self.action_started_at
         try:
-            return self._traffic_at >= self.action_started_at or any(
-                frame.evaluate(_HAS_CHANGED_SCRIPT, arguments) for frame in list_loaded_frames(page)
-            )
+            return self._traffic_at >= since or has_changed(page, since, ignore_attributes=ignore_attributes)
         except BrowserError:  # the page is navigating
             return True
 
@@ -229,7 +241,7 @@ class PageActivity:
             is_json = response and response.ok and "json" in response.headers.get("content-type", "")
             if response and is_json and is_error_document(body := _read_body(response)):
                 self._events.append(
-                    PageEvent(_ERROR, _describe_response(response), body, is_body=True, time=finished_at)
+                    PageEvent(_ERROR, self._describe_response(response), body, is_body=True, time=finished_at)
                 )
         return sorted(self._events, key=lambda event: event.time)
 
@@ -241,6 +253,15 @@ class PageActivity:
         if len(self._events) == _MAX_EVENTS:  # a ticking status line must not displace an error
             self._events.remove(max(self._events, key=lambda stored: stored.rank))
         self._events.append(event)
+
+    def _describe_request(self, request: Request) -> str:
+        """Return the method and the URL, without the origin if that is the page's own."""
+        origin = "/".join(request.url.split("/", 3)[:3])
+        is_own = any(page.url.startswith(f"{origin}/") for page in self._context.pages)
+        return f"{request.method} {format_url(request.url).removeprefix(origin * is_own)}"
+
+    def _describe_response(self, response: Response) -> str:
+        return f"HTTP {response.status} for {self._describe_request(response.request)}"
 
     def _on_traffic(self, _subject: object) -> None:
         self._traffic_at = time.time()
@@ -284,7 +305,7 @@ class PageActivity:
         }:
             is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
             rank = _ERROR if is_refused_write or status >= HTTPStatus.INTERNAL_SERVER_ERROR else _MINOR
-            self._add_event(event := PageEvent(rank, _describe_response(response), is_body=True))
+            self._add_event(event := PageEvent(rank, self._describe_response(response), is_body=True))
             event.text = _read_body(response)  # the browser discards it at the next navigation
 
     def _on_request_finished(self, request: Request) -> None:
@@ -295,34 +316,45 @@ class PageActivity:
         failure = (request.failure or "").removeprefix("net::")
         if request.resource_type in {"xhr", "fetch"} and "ERR_ABORTED" not in failure:
             rank = _MINOR if request.method == "GET" else _NOTICE
-            self._add_event(PageEvent(rank, f"{request.method} {format_url(request.url)}: {failure}"))
+            self._add_event(PageEvent(rank, f"{failure} for {self._describe_request(request)}"))
+
+
+def has_changed(page: Page, since: float, *, ignore_attributes: bool = False) -> bool:
+    """Return whether any frame has changed since a `time.time`. A frame that is not observed may have."""
+    arguments = ["restructuredAt" if ignore_attributes else "changedAt", int(since * 1000)]
+    return any(frame.evaluate(_HAS_CHANGED_SCRIPT, arguments) for frame in list_loaded_frames(page))
 
 
 def summarize_events(events: Sequence[PageEvent]) -> str:
     """Quote the most telling events: errors before other messages, and the latest first."""
-    descriptions: list[str] = []
+    quoted: list[tuple[PageEvent, str]] = []
     for event in sorted(events, key=lambda event: (event.rank, -event.time)):
-        # Nested elements report parts of one message, and a toast often repeats a response.
-        text = event.quote_text() or event.subject
-        is_part = not event.is_body and any(
-            event.text != other.text
-            and event.text in other.text
-            and not other.is_body
-            and other.rank <= event.rank
-            for other in events
-            if event.text
-        )
-        if not is_part and event.describe() not in descriptions:
-            is_repeated = any(text in description for description in descriptions)
-            if event.is_body or not is_repeated:
-                descriptions.append(event.subject if is_repeated else event.describe())
-        if len(descriptions) == _MAX_QUOTED_EVENTS:
+        if len(quoted) == _MAX_QUOTED_EVENTS:
             break
-    return ", ".join(dict.fromkeys(descriptions))
+        # Nested elements report parts of one message, and a toast often repeats a response.
+        text = event.quote_text()
+        is_repeated = bool(text) and any(text in description for _, description in quoted)
+        if event.is_body and all(event.subject != other.subject for other, _ in quoted):
+            quoted.append((event, event.subject if is_repeated else event.describe()))
+        elif not (event.is_body or is_repeated or _is_part_of_another(event, events)):
+            quoted.append((event, event.describe()))
+    return ", ".join(dict.fromkeys(description for _, description in quoted))
 
 
-def _describe_response(response: Response) -> str:
-    return f"HTTP {response.status} for {response.request.method} {format_url(response.url)}"
+def _is_part_of_another(event: PageEvent, events: Sequence[PageEvent]) -> bool:
+    return bool(event.text) and any(
+        event.text in other.text and event.text != other.text
+        for other in events
+        if not other.is_body and other.rank <= event.rank
+    )
+
+
+def format_timeline(events: Sequence[PageEvent]) -> str:
+    """Return one line per event, with its age."""
+    now = time.time()
+    return "\n".join(
+        f"{now - event.time:5.1f} s ago: {event.describe(_MAX_LISTED_LENGTH)}" for event in events
+    )
 
 
 def _read_body(response: Response) -> str:

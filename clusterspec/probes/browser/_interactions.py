@@ -34,7 +34,11 @@ _TRIAL_MILLISECONDS = 2000
 _SUGGESTION_SECONDS = 1.0
 """The delay before the first suggestions, and between two. Reading the accessibility tree is slow."""
 _MAX_NAME_LENGTH = 80
-_TAKES_FOCUS_SCRIPT = build_script("field => { field.focus(); return contains(field, getFocused()); }")
+_IS_DENIED_FOCUS_SCRIPT = build_script("""(field, isInert) => {
+    const dialogs = listDialogs().filter(dialog => !contains(dialog, field));
+    field.focus();
+    return !contains(field, getFocused()) && (isInert || dialogs.some(dialog => contains(dialog, getFocused())));
+}""")
 _HAS_TAKEN_SCRIPT = build_script(r"""(field, [text, previous]) => {
     const simplify = value => value.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
     const value = readValue(field), focused = getFocused();
@@ -76,7 +80,8 @@ class ElementSearch:
     def __init__(
         self, window: Window, kind: Kind, name: str, near: str, *, is_selector: bool, may_be_covered: bool
     ) -> None:
-        self._window, self._kind, self._name, self._near = window, kind, name, near
+        self._window, self._name, self._near = window, name, near
+        self._kind: Kind = kind
         self._is_selector, self._may_be_covered = is_selector, may_be_covered
         self._problem = self._hints = ""
         self._hinted_at = time.monotonic()
@@ -117,7 +122,9 @@ def _explain_obstacle(match: Match, kind: Kind) -> str:
     if kind == "field":
         if match.is_disabled:
             return "the field is disabled or read-only"
-        is_blocked = (match.dialog or match.is_inert) and not match.locator.evaluate(_TAKES_FOCUS_SCRIPT)
+        is_blocked = (match.dialog or match.is_inert) and match.locator.evaluate(
+            _IS_DENIED_FOCUS_SCRIPT, match.is_inert
+        )
     elif kind == "checkbox":
         is_blocked = match.is_inert and not match.locator.is_checked()
     elif kind == "file field" or match.tag.startswith("select"):
@@ -131,9 +138,10 @@ def _explain_obstacle(match: Match, kind: Kind) -> str:
             return "the element is disabled"
     if not is_blocked:
         return ""
-    if match.dialog:
+    if match.dialog and (match.is_dialog_blocking or kind == "field"):
         return f"the dialog {_quote(match.dialog)} blocks it; add a step that closes the dialog"
-    return f"it is covered by {match.cover}" if match.cover else "that part of the page is inert"
+    obstacle = f"it is covered by {match.cover}" if match.cover else "that part of the page is inert"
+    return f"{obstacle}; the dialog {_quote(match.dialog)} is open" if match.dialog else obstacle
 
 
 def _accepts_pointer(element: Locator, kind: Kind) -> bool:

@@ -31,14 +31,18 @@ _INSPECT_SCRIPT = build_script("""elements => elements.map((element, index) => {
     if (index > 0) return facts;
     const {x, y, width, height} = element.getBoundingClientRect(), ancestors = listAncestors(element);
     const hit = element.getRootNode().elementFromPoint(x + width / 2, y + height / 2);
-    const dialogs = listDialogs(), dialog = dialogs.find(each => !ancestors.includes(each));
+    const dialogs = listDialogs(), others = dialogs.filter(each => !ancestors.includes(each));
+    const blocking = others.find(each => hit && contains(each, hit))
+        ?? others.find(each => each.matches(":modal, [aria-modal=true], .modal"));
+    const dialog = blocking ?? others[0], modals = dialogs.filter(each => each.matches(":modal"));
     const cover = hit ? !contains(element, hit) && !contains(hit, element) && hit : dialog;
     return {
         ...facts,
         is_text: !element.matches("a, button, input, select, textarea, [role=button], [role=link]"),
         is_disabled: element.matches(":disabled, :is(input, textarea)[readonly]"),
-        is_inert: dialogs[0]?.matches(":modal") ? !ancestors.includes(dialogs[0]) : ancestors.some(each => each.inert),
+        is_inert: modals.length ? modals.every(each => others.includes(each)) : ancestors.some(each => each.inert),
         dialog: dialog ? nameDialog(dialog) : "",
+        is_dialog_blocking: !!blocking,
         cover: cover ? describeTag(cover) : hit && dialog && !contains(element, hit) ? describeTag(dialog) : "",
         value: readValue(element),
     };
@@ -53,6 +57,7 @@ class Match:
         tag: The element as a selector, such as `button#save.primary`.
         is_text: Whether the element is no link, button or field.
         dialog: The name of an open dialog that does not contain the element, or "".
+        is_dialog_blocking: Whether that dialog is modal, or lies over the element.
         cover: The element that may receive a click instead, or "".
 
     """
@@ -65,6 +70,7 @@ class Match:
     is_disabled: bool = False
     is_inert: bool = False
     dialog: str = ""
+    is_dialog_blocking: bool = False
     cover: str = ""
     value: str = field(default="", repr=False)
 

@@ -14,7 +14,7 @@ _PLAIN_VALUE = re.compile(rf"(?:{_WORD}(?:[_.-]{_WORD}){{0,2}})?")
 
 
 def format_url(url: str) -> str:
-    """Return a URL in which each value that could be a code or a token is replaced with "…"."""
+    """Return a URL in which "…" replaces the parameters that could hold a code or a token."""
     rest, _, fragment = url.partition("#")
     base, _, query = rest.partition("?")
     parameters = "&".join(dict.fromkeys(map(_format_parameter, filter(None, query.split("&")))))
@@ -27,6 +27,5 @@ def format_url(url: str) -> str:
 
 def _format_parameter(parameter: str) -> str:
     name, separator, value = parameter.partition("=")
-    if not (separator and _NAME.fullmatch(name)):
-        return "…"
-    return parameter if _PLAIN_VALUE.fullmatch(value) and not _SENSITIVE_NAME.search(name) else f"{name}=…"
+    is_plain = separator and _NAME.fullmatch(name) and _PLAIN_VALUE.fullmatch(value)
+    return parameter if is_plain and not _SENSITIVE_NAME.search(name) else "…"

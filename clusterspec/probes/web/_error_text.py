@@ -13,7 +13,9 @@ _HTML = re.compile(
     r"\s*(?:<\?xml[^>]*>\s*)?<(?:!doctype html|!--|html|head|body|h1|p|div|br)\b", re.IGNORECASE
 )
 _MAIN = re.compile(r"""<main\b|<\w+\s[^<>]*\brole=["']?main\b""", re.IGNORECASE)
-_SURROUNDINGS = re.compile(r"<(head|title|nav|footer|noscript)\b.*?</\1>", re.IGNORECASE | re.DOTALL)
+_SURROUNDINGS = re.compile(
+    r"<(head|title|nav|footer|noscript)\b.*?</\1>|<[!?](?:doctype|xml)[^>]*>", re.IGNORECASE | re.DOTALL
+)
 _MESSAGE_KEY = re.compile(
     r"message|msg|err(?:ors?)?|error.?(?:message|description)|details?|reason", re.IGNORECASE
 )
@@ -26,7 +28,9 @@ def extract_page_text(body: str) -> str:
     if not _HTML.match(body):
         return body
     content = body[main.start() :] if (main := _MAIN.search(body)) else body
-    return extract_text(_SURROUNDINGS.sub(" ", content)).strip() or extract_text(body)
+    return extract_text(_SURROUNDINGS.sub(" ", content)).strip() or extract_text(
+        body[max(body.lower().find("<title"), 0) :]
+    )
 
 
 def extract_error_text(body: str) -> str:

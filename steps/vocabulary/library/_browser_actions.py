@@ -24,9 +24,9 @@ from clusterspec.steps.vocabulary.library.declaration import ACTOR, Effect, capt
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 
-_TARGET = (
-    rf"(?P<target_by_selector>the element )?{capture_quoted('target')}"
-    rf"(?: next to {capture_quoted('target_near')})?"
+_GOAL = (
+    rf"(?P<goal_by_selector>the element )?{capture_quoted('goal')}"
+    rf"(?: next to {capture_quoted('goal_near')})?"
 )
 
 
@@ -120,7 +120,7 @@ def hover_over_element(
 
 
 @library_step(
-    rf"{ACTOR} drags? {ELEMENT} to {_TARGET}",
+    rf"{ACTOR} drags? {ELEMENT} to {_GOAL}",
     area="Browser",
     effect=Effect.WRITES,
     validate=reject_blank,
@@ -135,15 +135,15 @@ def drag_element(
     name: str,
     near: str | None,
     by_selector: str | None,
-    target: str,
-    target_near: str | None,
-    target_by_selector: str | None,
+    goal: str,
+    goal_near: str | None,
+    goal_by_selector: str | None,
 ) -> None:
     """Drag an element to the centre of another with the mouse."""
     with (
         browser_sessions.use_element(user, "element", name, near, is_selector=bool(by_selector)) as source,
         browser_sessions.use_element(
-            user, "element", target, target_near, is_selector=bool(target_by_selector), may_be_covered=True
+            user, "element", goal, goal_near, is_selector=bool(goal_by_selector), may_be_covered=True
         ) as destination,
     ):
         _interactions.drag(source, destination)

@@ -26,7 +26,7 @@ ELEMENT = rf"(?P<by_selector>the element )?{capture_quoted('name')}{NEXT_TO}"
 
 def reject_blank(arguments: Arguments) -> None:
     """Raise ValueError if a name, a text or a file is empty."""
-    for group in ("name", "text", "file", "target", "keys"):
+    for group in ("name", "text", "file", "goal", "keys"):
         if group in arguments and not fold(arguments[group]).strip():
             raise ValueError(f"the {group.removesuffix('s')} is empty; the step needs a value")
 

@@ -7,13 +7,15 @@ import inspect
 import sys
 from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from itertools import zip_longest
+from typing import Any, NamedTuple, Protocol
 
 import pytest
 from pytest_bdd.parser import Step
 from pytest_bdd.utils import get_required_args
 
 from clusterspec.probes.outcomes import CleanupFailed
+from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.declaration import (
     AFTERWARDS,
     LIBRARY,
@@ -27,6 +29,15 @@ from clusterspec.steps.vocabulary.library.journey import JOURNEY, Journey, Journ
 ON_PROGRESS = pytest.StashKey[Callable[[], None]]()
 """Called when a clean-up action is about to begin, and after the last one."""
 _OPEN_BLOCK = pytest.StashKey["CleanupBlock | None"]()
+
+
+class _StepRecord(Protocol):
+    """The entry of an `afterwards` step in the scenario's report."""
+
+    def begin(self) -> None: ...
+    def end(self) -> None: ...
+    def fail(self, reason: str, *, in_browser: bool) -> None: ...
+    def skip(self) -> None: ...
 
 
 class DeferredStep(NamedTuple):
@@ -84,6 +95,8 @@ class CleanupBlock:
     get_fixture: Callable[[str], Any]
     context: JourneyContext
     steps: list[DeferredStep] = field(default_factory=list[DeferredStep])
+    records: list[_StepRecord] = field(default_factory=list[_StepRecord])
+    """One per step, or none if the steps come from the journal of another run."""
 
     def list_senders(self) -> set[str]:
         """Return the users as whom the steps send HTTP requests."""
@@ -101,18 +114,35 @@ class CleanupBlock:
         # Requests are independent of each other, but a click or a check relies on the step before it.
         are_independent = all(LIBRARY[step.parser] is send_request for step in self.steps)
         failures: list[str] = []
-        for step in self.steps:
-            try:
-                step.run(self.get_fixture)
-                continue
-            except NotSaved as error:
-                self.get_fixture("record")(f"skipped clean-up: {step.text}", str(error))
-            except Exception as error:  # noqa: BLE001 - reported after the remaining steps
-                failures.append(f"{step.text}: {error}")
-            if not are_independent:
+        for step, record in zip_longest(self.steps, self.records):
+            if failures and not are_independent:
+                if record:
+                    record.skip()
+            elif not self._run_step(step, record, failures) and not (failures or are_independent):
                 break
         if failures:
             raise CleanupFailed("\n".join(failures))
+
+    def _run_step(self, step: DeferredStep, record: _StepRecord | None, failures: list[str]) -> bool:
+        """Return whether a step has succeeded. A step whose value was never saved is skipped without a failure."""
+        if record:
+            record.begin()
+        has_succeeded = True
+        try:
+            step.run(self.get_fixture)
+        except NotSaved as error:
+            self.get_fixture("record")(f"skipped clean-up: {step.text}", str(error))
+            has_succeeded = False
+        except Exception as error:  # noqa: BLE001 - reported after the remaining steps
+            values = self.get_fixture("journey").sentence.values  # has no secrets
+            text = placeholders.expand_text(step.text, lambda name: values.get(name, f"{{{name}}}"))
+            failures.append(f"{text}: {error}")
+            if record:
+                record.fail(failures[-1], in_browser=step.parser.declaration.area == "Browser")
+            return False
+        if record:
+            record.end()
+        return has_succeeded
 
 
 @library_step(
@@ -134,7 +164,7 @@ def defer_step(
     use a value that is saved later, and is skipped if that value is missing. Consecutive `afterwards` steps run in
     the written order, and the last such group runs first. A request fails on an error status other than 404 or 410,
     on the redirects 301, 307 and 308, and on a redirect to a login page.
-    A failed clean-up turns a pass into *unknown*. If the run is killed,
+    A failed clean-up is red at its step, and turns a pass into *unknown*. If the run is killed,
     [the next run](your-scenarios.md#clean-up-after-a-killed-run) takes over.
     """
     stash = get_item(request).stash
@@ -143,6 +173,13 @@ def defer_step(
         stash[_OPEN_BLOCK] = block
         journey.add_cleanup("afterwards", block)
     block.steps.append(DeferredStep(deferred_step, docstring, datatable))
+    block.records.append(request.getfixturevalue("_create_step_record")())
+
+
+def pytest_bdd_step_error(request: pytest.FixtureRequest) -> None:
+    """Tell the clean-up that its data may not exist."""
+    if journey := get_item(request).stash.get(JOURNEY, None):
+        journey.has_failed = True
 
 
 def pytest_bdd_before_step(request: pytest.FixtureRequest, step: Step) -> None:
@@ -180,5 +217,6 @@ def _run_cleanups(item: pytest.Item) -> None:
         except Exception as error:  # noqa: BLE001 - the remaining actions must still run
             failures.append(f"{description}: {'; '.join(str(error).splitlines())}")
     report_progress()
-    if failures:
+    if journey and failures:
+        failures.append(f"Data may be left behind; {{unique}} was {journey.get_value('unique')}.")
         raise CleanupFailed("\n".join(failures))

@@ -15,6 +15,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web._bodies import read_available
 from clusterspec.probes.web._body_text import decode_body, require_complete
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_rejection
+from clusterspec.probes.web._error_text import extract_page_text
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library._csrf_checks import CSRF_ADVICE, is_csrf_check
@@ -126,11 +127,12 @@ def _describe_status(journey: Journey, response: Response) -> str:
     if location := response.headers.get("location"):
         return f" to {_format_excerpt(journey, re.split('[?#]', location)[0])}"
     is_error = response.status >= HTTPStatus.BAD_REQUEST
-    return (
-        f": {_format_excerpt(journey, decode_body(response))}"
-        if is_error and read_available(response)
-        else ""
-    )
+    return f": {_quote_body(journey, response)}" if is_error and read_available(response) else ""
+
+
+def _quote_body(journey: Journey, response: Response) -> str:
+    # Secrets are hidden first, because one that looks like markup would be cut apart.
+    return _format_excerpt(journey, extract_page_text(journey.hide_secrets(decode_body(response))))
 
 
 def _is_intended(exchange: Exchange) -> bool:
@@ -181,7 +183,7 @@ def _evaluate_content(
     try:
         actual = part.read(response)
     except ValueError as error:
-        return False, f" with {error}: {_format_excerpt(journey, response.text)}"
+        return False, f" with {error}: {_quote_body(journey, response)}"
     if comparison.is_negative and not _is_intended(exchange):
         return False, ", which does not prove an absence; if this status is intended, check it first"
     if compare_part(response, part.kind, part.selector, actual, comparison):

@@ -39,6 +39,7 @@ LEFT_OUT = {
     "probes.browser.any_login.Account": "holds a password",
     "probes.browser.forms.Fields": "within one probe",
     "probes.browser.screens.Screen": "within one probe",
+    "probes.browser._matches.Match": "holds a locator and the value of a field",
     "probes.browser.site.Held": "holds cookies",
     "probes.cluster.forwarding.Forwarded": "a way to look",
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",

@@ -92,7 +92,7 @@ def test_a_scenario_that_writes_cannot_start_twice(monkeypatch, tmp_path, method
 def test_every_cleanup_runs_after_an_interruption_even_if_one_fails():
     removed, item = [], SimpleNamespace(stash=pytest.Stash())
     item.stash[JOURNEY] = SimpleNamespace(
-        cleanups=[("works", lambda: removed.append("data")), ("fails", [].pop)]
+        cleanups=[("works", lambda: removed.append("data")), ("fails", [].pop)], get_value=str
     )
     try:
         raise KeyboardInterrupt  # noqa: TRY301 - the hook reads the current exception
