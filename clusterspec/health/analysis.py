@@ -26,6 +26,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.admission.quotas import add_suspected_quota
 from clusterspec.health.logs import controllers
+from clusterspec.health.logs.rules import CANNOT_CONNECT
 from clusterspec.health.nodes.pod_network import add_cni_causes
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage._csi import add_volume_causes
@@ -69,7 +70,7 @@ def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
         )
         annotated = add_suspected_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
         annotated = add_volume_causes(snapshot, add_cni_causes(snapshot, annotated))
-        annotated = _replace_log_advice(annotated)
+        annotated = _add_command(snapshot, _replace_log_advice(annotated))
         findings_by_object[finding.object].append(
             replace(annotated, evidence=(*finding.evidence, *operator_errors))
         )
@@ -85,6 +86,22 @@ def _replace_log_advice(finding: Finding) -> Finding:
         )
         return replace(finding, remediation=advice)
     return finding
+
+
+def _add_command(snapshot: Snapshot, finding: Finding) -> Finding:
+    """Complete advice that only says what to check with a command that shows the settings in question."""
+    if not finding.remediation.startswith("Check ") or "`" in finding.remediation:
+        return finding
+    services = finding.because if finding.remediation == CANNOT_CONNECT.remediation else ()
+    candidates = (
+        *(ref for ref in services if ref.kind == "Service"),
+        *(ref for ref in finding.related if ref.kind == "Pod" and finding.check == "workloads"),
+        finding.object,
+    )
+    subject = next((ref for ref in candidates if ref in snapshot.objects), None)
+    if subject is None:
+        return finding
+    return replace(finding, remediation=f"{finding.remediation} Start with: `{subject.kubectl('describe')}`")
 
 
 def _rank_finding(finding: Finding) -> tuple[bool, ...]:

@@ -19,10 +19,12 @@ from clusterspec.health.fields import (
     PodIndex,
     get_creation_time,
     get_desired_replicas,
+    get_pod_template,
     quote_condition,
     quote_event,
     to_single_line,
 )
+from clusterspec.health.nodes.pod_network import is_cni_agent
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.pods import list_pod_references
@@ -68,7 +70,7 @@ ADMISSION_DENIED = Rule(
 WEBHOOK_FAILS = Rule(
     "WebhookFails",
     summary="The API server rejects an object because it cannot call an admission webhook.",
-    remediation="Fix the webhook's server or its caBundle.",
+    remediation="Fix the webhook's server, the network path to it, or its caBundle.",
     failing="A Deployment's pods are rejected because the webhook server does not respond.",
     harmless="A pod was rejected once, and the workload has all its pods now.",
 )
@@ -156,6 +158,26 @@ def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
     return ADMISSION_DENIED if _DENIED_ERROR.search(message) else FAILED_CREATE, []
 
 
+def _advise_on_webhook(snapshot: Snapshot, configuration: Ref, victim: Ref, message: str) -> str | None:
+    """Return the next step for a webhook call that failed; None if the error does not say at which stage."""
+    command = f"`{configuration.kubectl('describe')}`"
+    if "x509:" in message:
+        return f"Renew the webhook server's certificate, or correct the caBundle: {command}"
+    if not messages.NO_RESPONSE.search(message.rpartition('": ')[2]):
+        return None
+    template = get_pod_template(snapshot.get(victim))
+    is_system_agent = victim.namespace == "kube-system" and get_mapping(template, "spec").get("hostNetwork")
+    if victim.kind == "DaemonSet" and (is_system_agent or is_cni_agent(template)):
+        return (
+            f"The webhook needs the pod network, which may need {victim}. "
+            f"Exclude namespace {victim.namespace} in the webhook's namespaceSelector: {command}"
+        )
+    return (
+        "The API server gets no response. Check the pod network, firewalls and NetworkPolicies between it and the "
+        f"webhook's server, and that server's load: {command}"
+    )
+
+
 def find_rejecting_objects(
     snapshot: Snapshot, victim: Ref, message: str, evidence: Evidence
 ) -> Iterator[Finding]:
@@ -182,6 +204,7 @@ def find_rejecting_objects(
             configuration,
             f"{victim} is refused: {message[message.index('failed calling') :]}",
             evidence,
+            remediation=_advise_on_webhook(snapshot, configuration, victim, message),
             related=(victim,),
             because=(server.target for server in snapshot.derived(ReferenceIndex).of.get(configuration, ())),
             needed_by=(victim,),

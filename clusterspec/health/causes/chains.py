@@ -22,6 +22,7 @@ from clusterspec.health.network.load_balancers import NO_ADDRESS, NOT_ADVERTISED
 from clusterspec.health.network.services import NO_READY_ENDPOINTS
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
 from clusterspec.health.references import messages
+from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
@@ -85,6 +86,10 @@ def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterato
                 if edge.firm:
                     yield from _find_explanations(snapshot, replace(effect, object=route), edge.target)
         return
+    # Dumps usually omit Secrets, and restricted users cannot list them, so go on to the object that writes the Secret.
+    if ref.kind == "Secret" and ref not in snapshot.objects and not snapshot.lacks(ref):
+        for maker in snapshot.derived(ReferenceIndex).makers.get(ref, ()):
+            yield from _find_explanations(snapshot, effect, maker)
     if effect.rule is QUOTA_NEARLY_FULL:
         yield from (
             candidate

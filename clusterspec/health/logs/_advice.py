@@ -27,6 +27,8 @@ _OTHER_LOCK = re.compile(
 _READ_ONLY = re.compile(r"(?i)read-only file system")
 _DENIED = re.compile(r"(?i)permission denied|\bEACCES\b")
 _PATH = re.compile(r"""(?<![^\s'"=])/[\w.@/-]*\w""")
+_SCRATCH_PATH = re.compile(r"/\.?(?:tmp|temp|run|cache|logs?)(?:/|$)")
+_PROGRAM_PATH = re.compile(r"(?<!^/var)/(?:s?bin|lib|lib64|node_modules|site-packages)/")
 # read udp 10.42.0.7:41722->192.0.2.53:53: i/o timeout    dial tcp 192.0.2.53:853: connect: connection refused
 _UPSTREAM = re.compile(r"(?:->|dial \w+ )(\S+):(?:53|853): ")
 
@@ -64,6 +66,18 @@ def find_fix(snapshot: Snapshot, pod: Ref, container: str, errors: str) -> str:
     return ""
 
 
+def _advise_on_read_only_root(path: str) -> str:
+    """Recommend a volume only where it cannot hide files of the image."""
+    mount = f"Mount a writable volume that contains {path}"
+    if _SCRATCH_PATH.search(path):
+        return f"{mount}."
+    if _PROGRAM_PATH.search(path):
+        return (
+            f"Set it to false, or make the program write elsewhere: a volume for {path} would hide programs."
+        )
+    return f"{mount}. If that would hide files that the program needs, set readOnlyRootFilesystem to false."
+
+
 def _advise_on_path(pod: JsonObject, spec: JsonObject, path: str, error: str) -> str:
     mounts = (
         mount
@@ -76,7 +90,7 @@ def _advise_on_path(pod: JsonObject, spec: JsonObject, path: str, error: str) ->
     security = {**get_mapping(pod, "spec", "securityContext"), **get_mapping(spec, "securityContext")}
     if _READ_ONLY.search(error):
         if not mount and security.get("readOnlyRootFilesystem") and not path.startswith(("/proc/", "/sys/")):
-            return f"The container has readOnlyRootFilesystem. Mount a writable volume that contains {path}."
+            return f"The container has readOnlyRootFilesystem. {_advise_on_read_only_root(path)}"
         if volume.keys() & {"configMap", "secret", "projected"}:
             return (
                 f"The volume {volume['name']} is always read-only. Let an init container copy its files to a "

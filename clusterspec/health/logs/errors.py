@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
@@ -11,7 +12,14 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import CONTAINER_LOGS, Rule
 from clusterspec.health.fields import SCRATCH_NAME_PATTERN, PodIndex, is_ready, to_single_line
-from clusterspec.health.logs import _advice, confirmations, controllers, final_errors, harmless_errors
+from clusterspec.health.logs import (
+    _advice,
+    _reported,
+    confirmations,
+    controllers,
+    final_errors,
+    harmless_errors,
+)
 from clusterspec.health.logs import lines as loglines
 from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.quotes import list_log_evidence, quote_log
@@ -48,25 +56,23 @@ _SHOWN_ERRORS = 3
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
     """Report recurring errors and errors in successful Jobs, unless a known finding explains them."""
-    explained = _collect_explained_objects(known)
+    failures = _index_failures(known)
     for log in (log for log in snapshot.logs if log.errors):
         workload, pod = snapshot.derived(PodIndex).top(log.pod), snapshot.get(log.pod)
-        if workload in explained:
-            continue
         errors: list[list[Line]] = []
         for occurrences in _list_errors(snapshot, log):
             text = occurrences[-1].text
-            if reports := _find_reports(snapshot, log.pod, text, known):
+            if reports := _reported.find_reports(snapshot, log.pod, text, known):
                 yield from _add_controller_error(reports, workload, text)
             elif _is_relevant(snapshot, log.pod, text):
                 errors.append(occurrences)
         severe_errors = [occurrences for occurrences in errors if _is_severe(occurrences[-1].text)]
-        if is_ready(pod) and (
+        if workload in failures:
+            yield from _check_other_errors(snapshot, log, errors, failures[workload])
+        elif is_ready(pod) and (
             recurring_errors := [occurrences for occurrences in errors if len(occurrences) > 1]
         ):
-            since = min(occurrences[0].at for occurrences in recurring_errors)
-            state = f"is ready, but has been logging errors since {since:%H:%M} UTC"
-            finding = _build_finding(snapshot, log, recurring_errors, state)
+            finding = _report_recurring_errors(snapshot, log, recurring_errors)
             yield from confirmations.add_implicated_findings(
                 snapshot, log, confirmations.escalate_if_confirmed(snapshot, log, finding)
             )
@@ -101,18 +107,40 @@ def find_last_logged_errors(snapshot: Snapshot, pod: Ref) -> Finding | None:
     return replace(finding, suspect=not recent, level="problem" if recent else "warning")
 
 
-def _collect_explained_objects(known: Collection[Finding]) -> set[Ref]:
-    """Return the objects that are known to fail, and the workloads whose logs another finding quotes."""
-    explained = set[Ref]()
+def _index_failures(known: Collection[Finding]) -> dict[Ref, list[Finding]]:
+    """Return the findings of each object that is known to fail, or whose log another finding quotes."""
+    failures = defaultdict[Ref, list[Finding]](list)
     for finding in (
         finding for finding in known if finding.check in _CHECKS_OF_FAILURES and not finding.suspect
     ):
-        from_log = bool(list_log_evidence(finding))
-        if from_log:
-            explained.update(finding.needed_by)
-        if from_log or finding.level == "problem":
-            explained.add(finding.object)
-    return explained
+        if list_log_evidence(finding):
+            for ref in (*finding.needed_by, finding.object):
+                failures[ref].append(finding)
+        elif finding.level == "problem":
+            failures[finding.object].append(finding)
+    return dict(failures)
+
+
+def _report_recurring_errors(snapshot: Snapshot, log: Log, errors: Sequence[Occurrences]) -> Finding:
+    since = min(occurrences[0].at for occurrences in errors)
+    return _build_finding(
+        snapshot, log, errors, f"is ready, but has been logging errors since {since:%H:%M} UTC"
+    )
+
+
+def _check_other_errors(
+    snapshot: Snapshot, log: Log, errors: Sequence[Occurrences], failures: Collection[Finding]
+) -> Iterator[Finding]:
+    """Warn about the recurring errors of a ready pod that its workload's other findings do not account for."""
+    workload = snapshot.derived(PodIndex).top(log.pod)
+    other_errors = [
+        occurrences
+        for occurrences in errors
+        if len(occurrences) > 1
+        and not _reported.is_part_of_failure(snapshot, workload, occurrences[-1].text, failures)
+    ]
+    if other_errors and is_ready(snapshot.get(log.pod)):
+        yield _report_recurring_errors(snapshot, log, other_errors)
 
 
 def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
@@ -155,23 +183,6 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Occurrence
 def _is_severe(text: str) -> bool:
     is_error = loglines.is_error(text) and loglines.parse_level(text) != "warning"
     return is_error and not _EXPECTED_BY_SCRIPT.search(text)
-
-
-def _find_reports(snapshot: Snapshot, pod: Ref, text: str, known: Collection[Finding]) -> list[Finding]:
-    """Return the findings that already report a controller's error: they name its object, or quote it."""
-    if not controllers.is_cluster_controller(snapshot, pod):
-        return []
-    workload = snapshot.derived(PodIndex).top(pod)
-    return [
-        finding
-        for finding in known
-        if finding.check != "other"
-        and not (finding.suspect or finding.aside or finding.object == workload)
-        and (
-            controllers.names_object(text, finding.object)
-            or (finding.check == "conditions" and controllers.repeats_message(text, finding.message))
-        )
-    ]
 
 
 def _add_controller_error(reports: Sequence[Finding], controller: Ref, text: str) -> Iterator[Finding]:

@@ -57,7 +57,9 @@ _SPREAD = Obstacle(
     "Lower its replicas, relax its anti-affinity or topology spread constraint, or add a node.",
 )
 # 1 node(s) didn't have free ports for the requested pod ports
-_PORT = Obstacle(r"free ports", "Free its host port, or use the Recreate strategy.")
+PORT_IN_USE = Obstacle(
+    r"free ports", "Find the pod that uses its host port: `kubectl get pods --all-namespaces -o wide`"
+)
 # 1 node(s) didn't match pod affinity rules
 _POD_AFFINITY = Obstacle(
     r"pod affinity", "Start the pod that its podAffinity requires, or correct that rule."
@@ -76,7 +78,7 @@ _UNSEEN_LABELS = Obstacle(
     "",
     "Compare its nodeSelector and affinity with the labels of the nodes: `kubectl get nodes --show-labels`",
 )
-_POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, _PORT, _POD_AFFINITY)
+_POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, PORT_IN_USE, _POD_AFFINITY)
 _NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)
 _OBSTACLES_BY_PRIORITY = (UNBOUND_PVC, *_POD_OBSTACLES, _UNKNOWN, VOLUME_AFFINITY, *_NODE_OBSTACLES)
 """Obstacles, most informative first.

@@ -11,7 +11,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import PodIndex, get_creation_time, quote_condition, to_single_line
-from clusterspec.health.scheduling import node_fit, obstacles
+from clusterspec.health.scheduling import _node_resources, node_fit, obstacles
 from clusterspec.health.scheduling.node_fit import find_volume_nodes
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
@@ -183,12 +183,16 @@ def _report_unschedulable_pod(
     facts += (_describe_volume_location(snapshot, pvc) for pvc in local_pvcs)
     if obstacle is obstacles.INSUFFICIENT_RESOURCES:
         facts += _describe_requests(spec, verdict.facts)
+    shortage = _node_resources.explain_missing_device(snapshot, ref, str(scheduled_condition.get("message")))
+    if obstacle is obstacles.PORT_IN_USE:
+        shortage = shortage or _node_resources.explain_taken_port(snapshot, workload, ref, eligible)
+    facts += [shortage.fact] if shortage else ()
     if conflict:
         remediation = obstacles.VOLUME_AFFINITY.remediation
     elif blocking_nodes:
         remediation = f"Find out why the node is unschedulable: `{blocking_nodes[0].kubectl('describe')}`"
     else:
-        remediation = obstacle.remediation or f"Read its Events: `{ref.kubectl('describe')}`"
+        remediation = (shortage or obstacle).remediation or f"Read its Events: `{ref.kubectl('describe')}`"
 
     siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(PodIndex).of[workload])
     # Job pods may wait for capacity to become free, unless no node is large enough for them.
@@ -210,7 +214,9 @@ def _report_unschedulable_pod(
         quote_condition(ref, scheduled_condition),
         remediation=remediation,
         related=(ref, *local_pvcs, *(node_fit.get_bound_pv(snapshot, pvc) for pvc in local_pvcs)),
-        because=pvcs if obstacle is obstacles.UNBOUND_PVC else blocking_nodes,
+        because=pvcs
+        if obstacle is obstacles.UNBOUND_PVC
+        else (*blocking_nodes, *(shortage.providers if shortage else ())),
         young=may_be_transient and snapshot.age(since) < UNSCHEDULABLE.grace,
         since=since,
     )

@@ -22,7 +22,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.storage import binding
+from clusterspec.health.storage import _helper_pods, binding
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.text import join_with_and
 
@@ -107,7 +107,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
         if phase == "Lost":
             yield Finding.of(CLAIM_LOST, ref, f"its {node_fit.get_bound_pv(snapshot, ref)} is gone")
         elif phase == "Pending":
-            yield from _check_pending_pvc(snapshot, ref, pvc)
+            for finding in _check_pending_pvc(snapshot, ref, pvc):
+                yield _helper_pods.add_helper_failure(snapshot, finding)
     for ref, volume in snapshot.of("PersistentVolume").items():
         if (status := get_mapping(volume, "status")).get("phase") == "Failed":
             yield Finding.of(VOLUME_FAILED, ref, to_single_line(status.get("message")))
@@ -153,6 +154,11 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
     elif spec.get("storageClassName") == "" and not spec.get("volumeName"):
         remediation = "Create a matching PersistentVolume without a storageClassName."
         notes.append("its storageClassName is empty, and no volume without a class is available")
+    elif storage_class and events and events[0].get("reason") == "ProvisioningFailed":
+        command = Ref("StorageClass", "", spec["storageClassName"]).kubectl("describe")
+        remediation = (
+            f"Compare the error with the configuration of {provisioner} and its StorageClass: `{command}`"
+        )
     if explanation:
         notes.append(explanation.text)
         remediation = explanation.remediation if rule is CLAIM_PENDING else remediation

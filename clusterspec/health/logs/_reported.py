@@ -1,0 +1,72 @@
+"""Decides whether an error of a ready container is already reported by a finding."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.access.rights import FORBIDDEN_PATTERN
+from clusterspec.health.fields import PodIndex
+from clusterspec.health.logs import controllers, lines, origins
+from clusterspec.health.logs.quotes import list_log_evidence
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import get_mapping
+
+_WORD = re.compile(r"[^\W\d]+")
+
+
+def find_reports(snapshot: Snapshot, pod: Ref, text: str, known: Collection[Finding]) -> list[Finding]:
+    """Return the findings about other objects that already report a controller's error.
+
+    Without a ClusterRoleBinding, a pod is taken for a controller only if its error both quotes and mentions the object.
+    """
+    workload = snapshot.derived(PodIndex).top(pod)
+    is_controller = controllers.is_cluster_controller(snapshot, pod)
+    reports: list[Finding] = []
+    for finding in known:
+        if finding.check == "other" or finding.suspect or finding.aside or finding.object == workload:
+            continue
+        is_quoted = finding.check == "conditions" and controllers.repeats_message(text, finding.message)
+        if is_controller:
+            is_reported = is_quoted or controllers.names_object(text, finding.object)
+        else:
+            is_reported = is_quoted and _mentions_object(snapshot, text, finding.object)
+        if is_reported:
+            reports.append(finding)
+    return reports
+
+
+def _mentions_object(snapshot: Snapshot, text: str, ref: Ref) -> bool:
+    uid = get_mapping(snapshot.get(ref), "metadata").get("uid")
+    has_kind = ref.kind.partition(".")[0] in _WORD.findall(text)
+    return has_kind or bool(uid and uid in text) or controllers.names_object(text, ref)
+
+
+def is_part_of_failure(snapshot: Snapshot, workload: Ref, text: str, failures: Collection[Finding]) -> bool:
+    """Whether the findings of a failing workload quote an error or one of its kind, or the failure can cause it.
+
+    Healthy replicas and sidecars keep complaining that they cannot reach the container that is down.
+    """
+    pods = snapshot.derived(PodIndex).of.get(workload, ())
+    addresses = (get_mapping(snapshot.get(pod), "status").get("podIP") for pod in pods)
+    own_names = filter(None, ("localhost", "127.0.0.1", "::1", *(pod.name for pod in pods), *addresses))
+    if any(name in text for name in own_names) or (
+        origins.is_connection_failure(text) and workload.name in text
+    ):
+        return True
+    quotes = [
+        line
+        for finding in failures
+        for quote in (finding.message, *(evidence.text for evidence in list_log_evidence(finding)))
+        for line in quote.splitlines()
+    ]
+    rule, words = lines.match_rule(text), _WORD.findall(text)
+    return any(
+        (rule and lines.match_rule(quote) is rule)
+        or (FORBIDDEN_PATTERN.search(text) and FORBIDDEN_PATTERN.search(quote))
+        or " ".join(words) in " ".join(_WORD.findall(quote))
+        or controllers.repeats_message(text, quote)
+        for quote in quotes
+    )

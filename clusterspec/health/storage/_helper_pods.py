@@ -1,0 +1,52 @@
+"""Finds the pods with which a provisioner prepares a volume on a node. They are named after the PVC's UID."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from clusterspec.findings.finding import Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import get_containers
+from clusterspec.health.logs import crashes
+from clusterspec.health.logs.quotes import quote_log
+from clusterspec.health.logs.rules import PERMISSION_DENIED
+from clusterspec.health.scheduling.node_fit import node_of
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.jsonobjects import get_list, get_mapping
+
+
+def add_helper_failure(snapshot: Snapshot, finding: Finding) -> Finding:
+    """Add the error of a Pending PVC's helper pod. The provisioner itself reports only a timeout."""
+    uid = get_mapping(snapshot.get(finding.object), "metadata").get("uid")
+    helper = next((ref for ref in snapshot.of("Pod") if uid and ref.name.endswith(f"pvc-{uid}")), None)
+    if helper is None:
+        return finding
+    pod = snapshot.get(helper)
+    for container in get_containers(pod):
+        log = snapshot.log(helper, container["name"])
+        if crashes.error_lines(log):
+            error = crashes.find_key_line(log)
+            return replace(
+                finding,
+                message=f"its helper {helper} fails: {error}",
+                remediation=_advise_on_helper(snapshot, helper, error),
+                evidence=(*finding.evidence, quote_log(helper, container["name"], error)),
+                related=(*finding.related, helper),
+            )
+    return replace(
+        finding,
+        remediation=f"Find out why its helper pod does not finish: `{helper.kubectl('describe')}`",
+        because=(*finding.because, helper),
+    )
+
+
+def _advise_on_helper(snapshot: Snapshot, helper: Ref, error: str) -> str:
+    pod = snapshot.get(helper)
+    paths = (get_mapping(volume, "hostPath").get("path") for volume in get_list(pod, "spec", "volumes"))
+    path = next((path for path in paths if path and path in error), "")
+    if path and crashes.classify_failure_line(error) is PERMISSION_DENIED:
+        return (
+            f"Make {path} on {node_of(pod)} writable for containers: check its owner, its mount options and, "
+            "with SELinux, that it has the type container_file_t."
+        )
+    return f"Compare the error with the helper pod's command and volumes: `{helper.kubectl('describe')}`"
