@@ -178,7 +178,7 @@ def test_a_ready_replica_of_a_failing_workload_is_reported_only_for_another_erro
     error, is_warning, tmp_path, capsys
 ):
     name = "rabbitmq-definitions-are-not-json"
-    items = read_items(name)
+    items = [item for item in read_items(name) if item["kind"] not in {"Service", "EndpointSlice"}]
     replica = copy.deepcopy(select_kind(items, "Pod")[0])
     replica["metadata"].update(name="rabbitmq-1", uid="replica")
     replica["status"].update(podIP="10.244.0.99")
