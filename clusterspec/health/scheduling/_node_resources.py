@@ -13,6 +13,8 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.fields import occupies_node
 from clusterspec.text import join_with_and
 
+PORT_IN_USE = "free ports"
+"""The words with which the scheduler reports a host port conflict."""
 _SERVICE_LB_LABEL = "svccontroller.k3s.cattle.io/svcname"
 
 

@@ -11,7 +11,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import get_labels
 from clusterspec.health.nodes import roles
-from clusterspec.health.scheduling import node_fit
+from clusterspec.health.scheduling import _node_resources, node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.conditions import get_condition
@@ -57,8 +57,9 @@ _SPREAD = Obstacle(
     "Lower its replicas, relax its anti-affinity or topology spread constraint, or add a node.",
 )
 # 1 node(s) didn't have free ports for the requested pod ports
-PORT_IN_USE = Obstacle(
-    r"free ports", "Find the pod that uses its host port: `kubectl get pods --all-namespaces -o wide`"
+_PORT = Obstacle(
+    _node_resources.PORT_IN_USE,
+    "Find the pod that uses its host port: `kubectl get pods --all-namespaces -o wide`",
 )
 # 1 node(s) didn't match pod affinity rules
 _POD_AFFINITY = Obstacle(
@@ -78,7 +79,7 @@ _UNSEEN_LABELS = Obstacle(
     "",
     "Compare its nodeSelector and affinity with the labels of the nodes: `kubectl get nodes --show-labels`",
 )
-_POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, PORT_IN_USE, _POD_AFFINITY)
+_POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, _PORT, _POD_AFFINITY)
 _NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)
 _OBSTACLES_BY_PRIORITY = (UNBOUND_PVC, *_POD_OBSTACLES, _UNKNOWN, VOLUME_AFFINITY, *_NODE_OBSTACLES)
 """Obstacles, most informative first.

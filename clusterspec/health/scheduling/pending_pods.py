@@ -184,7 +184,7 @@ def _report_unschedulable_pod(
     if obstacle is obstacles.INSUFFICIENT_RESOURCES:
         facts += _describe_requests(spec, verdict.facts)
     shortage = _node_resources.explain_missing_device(snapshot, ref, str(scheduled_condition.get("message")))
-    if obstacle is obstacles.PORT_IN_USE:
+    if obstacle.pattern == _node_resources.PORT_IN_USE:
         shortage = shortage or _node_resources.explain_taken_port(snapshot, workload, ref, eligible)
     facts += [shortage.fact] if shortage else ()
     if conflict:
