@@ -11,6 +11,14 @@ VENV := .venv
 RUN := $(VENV)/bin/python
 # pytest's options for the specification, for example: make bootstrap OPTIONS="-n 3 --keep".
 OPTIONS ?= -n auto
+# Where the lab runs. docker, podman, or 1 for either: in a container. 0: on this machine, which is the default for root.
+CONTAINER :=
+IN_CONTAINER := $(filter-out 0,$(or $(CONTAINER),$(shell id -u)))
+# Not from the environment: zsh sets HOST.
+HOST := workstation
+COMMAND :=
+quote = '$(subst ','\'',$(1))'
+SHELL_ARGUMENTS = $(call quote,$(HOST)) $(if $(value COMMAND),sh -c $(call quote,$(value COMMAND)))
 # A process that was killed, or left by os._exit(0), cannot report its own end.
 FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
@@ -32,7 +40,43 @@ REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_su
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap corpus coverage help image lab-down lab-purge lab-up lint lock mutation pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
+.PHONY: architecture artifacts bench bootstrap corpus coverage help image lab-down lab-purge lab-shell lab-up lint lock mutation pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
+
+ifdef IN_CONTAINER
+
+bootstrap lab-down lab-purge lab-up quickstart run:
+	@exec .devcontainer/lab.sh $(call quote,$(CONTAINER)) $@ $(call quote,KEEP=$(KEEP)) $(call quote,OPTIONS=$(value OPTIONS))
+
+lab-shell:
+	@exec .devcontainer/lab.sh $(call quote,$(CONTAINER)) $@ $(SHELL_ARGUMENTS)
+
+else
+
+bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
+	$(RUN) -m pytest $(OPTIONS)
+	$(FINISHED)
+
+lab-down: ## remove the lab, but keep its persistent keys (layer 00)
+	$(RUN) -m provisioning down
+
+lab-purge: ## remove every lab on this machine, including the persistent keys and the cache
+	$(RUN) -m clusterspec lab purge --yes
+
+lab-shell: ## open a shell on the lab's workstation, or on HOST; COMMAND: run that instead
+	@PATH="$(abspath $(VENV))/bin:$$PATH" clusterspec lab shell $(SHELL_ARGUMENTS)
+
+lab-up: setup-lab ## build the lab and keep it running
+	$(RUN) -m provisioning up
+
+quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
+	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- --suite=examples/gitea $(OPTIONS)
+	@$(FINISHED)
+
+run: setup-lab ## build the full lab from scratch, test it, write reports/out/index.html; KEEP=1: keep the lab
+	@$(RUN) -m clusterspec lab run $(if $(KEEP),--keep) -- $(OPTIONS)
+	@$(FINISHED)
+
+endif
 
 architecture: setup ## generate the diagrams in docs/architecture.md from the code
 	$(RUN) -m tests.architecture.diagrams
@@ -43,10 +87,6 @@ artifacts: setup-lab ## build the programs and images of the lab (cached by cont
 bench: artifacts ## measure the build time and the API outage three times; print the medians
 	$(RUN) -m bench
 
-bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
-	$(RUN) -m pytest $(OPTIONS)
-	$(FINISHED)
-
 corpus: setup ## replay recorded incidents and healthy clusters; print the results per rule; VERBOSE=1: list each miss
 	@$(RUN) -m bench.corpus $(if $(VERBOSE),-v)
 
@@ -56,19 +96,10 @@ coverage: setup ## print the branch coverage of the unit tests, or of TESTS, for
 	$(RUN) -m tests.branch_coverage
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST) | sort
 
 image: setup-image ## build the OCI image for nightly runs in Kubernetes; PUSH=REGISTRY/NAME:TAG: also push it
 	$(RUN) -m provisioning.image $(if $(PUSH),--push=$(PUSH))
-
-lab-down: ## remove the lab, but keep its persistent keys (layer 00)
-	$(RUN) -m provisioning down
-
-lab-purge: ## remove every lab on this machine, including the persistent keys and the cache
-	$(RUN) -m clusterspec lab purge --yes
-
-lab-up: setup-lab ## build the lab and keep it running
-	$(RUN) -m provisioning up
 
 lint: setup ## check style, types, spelling, imports, and dead code
 	$(VENV)/bin/ruff check .
@@ -116,10 +147,6 @@ proof-variants: setup-lab ## run the end-to-end tests that are too heavy for CI;
 quick: setup-test lint ## run the style and type checks, the unit tests and the architecture tests
 	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
 
-quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
-	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- --suite=examples/gitea $(OPTIONS)
-	@$(FINISHED)
-
 reference: setup ## generate the rule reference, the inventory reference and the inventory's JSON schema
 	$(RUN) -m inventory.reference
 	$(RUN) -m clusterspec.cli.reference
@@ -129,10 +156,6 @@ report: ## re-evaluate the latest run and write its report
 
 rights: setup ## update the permissions and roles in deploy/rbac from the latest run, or from RUN_DIR
 	$(RUN) -m reports rights --save $(RUN_DIR)
-
-run: setup-lab ## build the full lab from scratch, test it, write reports/out/index.html; KEEP=1: keep the lab
-	@$(RUN) -m clusterspec lab run $(if $(KEEP),--keep) -- $(OPTIONS)
-	@$(FINISHED)
 
 # For another target, only the environment. By itself, also the packages that this user can get on this machine.
 setup: ## create the Python environment; as root, also build the lab's Debian system

@@ -3,6 +3,7 @@
 #   $1 the Python to use, $2 the folder of the virtual environment, or - for none, $3 the level:
 #     python         no packages; needs neither root nor Debian
 #     unit           like python, but only the wheels that `make test` needs
+#     host           the packages of that level in debian-packages.txt, without a check of the machine: for an image
 #     test, image    the packages of that level in debian-packages.txt. If some are missing, root gets them as for
 #                    the lab; without an environment, or where no namespace can be made, they are installed here
 #     lab            checks the machine first, and installs here only what is missing of the level host; the other
@@ -140,7 +141,7 @@ install_wheels() {
 command -v "$python" >/dev/null || fail "$python was not found" "install Python 3.11 or newer, or set its path: make PYTHON=PATH"
 subset=
 case $level in
-python | test | image) ;;
+python | host | test | image) ;;
 unit) subset=unit ;;
 minimal)
     check_host --minimal
@@ -152,7 +153,7 @@ lab) check_host ;;
     if is_root && has_apt; then level=test; fi
     if check_host 2>/dev/null; then level=lab; fi
     ;;
-*) fail "unknown setup level $level" "use python, unit, test, image, minimal or lab" ;;
+*) fail "unknown setup level $level" "use python, unit, host, test, image, minimal or lab" ;;
 esac
 
 stamp=$venv/.ready${subset:+-$subset}

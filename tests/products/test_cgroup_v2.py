@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -19,6 +20,7 @@ from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, seed
 from clusterspec.provisioning.lab.images.staging import ImageSources
+from tests.products.container import workstation
 from tests.products.guest import qemu
 
 STAGES = "env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -m tests.products.guest.smallest"
@@ -27,19 +29,37 @@ SERVICE = (
 )
 DOCKER = "iptables -P FORWARD DROP && sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.default.rp_filter=1"
 BRIDGE_FILTER = "/proc/sys/net/bridge/bridge-nf-call-iptables"
+SCENARIOS = (
+    "steps/bootstrap/turnkey.py steps/dns/zone_replication.py "
+    "--scenario=units-converge-without-help --scenario=axfr-complete"
+)
 LIMIT = str(32 * 2**20)
 HOST = """
 iptables --list-rules; ip -brief link; ls /sys/fs/cgroup | grep clusterspec; cat /sys/kernel/security/apparmor/profiles
 """
 # The host has just verified the cache. Hashing its gigabytes again under emulation would take a quarter of an hour.
 MARK_CACHE_VERIFIED = """
-import json, pathlib
+import json, pathlib, sys
 from clusterspec.provisioning.lab.artifacts import cache
-for manifest in pathlib.Path("/cache").glob("*/artifacts/*/manifest.json"):
+for manifest in pathlib.Path(sys.argv[1]).glob("*/artifacts/*/manifest.json"):
     entry = manifest.parent
     stamp = entry.parent / ".locks" / f"{entry.name}.verified"
     stamp.parent.mkdir(exist_ok=True)
     stamp.write_text(cache._metadata_hash(entry, json.loads(manifest.read_text())["key"]))
+"""
+# $0 is the workstation's folder, and $1 its user. It prints the PID of a process in the engine's network namespace.
+START_ENGINE = """
+export SYSTEM=$0/system SEED=$0/seed SHARED=$0/home RESOLVER=127.0.0.1 OUTER_NETWORK=$(readlink /proc/1/ns/net)
+echo +cpu +cpuset +io +memory +pids >/sys/fs/cgroup/cgroup.subtree_control
+mkdir /sys/fs/cgroup/engine
+cd /mnt/checkout
+{
+    sleep infinity | unshare --net sh provisioning/lab/scripts/power_on.sh /proc/self/ns/net \\
+        "$PWD/tests/products/throwaway/engine.sh" "$0" /sys/fs/cgroup/engine &
+} >/dev/ttyS0 2>&1
+timeout 60 sh -c 'until [ -S "$0" ]; do sleep 1; done' "$0/socket/docker.sock"
+chown "$1" "$0/socket/docker.sock"
+echo $!
 """
 
 
@@ -76,6 +96,19 @@ def copy_minimal_cache(shared: Path, root: Path, _work: Path, _system: Path) -> 
     ]
     (store := root / "cache" / cache.default_root().name / "artifacts").mkdir(parents=True)
     subprocess.run(["cp", "--archive", *entries, store], check=True)
+
+
+def copy_workstation(shared: Path, root: Path, _work: Path, _system: Path) -> None:
+    """Put Docker with the lab's image and volume on the guest's disk. Building them there would take too long."""
+    shared.mkdir()
+    (target := root / "workstation").mkdir()
+    with workstation.start_workstation("docker") as user:
+        user.prepare_environment()
+        parts = [user.folder / name for name in ("bin", "data", "home", "seed", "system")]
+        subprocess.run(["cp", "--archive", "--link", *parts, target], check=True)
+        (target / "path").write_text(str(user.folder))
+    (target / "bin/make").unlink()
+    shutil.copy("/usr/bin/make", target / "bin")
 
 
 @pytest.fixture
@@ -116,6 +149,17 @@ def observed(output: str) -> dict[str, Any]:
     return {stage: seen for line in lines for stage, seen in line.items()}
 
 
+def mark_cache_verified(guest: qemu.Guest, folder: str) -> None:
+    guest.run(f"env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -c '{MARK_CACHE_VERIFIED}' {folder}")
+
+
+def check_verdicts(guest: qemu.Guest, run_dir: Path) -> None:
+    results = json.loads(guest.run(shlex.join(["cat", str(run_dir / "results.json")])))
+    verdicts = {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
+    expected = {"units-converge-without-help": "pass", "axfr-complete[the VPS]": "pass"}
+    assert verdicts == expected, guest.console.read_text()[-8000:]
+
+
 def test_cgroup_v2_with_systemd_runs_the_smallest_lab(guest: qemu.Guest) -> None:
     stock = "stat -fc %T /sys/fs/cgroup; cat /proc/1/comm /sys/module/apparmor/parameters/enabled; ls /sys/class/net"
     assert guest.run(stock).split() == ["cgroup2fs", "systemd", "Y", "lo"]
@@ -151,18 +195,38 @@ def test_the_minimal_lab_bootstraps_and_transfers_its_zone(guest: qemu.Guest) ->
     guest.run(f"{DOCKER} && apparmor_parser --skip-cache /etc/apparmor.d")
     before = guest.run(HOST)
     assert "(enforce)" in before
-    guest.run(f"env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -c '{MARK_CACHE_VERIFIED}'")
+    mark_cache_verified(guest, "/cache")
 
     guest.run(
         "systemd-run --quiet --scope --slice=user-0 env -C /mnt/checkout HOME=/root CLUSTERSPEC_CACHE=/cache "
         "PYTHONPATH=/mnt/packages PATH=$PATH:$(echo /cache/*/artifacts/kubernetes-*) "
         "python3.11 -m pytest -p no:cacheprovider --variant=minimal --run-dir=/out "
-        "steps/bootstrap/turnkey.py steps/dns/zone_replication.py "
-        "--scenario=units-converge-without-help --scenario=axfr-complete 2>&1 | cat >/dev/ttyS0"
+        f"{SCENARIOS} 2>&1 | cat >/dev/ttyS0"
     )
 
-    results = json.loads(guest.run("cat /out/results.json"))
-    verdicts = {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
-    expected = {"units-converge-without-help": "pass", "axfr-complete[the VPS]": "pass"}
-    assert verdicts == expected, guest.console.read_text()[-8000:]
+    check_verdicts(guest, Path("/out"))
+    assert guest.run(HOST) == before
+
+
+@pytest.mark.parametrize("guest", [copy_workstation], indirect=True, ids=["container"])
+def test_the_minimal_lab_does_the_same_in_a_container(guest: qemu.Guest) -> None:
+    assert guest.run("stat -fc %T /sys/fs/cgroup; cat /proc/1/comm").split() == ["cgroup2fs", "systemd"]
+    # The Python environment in the volume belongs to the checkout's path.
+    folder = Path(guest.run("cat /workstation/path"))
+    guest.run(f"mkdir -p {folder} && mount --bind /workstation {folder}")
+    mark_cache_verified(guest, f"{folder}/data/volumes/{workstation.VOLUME}/_data/cache")
+    before = guest.run(HOST)
+    pid = int(guest.run(f"sh -euc {shlex.quote(START_ENGINE)} {folder} {workstation.USER}"))
+    user = workstation.Workstation(folder, "docker", pid)
+
+    def build_line(*argv: str) -> str:
+        return shlex.join(user.build_command(*argv))
+
+    assert guest.run(build_line("docker", "info", "--format={{.CgroupVersion}}")) == "2"
+    quickstart = build_line("make", "quickstart", f"OPTIONS=--run-dir=reports/out/guest {SCENARIOS}")
+    guest.run(f"{quickstart} 2>&1 | cat >/dev/ttyS0")
+
+    check_verdicts(guest, user.checkout / "reports/out/guest")
+    assert guest.run(f"find {folder}/home ! -uid {workstation.USER}") == ""
+    assert guest.run(build_line("docker", "ps", "--all", "--quiet")) == ""
     assert guest.run(HOST) == before

@@ -15,6 +15,13 @@ _PACKAGES = (
     *("base-files", "bash", "dash", "coreutils", "findutils", "grep", "sed", "mawk", "tar", "hostname"),
     *("mount", "util-linux", "libc-bin", "procps", "busybox-static", "netbase", "etcd-server"),
 )
+_PACKAGES_BY_ENGINE = {
+    "docker": _PACKAGES,
+    "podman": (
+        *("podman", "netavark", "nftables"),
+        *(name for name in _PACKAGES if not name.startswith(("docker", "container", "etcd"))),
+    ),
+}
 _LINKS = {
     **{
         f"usr/sbin/{family}{action}": "xtables-nft-multi"
@@ -26,15 +33,15 @@ _LINKS = {
 
 
 @cache
-def unpack_system() -> Path:
-    """Return a root file system with Docker, containerd and the shell tools. No package script has run in it."""
-    layout = CacheLayout(caches.default_root())
+def unpack_system(engine: str = "docker") -> Path:
+    """Return a root file system with Docker or Podman and the shell tools. No package script has run in it."""
+    layout, packages = CacheLayout(caches.default_root()), _PACKAGES_BY_ENGINE[engine]
 
     def unpack(folder: Path) -> None:
-        log, scratch, root = layout.log("docker"), folder / "scratch", folder / "root"
+        log, scratch, root = layout.log(engine), folder / "scratch", folder / "root"
         scratch.mkdir()
         source = mirrors.prepare(scratch, log, lambda: None, _SUITE)
-        options = ["--variant=extract", f"--include={','.join(_PACKAGES)}"]
+        options = ["--variant=extract", f"--include={','.join(packages)}"]
         processes.run(
             [*source.command, *options, _SUITE, str(root), *source.mirrors], log=log, called="mmdebstrap"
         )
@@ -53,5 +60,5 @@ def unpack_system() -> Path:
         for name in ("hostname", "resolv.conf"):
             (root / "etc" / name).write_text("")
 
-    key = caches.key({"packages": " ".join((_SUITE, *_PACKAGES)).encode()})
-    return layout.store.obtain("docker", key, unpack) / "root"
+    key = caches.key({"packages": " ".join((_SUITE, *packages)).encode()})
+    return layout.store.obtain(engine, key, unpack) / "root"

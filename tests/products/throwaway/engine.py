@@ -7,7 +7,7 @@ import shlex
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -79,14 +79,37 @@ def start_engine(folder: Path, seed: Path) -> Iterator[Engine]:
     assert not (machine.CGROUPS / "cgroup.controllers").exists(), "the engine of these tests needs cgroup v1"
     system = debian.unpack_system()
     _install_clients(folder, system)
+    with (
+        start_production(folder) as production,
+        start_daemon(folder, system, seed, connect=production.connect_network) as pid,
+    ):
+        engine = Engine(folder, pid, production)
+        _import_node_image(engine, system)
+        yield engine
+
+
+@contextmanager
+def start_daemon(
+    folder: Path,
+    system: Path,
+    seed: Path,
+    *,
+    shared: Path | None = None,
+    connect: Callable[[int], object] = lambda _pid: None,
+) -> Iterator[int]:
+    """Start the Docker or Podman of `system`, and yield the PID of a process in its network namespace.
+
+    That namespace has no link unless `connect` adds one. Containers can mount the folder `shared` by its path.
+    """
     environment = {
         "PATH": os.environ["PATH"],
         "SYSTEM": str(system),
         "SEED": str(seed),
+        "SHARED": str(shared or ""),
         "RESOLVER": RESOLVER,
         "OUTER_NETWORK": str(Path("/proc/self/ns/net").readlink()),
     }
-    with start_production(folder) as production, _create_cgroups() as cgroups:
+    with _create_cgroups() as cgroups:
         power_on = [
             "sh",
             machine.SCRIPTS / "power_on.sh",
@@ -103,17 +126,23 @@ def start_engine(folder: Path, seed: Path) -> Iterator[Engine]:
             bufsize=0,
         ) as init:
             assert init.stdout.readline() == b"ready\n"
-            production.connect_network(init.pid)
+            connect(init.pid)
             init.stdin.write(b"\n")
-            engine = Engine(folder, init.pid, production)
 
             def has_socket() -> bool:
                 assert init.poll() is None, "the engine has exited"
                 return (folder / "socket/docker.sock").exists()
 
-            eventually(has_socket, bool, expected="Docker listens", timeouts=_TIMEOUTS)
-            _import_node_image(engine, system)
-            yield engine
+            eventually(has_socket, bool, expected="the engine listens", timeouts=_TIMEOUTS)
+            yield init.pid
+
+
+def install_client(file: Path, system: Path) -> None:
+    """Write a script that runs the program of the same name in `system`."""
+    libraries = system / "usr/lib/x86_64-linux-gnu"
+    argv = [libraries / "ld-linux-x86-64.so.2", "--library-path", libraries, system / "usr/bin" / file.name]
+    file.write_text(f'#!/bin/sh\nexec {shlex.join(map(str, argv))} "$@"\n')
+    file.chmod(0o755)
 
 
 def _install_clients(folder: Path, system: Path) -> None:
@@ -123,10 +152,7 @@ def _install_clients(folder: Path, system: Path) -> None:
     (folder / "bin/kind").symlink_to(built.programs("kind") / "kind")
     for name in ("kubectl", "kustomize"):
         (folder / "bin" / name).symlink_to(conda.programs(name) / name)
-    libraries = system / "usr/lib/x86_64-linux-gnu"
-    docker = [libraries / "ld-linux-x86-64.so.2", "--library-path", libraries, system / "usr/bin/docker"]
-    (folder / "bin/docker").write_text(f'#!/bin/sh\nexec {shlex.join(map(str, docker))} "$@"\n')
-    (folder / "bin/docker").chmod(0o755)
+    install_client(folder / "bin/docker", system)
 
 
 @contextmanager
