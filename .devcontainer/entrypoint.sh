@@ -56,7 +56,7 @@ interrupt) signal_command INT ;;
 has-lab) has_lab ;;
 shell)
     trap : INT
-    trap restore_ownership EXIT
+    trap 'signal_command 0 || restore_ownership' EXIT
     PATH=$2/bin:$PATH clusterspec lab shell "${@:3}"
     ;;
 down)

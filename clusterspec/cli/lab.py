@@ -119,6 +119,18 @@ def _interrupt(_signal: int, _frame: object) -> NoReturn:
     raise KeyboardInterrupt
 
 
+def _hand_over_to_container(target: str, *arguments: str) -> None:
+    """Replace this process with the container's launcher if the user is not root, and so cannot have another lab."""
+    if paths.CHECKOUT is None or sys.platform != "linux" or os.geteuid() == 0:
+        return
+    from clusterspec.provisioning.lab.provider import NAME_VARIABLE
+
+    launcher = paths.CHECKOUT / ".devcontainer/lab.sh"
+    # The container has only the checkout's own lab.
+    if launcher.exists() and not os.environ.get(NAME_VARIABLE):
+        os.execv(launcher, [str(launcher), "", target, *arguments])  # noqa: S606 - the project's own script
+
+
 def up(args: argparse.Namespace) -> CommandResult:
     """Build the lab, or converge the running one."""
     extras.require("lab")
@@ -153,6 +165,7 @@ def up(args: argparse.Namespace) -> CommandResult:
 
 def down(args: argparse.Namespace) -> CommandResult:
     """Remove the lab."""
+    _hand_over_to_container("lab-down")
     provider, started = _create_provider(args), time.monotonic()
     provider.destroy()
     seconds = time.monotonic() - started
@@ -259,6 +272,8 @@ def status(args: argparse.Namespace) -> CommandResult:
 
 def shell(args: argparse.Namespace) -> NoReturn:
     """Replace this process with a shell or a command on a lab host."""
+    variants = [f"--variant={name}" for name in getattr(args, "variant", ())]
+    _hand_over_to_container("lab-shell", *variants, args.host, *args.words)
     provider = _create_provider(args)
     from clusterspec.inventory.problem import UserError
     from clusterspec.probes.network import proxy_variables

@@ -160,10 +160,13 @@ class Terminal:
 
         """
         from clusterspec.provisioning.lab.artifacts import build_display
+        from clusterspec.provisioning.lab.units import discovery
 
+        variants = options.get_inventory(self._config).cluster.variants
         stage = UnitsStage("using the running lab", 0.0, {}, total)
         if from_nothing:
-            stage = units.create_build_stage(total, durations.load_durations(self._config)[BUILD])
+            names = [unit.name for unit in discovery.discover(variants)] if variants else []
+            stage = units.create_build_stage(total, durations.load_durations(self._config)[BUILD], names)
         with self.display.lock:
             self.display.outlook.ahead += [self._removal] if removed else []
             self.display.stage(stage)
@@ -171,7 +174,6 @@ class Terminal:
             self.display, stage, verbose=self._verbosity > 0
         )
         try:
-            variants = options.get_inventory(self._config).cluster.variants
             with build_display.report_to_display(self.display, reference.estimate_slowness(), variants):
                 yield
         finally:

@@ -52,6 +52,12 @@ _UNSUPPORTED_FILE_SYSTEMS = re.compile(
 )
 _USE_VM_ADVICE = "run the lab in a virtual machine with Debian or Ubuntu for x86-64"
 _PRIVILEGED_ADVICE = "start the container in privileged mode, or use a virtual machine"
+# .devcontainer/lab.sh prints the same text on a machine without Python.
+_ALTERNATIVES = """\
+Alternatives:
+  - Run `make quickstart` in this repository's devcontainer on a hosted x86-64 machine: docs/lab.md#in-a-container
+  - Diagnose a recorded cluster: `clusterspec check --snapshot example`
+  - Test a web application, without a cluster: `clusterspec init URL`"""
 
 
 class Obstacle(NamedTuple):
@@ -178,7 +184,10 @@ def _check_privileges(system: HostSystem) -> Iterator[Obstacle]:
             "run `umask 022` first",
         )
     if status("Uid").split()[1:2] != ["0"]:
-        yield Obstacle("this user is not root", "run the command as root")
+        yield Obstacle(
+            "this user is not root",
+            "run the command as root, or use `make quickstart`, which can run the lab in a container",
+        )
     elif system.read("proc/self/uid_map").split() not in ([], ["0", "0", "4294967295"]):
         yield Obstacle("this process is root only in a user namespace, not on the host", _PRIVILEGED_ADVICE)
     elif missing := [name for name, bit in _CAPABILITIES.items() if not int(status("CapEff"), 16) >> bit & 1]:
@@ -314,6 +323,7 @@ def report(host_obstacles: list[Obstacle]) -> str:
     for advice in dict.fromkeys(obstacle.change for obstacle in host_obstacles):
         lines += [f"* {obstacle.says}" for obstacle in host_obstacles if obstacle.change == advice]
         lines.append(f"  to do: {advice}")
+    lines.append(_ALTERNATIVES)
     lines.append("Testing your own cluster needs none of this: docs/your-cluster.md")
     return "\n".join(lines)
 

@@ -20,12 +20,13 @@ from clusterspec.redaction.redactor import Redactor
 @contextlib.contextmanager
 def show_lab_progress(provider: LabProvider) -> Generator[Path]:
     """Show the provider's progress on standard error during this block, and yield the path of the detailed log."""
-    unit_count, is_running, redactor = len(provider.units()), bool(provider.generation()), Redactor()
+    names = [unit.name for unit in provider.units()]
+    unit_count, is_running, redactor = len(names), bool(provider.generation()), Redactor()
     # The stage counts finished bootstrap steps (units). The outlook estimates the remaining time.
     stage = (
         UnitsStage("converging the running lab", 0.0, {}, unit_count)
         if is_running
-        else units.create_build_stage(unit_count)
+        else units.create_build_stage(unit_count, names=names)
     )
     outlook = TimeEstimator(slowness=reference.estimate_slowness())
     outlook.guessed = is_running

@@ -11,6 +11,7 @@ import math
 import os
 import threading
 import time
+from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
@@ -28,6 +29,8 @@ _REDRAW_SECONDS = 0.5
 _FORECAST_INTERVAL_SECONDS = 2.0
 """Seconds between two estimates of the remaining time. Each estimate simulates the rest of the run."""
 _LOG_FORECAST_INTERVAL_SECONDS = 15.0
+_MIN_OBSERVED_SECONDS = 30.0
+"""Seconds for which the estimate must have been compared with the real pace before it is shown."""
 _STALE_SECONDS = 7.0
 """Seconds without a report after which a wait counts as finished. Waits report at least every five seconds."""
 _MAX_LINE_LENGTH = 200
@@ -102,6 +105,8 @@ class ProgressDisplay:
         self._stream, self._redact, self._poll, self._clock = stream, redact, poll, clock
         self._started_at = self._printed_at = clock()
         self._seconds_left, self._estimated_at, self._fraction_done = 0.0, -math.inf, 0.0
+        self._estimates: deque[tuple[float, float]] = deque()
+        self._is_estimate_confirmed = False
         self._tasks: dict[str, _Task] = {}
         self._screen: StatusArea | None = None
         self._ended = threading.Event()
@@ -185,6 +190,7 @@ class ProgressDisplay:
                 _FORECAST_INTERVAL_SECONDS if self.is_live else _LOG_FORECAST_INTERVAL_SECONDS
             ):
                 self._seconds_left, self._estimated_at = outlook.left(), elapsed
+                self._is_estimate_confirmed = self._compare_with_pace(elapsed, self._seconds_left)
                 self._fraction_done = max(self._fraction_done, elapsed / (elapsed + self._seconds_left + 1))
             for what, work in tuple(self._tasks.items()):
                 if now - work.reported > _STALE_SECONDS:
@@ -199,10 +205,22 @@ class ProgressDisplay:
                 outlook.stage.name if outlook.stage else "starting",
                 outlook.stage.count if outlook.stage else "",
                 elapsed,
-                "" if outlook.guessed else format_time_left(self._seconds_left),
+                format_time_left(self._seconds_left)
+                if self._is_estimate_confirmed and not outlook.guessed
+                else "",
                 None if outlook.guessed else self._fraction_done,
                 tuple(sorted(rows, key=lambda row: -row.seconds)),
             )
+
+    def _compare_with_pace(self, elapsed: float, seconds_left: float) -> bool:
+        """Record an estimate, and return whether it has recently fallen at least half as fast as time has passed."""
+        self._estimates.append((elapsed, seconds_left))
+        # A long estimate fluctuates more, so it is compared over a longer period.
+        period = max(2 * _MIN_OBSERVED_SECONDS, seconds_left / 4)
+        while len(self._estimates) > 1 and self._estimates[1][0] <= elapsed - period:
+            self._estimates.popleft()
+        then, left_then = self._estimates[0]
+        return elapsed - then >= _MIN_OBSERVED_SECONDS and left_then - seconds_left >= (elapsed - then) / 2
 
     def tick(self) -> None:
         """Redraw, and report the state if a minute has passed."""

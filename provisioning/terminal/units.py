@@ -7,6 +7,7 @@ component. Units are grouped into layers.
 from __future__ import annotations
 
 import math
+from collections.abc import Collection
 
 from clusterspec.probes.describe import describe_current
 from clusterspec.provisioning.events import Outcome, PhaseEvent, WaitEvent
@@ -15,19 +16,39 @@ from clusterspec.provisioning.terminal.display import ProgressDisplay
 from clusterspec.provisioning.terminal.forecast import UnitsStage
 
 BUILD_STAGE_NAME = "building the lab"
+_PROGRAMS_BY_PRODUCT = {
+    "authentik": "keycloak",
+    "harbor": "docker_registry",
+    "ingress_nginx": "traefik",
+    "loki": "victoria_logs",
+    "vault": "openbao",
+}
+"""Units are named after the products of the reference platform, but the lab starts these substitutes."""
 
 
-def create_build_stage(total: int, seconds: float | None = None) -> UnitsStage:
+def _label_unit(unit: str) -> str:
+    for product, program in _PROGRAMS_BY_PRODUCT.items():
+        if unit == product or unit.startswith(f"{product}_"):
+            return program + unit.removeprefix(product)
+    return unit
+
+
+def create_build_stage(total: int, seconds: float | None = None, names: Collection[str] = ()) -> UnitsStage:
     """Return the progress stage for a fresh lab build of ``total`` units.
 
     ``seconds`` is the expected build time. It defaults to the time measured on the reference machine.
+    ``names`` are the units of this build, if it may lack some of the default lab's.
     """
     durations = reference.load()
     seconds = durations.build if seconds is None else seconds
     return UnitsStage(
         BUILD_STAGE_NAME,
         seconds,
-        {name: end * seconds / durations.build for name, end in durations.units.items()},
+        {
+            name: end * seconds / durations.build
+            for name, end in durations.units.items()
+            if name in names or not names
+        },
         total,
     )
 
@@ -35,7 +56,10 @@ def create_build_stage(total: int, seconds: float | None = None) -> UnitsStage:
 def format_outcome(event: PhaseEvent) -> str:
     """Format a unit's outcome as one line."""
     detail = f": {event.detail.strip().splitlines()[0]}" if event.detail.strip() else ""
-    return f"  {f'{event.layer}/{event.unit}':<50} {event.outcome:<9} {event.seconds:6.1f} s{detail}"
+    label = _label_unit(event.unit)
+    if label != event.unit and event.outcome is Outcome.FAILED:
+        label += f" (unit {event.unit})"  # the error and the report use this name
+    return f"  {f'{event.layer}/{label}':<50} {event.outcome:<9} {event.seconds:6.1f} s{detail}"
 
 
 def describe_wait(expected: str, observed: object, within: float) -> str:
@@ -59,13 +83,13 @@ class BuildProgressListener:
         """Show the condition that a unit's readiness check is waiting for."""
         detail = describe_wait(wait.expected, wait.observed, wait.within)
         if not wait.is_for_artifacts:  # the display has a row for each artifact in progress
-            self._display.waits(wait.unit, detail, wait.elapsed)
-        self._log_detail(f"  … {wait.elapsed:4.0f} s, {wait.layer}/{wait.unit}: {detail}")
+            self._display.waits(_label_unit(wait.unit), detail, wait.elapsed)
+        self._log_detail(f"  … {wait.elapsed:4.0f} s, {wait.layer}/{_label_unit(wait.unit)}: {detail}")
 
     def finished(self, event: PhaseEvent) -> None:
         """Show the outcome of a unit."""
         with self._display.lock:
-            self._display.ends(event.unit)
+            self._display.ends(_label_unit(event.unit))
             if event.outcome is not Outcome.READY:
                 self._display.say(format_outcome(event), "red" if event.outcome is Outcome.FAILED else "dim")
             elif event.unit in self._printed_units:

@@ -51,6 +51,7 @@ def test_a_first_run_has_the_shipped_durations_and_renews_them(suite, monkeypatc
     file, load = suite.root / "reference.json", reference.load
     monkeypatch.setattr(reference, "load", lambda: shipped)
     monkeypatch.setattr(reference, "FILE", file)
+    monkeypatch.setattr("clusterspec.provisioning.terminal.display._MIN_OBSERVED_SECONDS", 0.0)
     suite.add("water/kettle")
     # Durations of other scenarios, as a check of a repository leaves them, must not be taken for all.
     suite.write("cache/clusterspec/durations/fake.json", json.dumps({"decision-one": 0.1}))

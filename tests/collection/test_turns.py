@@ -147,7 +147,8 @@ def test_what_is_not_known_cannot_be_touched(suite: Suite) -> None:
     assert "one of checkout, etcd, ingress" in result.stdout.str() + result.stderr.str()
 
 
-def test_durations_are_known_to_the_next_run(suite: Suite) -> None:
+def test_durations_are_known_to_the_next_run(suite: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("clusterspec.provisioning.terminal.display._MIN_OBSERVED_SECONDS", 0.0)
     for name in "abc":
         suite.add(f"water/{name}", KETTLE.replace("It is hot", f"{name} is hot"))
     first = suite.run("-v")

@@ -101,7 +101,7 @@ def copy_minimal_cache(shared: Path, root: Path, _work: Path, _system: Path) -> 
 def copy_workstation(shared: Path, root: Path, _work: Path, _system: Path) -> None:
     """Put Docker with the lab's image and volume on the guest's disk. Building them there would take too long."""
     shared.mkdir()
-    (target := root / "workstation").mkdir()
+    (target := root / "workstation").mkdir(parents=True)
     with workstation.start_workstation("docker") as user:
         user.prepare_environment()
         parts = [user.folder / name for name in ("bin", "data", "home", "seed", "system")]

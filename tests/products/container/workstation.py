@@ -63,7 +63,9 @@ class Workstation:
             "networks": len(self.run(self.client, "network", "ls", "--quiet").split()),
             "volumes": len(set(self.run(self.client, "volume", "ls", "--quiet").split()) - {VOLUME}),
             "links": Path(f"/proc/{self.pid}/net/dev").read_text().count("veth"),
-            "mounts": sum(point.endswith(("/merged", "/shm")) or "/netns/" in point for point in mount_points),
+            "mounts": sum(
+                point.endswith(("/merged", "/shm")) or "/netns/" in point for point in mount_points
+            ),
         }
 
     def list_foreign_files(self) -> list[Path]:
@@ -94,14 +96,21 @@ def list_minimal_entries() -> list[Path]:
     """Return the cache entries that `make quickstart` would download or build."""
     built = build.ensure(variants=["minimal"])
     rows = build.status(variants=["minimal"])
-    return [built.system.parent, built.image_seed.parent, conda.programs("kubectl"), *(row.entry for row in rows)]
+    return [
+        built.system.parent,
+        built.image_seed.parent,
+        conda.programs("kubectl"),
+        *(row.entry for row in rows),
+    ]
 
 
 def copy_checkout(target: Path) -> None:
     """Copy the project's files, including uncommitted ones, without its Python environment."""
     target.mkdir(parents=True)
     files = "git ls-files -z --cached --others --exclude-standard"
-    copy = f'{files} | tar --create --null --ignore-failed-read --files-from=- | tar --extract --directory="$0"'
+    copy = (
+        f'{files} | tar --create --null --ignore-failed-read --files-from=- | tar --extract --directory="$0"'
+    )
     subprocess.run(["bash", "-o", "pipefail", "-c", copy, target], cwd=paths.ROOT, check=True)
 
 

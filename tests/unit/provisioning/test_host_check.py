@@ -153,7 +153,7 @@ def test_all_causes_are_told_at_once_and_each_cure_once(tmp_path: Path) -> None:
     text = host_check.report(
         found(tmp_path, {"dev/kmsg": None, "proc/self/uid_map": "0 1 1"}, architecture="aarch64")
     )
-    assert [line[:7] for line in text.splitlines()[1:-1]] == [
+    assert [line[:7] for line in text.partition("Alternatives:")[0].splitlines()[1:]] == [
         "* the l",
         "  to do",
         "* this ",

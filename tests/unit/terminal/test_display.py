@@ -60,11 +60,64 @@ def test_a_log_has_a_line_for_the_stage_and_one_a_minute_and_the_file_has_all(tm
         display.note("still cold")
         display.tick()
     assert stream.getvalue().splitlines() == [
-        "boiling: about 10 min left",
+        "boiling",
         "  … 1:00 boiling: about 9 min left; the kettle (1:01): 60 degrees",
         "  … 2:00 boiling: about 8 min left; the kettle (2:01): 120 degrees",
     ]
     assert len((tmp_path / "details").read_text().splitlines()) == 133
+
+
+@pytest.mark.parametrize("expected", [45.0, 420.0, 3600.0])
+def test_an_estimate_that_does_not_fall_is_hidden_until_it_falls_again(expected):
+    display, clock = started(io.StringIO())
+    for clock.now in range(0, 1200, 15):
+        display.outlook.left = lambda: expected + 600
+        assert display.status().left == ""
+    for clock.now in range(1200, 1800, 15):
+        display.outlook.left = lambda: expected + 1800 - clock.now
+        shown = display.status().left
+    assert shown.endswith(" left")
+
+
+def test_an_estimate_is_hidden_within_a_minute_after_the_work_stalls():
+    display, clock = started(io.StringIO())
+    shown = {}
+    for clock.now in range(15, 600, 15):
+        display.outlook.left = lambda: max(600 - clock.now, 420)
+        shown[clock.now] = display.status().left
+    assert shown[180] == "about 7 min left"
+    assert not any(left for now, left in shown.items() if now >= 240)
+
+
+def test_a_build_of_some_units_is_nearly_over_when_they_are_ready():
+    stage = units.create_build_stage(2, 100.0, ["etcd", "gitea"])
+    stage.ready("etcd")
+    stage.ready("gitea")
+    assert stage.rest(90.0, 1.0) < 20
+
+
+@pytest.mark.parametrize(
+    ("unit", "label"),
+    [
+        ("authentik", "keycloak"),
+        ("ingress_nginx", "traefik"),
+        ("vault_oidc", "openbao_oidc"),
+        ("vaultwarden", "vaultwarden"),
+    ],
+)
+def test_progress_names_the_program_that_starts(unit, label):
+    stream = io.StringIO()
+    display, _ = started(stream)
+    listener = units.BuildProgressListener(display, UnitsStage("building", 0.0, {}, 1))
+    listener.waiting(WaitEvent("02", unit, "rolled out", None, 7.0, 60.0))
+    assert [row.what for row in display.status().rows] == [label]
+    listener.finished(PhaseEvent("b", "02", unit, 0.0, 1.5, Outcome.READY))
+    assert (stream.getvalue().split()[1], display.status().rows) == (f"02/{label}", ())
+
+
+def test_a_failed_substitute_is_also_named_as_in_the_error():
+    line = units.format_outcome(PhaseEvent("b", "02", "authentik", 0.0, 1.5, Outcome.FAILED))
+    assert line.split()[:4] == ["02/keycloak", "(unit", "authentik)", "failed"]
 
 
 def test_a_terminal_shows_the_stage_a_bar_and_the_waits_until_they_end():
@@ -121,7 +174,7 @@ def test_a_terminal_that_cannot_be_redrawn_is_a_log(monkeypatch, name, value):
     monkeypatch.setenv(name, value)
     stream = Terminal()
     started(stream)[0].tick()
-    assert stream.getvalue() == "boiling: about 10 min left\n"
+    assert stream.getvalue() == "boiling\n"
 
 
 def test_a_reader_that_is_gone_stops_nothing(tmp_path):
@@ -175,6 +228,6 @@ def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
         Console()(Tick("old", 1, 9, State.CACHED, 0))
         assert watch.stage is None
         list(threads.map(build, "abcdefgh"))
-    lines = sorted(each.split() for each in stream.getvalue().splitlines()[2:] if ":" not in each.split()[0])
+    lines = sorted(each.split() for each in stream.getvalue().splitlines() if "built" in each.split())
     assert lines == [[name, "built", "1:01"] for name in "abcdefgh"]
     assert sorted(json.loads(build_display.durations_file(tmp_path).read_text())) == list("abcdefgh")
