@@ -77,7 +77,7 @@ class Workstation:
         command = self.build_command("make", "quickstart", "OPTIONS=--collect-only --quiet")
         process = subprocess.run(command, capture_output=True, text=True, check=False)
         # make fails, because no run has finished.
-        assert "axfr-complete" in process.stdout, process.stdout + process.stderr
+        assert "tests collected" in process.stdout, process.stdout + process.stderr
 
     def seed_volume(self) -> None:
         """Put hard links to the minimal lab's artifacts into the volume, because nothing can be downloaded."""
