@@ -155,7 +155,11 @@ start_container() {
 # The client does not forward signals. It gets its own process group, so that it keeps printing after Ctrl-C.
 run_make() {
     local terminal='' client status=0 interrupted
-    if [ -t 1 ] && [ -t 2 ]; then terminal=--tty; fi
+    if [ -t 1 ] && [ -t 2 ]; then
+        terminal=--tty
+        # Podman reads the terminal's size only from its input.
+        [ "$engine" = docker ] || terminal+=" --env=COLUMNS=$(stty size <&2 2>/dev/null | cut -d ' ' -f 2 || true)"
+    fi
     trap 'interrupted=yes; "$engine" exec "$container" $entrypoint interrupt >/dev/null 2>&1 || true' INT TERM HUP
     set -m
     # shellcheck disable=SC2046
