@@ -1,4 +1,4 @@
-"""The minimal lab in a container of Debian's Docker and Podman, started by a user who is not root.
+"""The lab in a container of Debian's Docker and Podman, started by a user who is not root.
 
 `pytest tests/products/test_container.py -k as_fast -s` is the benchmark, which needs an idle machine.
 """
@@ -86,6 +86,22 @@ def test_a_kept_lab_has_a_shell_until_it_is_removed(user: Workstation) -> None:
     assert " Ready " in user.run("make", "lab-shell", "COMMAND=kubectl get nodes")
     assert user.run("make", "lab-shell", "HOST=vps", "COMMAND=hostname") == "vps\n"
     user.run("make", "lab-down")
+
+
+@pytest.mark.parametrize("workstation", ["docker"], indirect=True)
+def test_make_bootstrap_rebuilds_the_lab_after_the_container_was_killed(user: Workstation) -> None:
+    with start_build(user) as process:
+        user.run(user.client, "kill", user.run(user.client, "ps", "--quiet").strip())
+        process.stdout.read()
+    assert process.returncode != 0
+    user.run("make", "bootstrap", "OPTIONS=-n 2 --variant=minimal -m bootstrap")
+    assert read_verdicts(user) == {"pass"}
+
+
+@pytest.mark.parametrize("workstation", ["docker"], indirect=True)
+def test_make_run_passes_with_the_full_lab(user: Workstation) -> None:
+    user.seed_volume(variants=())
+    user.run("make", "run")
 
 
 def test_the_devcontainer_runs_the_quick_start(user: Workstation) -> None:

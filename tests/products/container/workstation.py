@@ -6,13 +6,14 @@ import os
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec import paths
-from clusterspec.provisioning.lab.artifacts import build, cache, conda
+from clusterspec.provisioning.lab.artifacts import build, conda
+from clusterspec.provisioning.lab.artifacts.__main__ import _TOOLS
 from tests.products.container import base_image
 from tests.products.throwaway import debian, engine
 
@@ -79,28 +80,26 @@ class Workstation:
         # make fails, because no run has finished.
         assert "tests collected" in process.stdout, process.stdout + process.stderr
 
-    def seed_volume(self) -> None:
-        """Put hard links to the minimal lab's artifacts into the volume, because nothing can be downloaded."""
-        self.run(self.client, "volume", "create", VOLUME)
+    def seed_volume(self, variants: Sequence[str] = ("minimal",)) -> None:
+        """Put hard links to a lab's artifacts into the volume, because nothing can be downloaded."""
+        if VOLUME not in self.run(self.client, "volume", "ls", "--quiet").split():
+            self.run(self.client, "volume", "create", VOLUME)
         store = self.folder / f"data/volumes/{VOLUME}/_data/cache/clusterspec/artifacts"
-        (store / ".locks").mkdir(parents=True)
-        entries = list_minimal_entries()
-        subprocess.run(["cp", "--archive", "--link", *entries, store], check=True)
-        # These are rewritten in place, so they must be copies.
-        for entry in entries:
-            for marker in (cache.default_root() / "artifacts/.locks").glob(f"{entry.name}.verified"):
-                shutil.copy(marker, store / ".locks")
+        (store / ".locks").mkdir(parents=True, exist_ok=True)
+        for entry in _list_cache_entries(variants):
+            if not (store / entry.name).exists():
+                subprocess.run(["cp", "--archive", "--link", entry, store], check=True)
+                # This file is rewritten in place, so it must be a copy.
+                for marker in (entry.parent / ".locks").glob(f"{entry.name}.verified"):
+                    shutil.copy(marker, store / ".locks")
 
 
-def list_minimal_entries() -> list[Path]:
-    """Return the cache entries that `make quickstart` would download or build."""
-    built = build.ensure(variants=["minimal"])
-    rows = build.status(variants=["minimal"])
+def _list_cache_entries(variants: Sequence[str]) -> list[Path]:
+    """Return the cache entries that the set-up and the lab would download or build."""
+    built = build.ensure(variants=variants)
     return [
-        built.system.parent,
-        built.image_seed.parent,
-        conda.programs("kubectl"),
-        *(row.entry for row in rows),
+        *(built.system.parent, built.image_seed.parent, *map(conda.programs, _TOOLS)),
+        *(row.entry for row in build.status(variants=variants)),
     ]
 
 
