@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import sys
 from pathlib import Path
 
 import pytest
@@ -60,3 +61,25 @@ def test_the_files_of_a_killed_build_are_no_lab(tmp_path: Path, capsys: pytest.C
     (tmp_path / "labs/never-built").mkdir(parents=True)
     assert cli.main(["lab", "shell", "workstation"]) == 4
     assert NONE in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("words", "expected"),
+    [
+        ("lab down", ["", "lab-down"]),
+        ("lab shell --variant=minimal vps ls -l", ["", "lab-shell", "--variant=minimal", "vps", "ls", "-l"]),
+    ],
+)
+def test_a_user_who_is_not_root_reaches_the_lab_in_the_container(
+    words: str, expected: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def replace_process(_program: Path, argv: list[str]) -> None:
+        raise SystemExit(argv[1:])
+
+    monkeypatch.delenv("CLUSTERSPEC_LAB_NAME")
+    monkeypatch.setattr(sys, "platform", "linux")
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    monkeypatch.setattr(os, "execv", replace_process)
+    with pytest.raises(SystemExit) as replaced:
+        cli.main(words.split())
+    assert replaced.value.code == expected
