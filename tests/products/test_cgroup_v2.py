@@ -108,7 +108,7 @@ def copy_workstation(shared: Path, root: Path, _work: Path, _system: Path) -> No
         subprocess.run(["cp", "--archive", "--link", *parts, target], check=True)
         (target / "path").write_text(str(user.folder))
     (target / "bin/make").unlink()
-    shutil.copy("/usr/bin/make", target / "bin")
+    shutil.copy(shutil.which("make"), target / "bin")
 
 
 @pytest.fixture

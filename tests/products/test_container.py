@@ -127,7 +127,7 @@ def test_the_devcontainer_runs_the_quick_start(user: Workstation) -> None:
         user.run(user.client, "rm", "--force", container)
         user.run(user.client, "volume", "rm", "clusterspec-venv-test")
         user.run(user.client, "rmi", "devcontainer")
-        subprocess.run(["chown", "-hR", f"{USER}:{USER}", user.checkout], check=True)
+        user.take_ownership()
     assert read_verdicts(user) == {"pass"}
 
 

@@ -73,6 +73,12 @@ class Workstation:
         """Return the files in the checkout that do not belong to the user."""
         return [path for path in self.checkout.rglob("*") if path.lstat().st_uid != USER]
 
+    def take_ownership(self) -> None:
+        """Give the home folder, which includes the checkout, to the user."""
+        home = self.folder / "home"
+        for path in (home, *home.rglob("*")):
+            os.lchown(path, USER, USER)
+
     def prepare_environment(self) -> None:
         """Build the image and the Python environment, and compile the project, without starting a lab."""
         command = self.build_command("make", "quickstart", "OPTIONS=--collect-only --quiet")
@@ -132,7 +138,7 @@ def start_workstation(client: str) -> Iterator[Workstation]:
         with engine.start_daemon(folder, system, folder / "seed", shared=folder / "home") as pid:
             workstation = Workstation(folder, client, pid)
             copy_checkout(workstation.checkout)
-            subprocess.run(["chown", "-hR", f"{USER}:{USER}", folder / "home"], check=True)
+            workstation.take_ownership()
             os.chown(folder / "socket/docker.sock", USER, USER)
             command = [client, "import", *base_image.IMPORT_OPTIONS, "-", base_image.read_name()]
             with base_image.build_archive().open("rb") as archive:
