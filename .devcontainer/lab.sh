@@ -162,7 +162,7 @@ run_make() {
     fi
     trap 'interrupted=yes; "$engine" exec "$container" $entrypoint interrupt >/dev/null 2>&1 || true' INT TERM HUP
     set -m
-    # shellcheck disable=SC2046
+    # shellcheck disable=SC2046,SC2086
     "$engine" exec $terminal $(pass_variables --env "$proxies $settings") "$container" \
         $entrypoint make "$target" "VENV=$venv" "$@" </dev/null &
     client=$!
