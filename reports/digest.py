@@ -13,7 +13,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
@@ -159,8 +159,9 @@ class Digest:
     passes: str
     scope: str = ""
     to_pin: str = ""
-    unproved: str = ""
-    left_out: str = ""
+    # Keyword-only, so that the fields of subclasses keep their positions.
+    unproved: str = field(default="", kw_only=True)
+    left_out: str = field(default="", kw_only=True)
 
     @property
     def not_judged(self) -> tuple[NotJudged, ...]:

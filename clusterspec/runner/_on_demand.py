@@ -23,6 +23,13 @@ def _get_deferred(config: pytest.Config) -> DeferredPlugins:
     return plugin if isinstance(plugin, DeferredPlugins) else DeferredPlugins({}, lambda _names: None)
 
 
+@pytest.hookimpl(trylast=True)
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Load everything for a listing. ``--fixtures`` does not call `pytest_collection`."""
+    if any(session.config.getoption(name, default=False) for name in _LISTING_OPTIONS):
+        _get_deferred(session.config).load_all()
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection(session: pytest.Session) -> None:
     """Load everything, unless this process runs only named scenarios or the user's own."""
@@ -34,9 +41,8 @@ def pytest_collection(session: pytest.Session) -> None:
         path.is_relative_to(user_suite.root) for path in options.list_requested_paths(config)
     )
     is_named = config.getoption("scenario") and not options.is_full_collection(config)
-    is_listing = any(config.getoption(name, default=False) for name in _LISTING_OPTIONS)
     # Forked workers share what the first worker has imported.
-    if is_listing or options.get_settings(config).worker or not (is_own_only or is_named):
+    if options.get_settings(config).worker or not (is_own_only or is_named):
         _get_deferred(config).load_all()
 
 

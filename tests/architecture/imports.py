@@ -89,7 +89,10 @@ def former_names(tree: ast.Module) -> Iterator[tuple[int, str]]:
 
 def _is_former(name: str) -> bool:
     module, _, last = name.rpartition(".")
-    return _defined(module).isdisjoint({last, "__getattr__"}) and _source(name) is None
+    defined = _defined(module)
+    # A package with lazy exports also imports them for type checkers.
+    is_dynamic = "__getattr__" in defined and "_export_lazily" not in defined
+    return last not in defined and not is_dynamic and _source(name) is None
 
 
 @cache

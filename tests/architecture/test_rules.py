@@ -105,10 +105,10 @@ def _steps(module: Module) -> Iterator[ast.FunctionDef]:
 
 
 def _statements(step: ast.FunctionDef) -> int:
-    """The number of simple statements: those inside a block count, the block itself does not."""
+    """The number of simple statements: those inside a block count; the block itself and imports do not."""
     body = step.body[1:] if ast.get_docstring(step) is not None else step.body
     inside = [node for statement in body for node in ast.walk(statement) if isinstance(node, ast.stmt)]
-    return sum(not hasattr(node, "body") for node in inside)
+    return sum(not hasattr(node, "body") and not isinstance(node, ast.ImportFrom) for node in inside)
 
 
 def test_no_step_function_has_the_name_of_a_test() -> None:

@@ -36,7 +36,7 @@ class _StepRecord(Protocol):
 
     def begin(self) -> None: ...
     def end(self) -> None: ...
-    def fail(self, reason: str, *, in_browser: bool) -> None: ...
+    def record_failure(self, reason: str, *, in_browser: bool) -> None: ...
     def skip(self) -> None: ...
 
 
@@ -138,7 +138,7 @@ class CleanupBlock:
             text = placeholders.expand_text(step.text, lambda name: values.get(name, f"{{{name}}}"))
             failures.append(f"{text}: {error}")
             if record:
-                record.fail(failures[-1], in_browser=step.parser.declaration.area == "Browser")
+                record.record_failure(failures[-1], in_browser=step.parser.declaration.area == "Browser")
             return False
         if record:
             record.end()

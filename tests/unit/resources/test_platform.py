@@ -180,7 +180,7 @@ class Opened:
 
     open_now = 0
 
-    def __init__(self, folder: Path, roots: Path | None) -> None:
+    def __init__(self, folder: Path, roots: Path | None, **_: object) -> None:
         self.folder, self.roots = folder, roots
 
     def __enter__(self) -> Self:
