@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Generator
 from functools import partial
 
 import pytest
@@ -23,9 +24,10 @@ def _get_deferred(config: pytest.Config) -> DeferredPlugins:
     return plugin if isinstance(plugin, DeferredPlugins) else DeferredPlugins({}, lambda _names: None)
 
 
-@pytest.hookimpl(trylast=True)
-def pytest_sessionstart(session: pytest.Session) -> None:
+@pytest.hookimpl(wrapper=True)
+def pytest_sessionstart(session: pytest.Session) -> Generator[None]:
     """Load everything for a listing. ``--fixtures`` does not call `pytest_collection`."""
+    yield
     if any(session.config.getoption(name, default=False) for name in _LISTING_OPTIONS):
         _get_deferred(session.config).load_all()
 
