@@ -6,6 +6,7 @@ import pytest
 
 from tests.lab.conftest import kept, pytest_sessionfinish
 from tests.proof.batches import VARIABLE
+from tests.proof.entry_counts import ENTRY_LOG
 
 __all__ = ["kept", "pytest_sessionfinish"]
 
@@ -29,3 +30,8 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
     if os.environ.get(VARIABLE):
         items.sort(key=rank)
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    for line in ENTRY_LOG.format_summary():
+        terminalreporter.write_line(line)

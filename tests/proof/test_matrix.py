@@ -25,6 +25,7 @@ from clusterspec.probes.waiting import eventually
 from clusterspec.reports.pins import UNSUPPORTED
 from tests import shared_lab as labs
 from tests.proof.batches import VARIABLE, Batch, batches, observers
+from tests.proof.entry_counts import ENTRY_LOG, attribute_entries
 from tests.proof.specification import PINS, WITHOUT_API, WITNESSES, is_supported
 from tests.shared_lab import INVENTORY, Kept, Outcome
 from tests.unit.faults.test_catalogue import SCENARIOS
@@ -141,6 +142,7 @@ def test_the_bootstrap_notices() -> None:
     batch = _batch(BY_BOOTSTRAP)
     only = map(str, _turned(batch, BOOTSTRAP))
     outcome = labs.planned().specification("--keep", faults=[BY_BOOTSTRAP], only=only, inventory=INVENTORY)
+    ENTRY_LOG.record(attribute_entries(outcome.results, batch, NAMES))
     _judge(outcome, batch)
 
 
@@ -162,6 +164,7 @@ def _prove(kept: Kept, batch: Batch, names: list[Name], workers: int) -> None:
         before = kept.specification("steps/platform/canaries.py", only=canaries)
         assert before.code == 0, before.end
     outcome = kept.specification(*modules, faults=[each.slug for each in batch], only=only, workers=workers)
+    ENTRY_LOG.record(attribute_entries(outcome.results, batch, NAMES))
     _judge(outcome, batch)
     assert set(outcome.verdicts) == only, outcome.end
 
