@@ -61,6 +61,9 @@ def is_placeholder(screen: Screen) -> bool:
 
 def assess(progress: Progress, screen: Screen) -> Verdict:
     """Return the verdict for a page on which there is nothing more to do."""
+    # The page behind a repeated prompt often says "Access denied", although it is the password that was rejected.
+    if url := progress.traffic.challenge_url:
+        return Verdict(_explain_challenge(progress, url), NOW)
     if verdict := match_requested_texts(progress, screen):
         return verdict
     if denial := _detect_denial(progress, screen):
@@ -72,8 +75,6 @@ def assess(progress: Progress, screen: Screen) -> Verdict:
 
 def _assess_page(progress: Progress, screen: Screen) -> Verdict:
     window = progress.window
-    if url := progress.traffic.challenge_url:
-        return Verdict(_explain_challenge(progress, url), NOW)
     if window.failure:
         return Verdict(Stuck(strip_query(window.visited[-1]), "", window.failure), NOW)
     if progress.is_back(screen):

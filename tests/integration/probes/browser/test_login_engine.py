@@ -42,7 +42,7 @@ CODE = form("/code", '<label>Two-factor authentication code <input name="otp"></
 OWN_CHECK: Answers = {CHECK: checked(redirect("/", f"{logins.SESSION}; Path=/"), page(f"<p>Nein</p>{FORM}"))}
 OWN_FORM: Answers = {**OWN_CHECK, FRONT: until_signed_in(page(FORM))}
 BASIC = f"Basic {b64encode(f'anna:{RIGHT}'.encode()).decode()}"
-PROMPT = Said("Authorization required", 401, headers=(("WWW-Authenticate", 'Basic realm="notes"'),))
+PROMPT = Said("Access denied", 401, headers=(("WWW-Authenticate", 'Basic realm="notes"'),))
 HARBOR: Answers = {
     **START,
     **OWN_CHECK,
