@@ -95,12 +95,14 @@ class Attempt:
         earlier: The refusal recorded earlier in this run, if any. If set, the caller must not send the credential.
         refusal: The server's rejection of this attempt.
         accepted: Whether the server accepted this attempt.
+        is_outage: Whether `refusal` is only a precaution, because the server failed. Later runs are not delayed.
 
     """
 
     earlier: Refusal | None = None
     refusal: Refusal | None = None
     accepted: bool = False
+    is_outage: bool = False
 
 
 _ledgers: list[Ledger | None] = [None]
@@ -178,7 +180,7 @@ def track_attempt(credential: Credential) -> Generator[Attempt]:
         if outcome.refusal and not (state == _ACCEPTED and ledger.recovering):
             _write_state(file, json.dumps(asdict(outcome.refusal)))
             _count_refusal(ledger, credential)
-            if ledger.backoff and not state:
+            if ledger.backoff and not (state or outcome.is_outage):
                 ledger.backoff.record_refusal(credential.server, credential.account, credential.secret)
             _refusal_messages.append(_describe_refusal(credential))
         elif outcome.accepted and not state:

@@ -20,6 +20,7 @@ class Server:
     folder: Path
     minute: int = 0
     refused_at: tuple[int, ...] = ()
+    is_down: bool = False
 
     def run(self, password, modified=0, *, sent=None, name="alice", host="sso.example.org"):
         """Log in once, five minutes after the last run. Return "accepted", "refused" or why nothing was sent."""
@@ -33,7 +34,7 @@ class Server:
                 refusals.use_ledger(ledger),
                 refusals.track_attempt(refusals.Credential(host, sent or password, "alice")) as attempt,
             ):
-                attempt.accepted = password == NEW
+                attempt.accepted, attempt.is_outage = password == NEW and not self.is_down, self.is_down
                 attempt.refusal = None if attempt.accepted else refusals.Refusal(401)
         except CannotObserve as error:
             return error.because
@@ -94,4 +95,11 @@ def test_the_stored_files_do_not_depend_on_the_password(tmp_path):
 def test_a_damaged_record_or_one_from_the_future_delays_nothing(server, content):
     server.run(OLD)
     next(server.folder.glob("backoff-*")).write_text(content)
+    assert server.run(NEW) == "accepted"
+
+
+def test_a_login_during_an_outage_delays_no_later_run(server):
+    server.is_down = True
+    server.run(NEW)
+    server.is_down = False
     assert server.run(NEW) == "accepted"

@@ -91,10 +91,10 @@ class Credentials:
             with suppress(BrowserError):
                 devtools.detach()
 
-    def record_result(self, url: str, *, accepted: bool) -> None:
+    def record_result(self, url: str, *, accepted: bool, is_outage: bool = False) -> None:
         """Record whether the server of a URL has accepted the password."""
         if attempt := self._attempts.get(self._identify(url)):
-            attempt.accepted = accepted
+            attempt.accepted, attempt.is_outage = accepted, is_outage
             attempt.refusal = None if accepted else refusals.Refusal(HTTPStatus.UNAUTHORIZED)
 
     def _identify(self, url: str) -> refusals.Credential:

@@ -22,6 +22,7 @@ from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, S
 from clusterspec.probes.browser.screens import Screen, Window
 from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, host_and_port_of, strip_query
 from clusterspec.probes.oidc import offers
+from clusterspec.probes.outcomes import NetworkFailure
 
 _MAX_ACTIONS = 16
 _LONGEST_POLL_SECONDS = 0.3
@@ -73,7 +74,8 @@ class Engine:
         is_denied = isinstance(outcome, Refused) and outcome.access_denied
         is_accepted = progress.is_accepted or is_denied or isinstance(outcome, Arrived)
         if progress.sent_password and (is_accepted or not isinstance(outcome, NeedsPerson)):
-            self._credentials.record_result(progress.password_url, accepted=is_accepted)
+            is_outage = isinstance(outcome, NetworkFailure) or progress.has_outage
+            self._credentials.record_result(progress.password_url, accepted=is_accepted, is_outage=is_outage)
         if blocked_urls := self._credentials.blocked_urls:
             reason = f"a credential was withheld from {blocked_urls[0]}, which is not among the user's hosts"
             return Stuck(strip_query(progress.password_url), "", reason)

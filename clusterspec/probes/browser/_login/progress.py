@@ -91,6 +91,12 @@ class Progress:
         return self.window.status if self.urls_after_password or not self.sent_password else 0
 
     @property
+    def has_outage(self) -> bool:
+        """Whether the server failed after the password was sent. Some APIs reject a password with HTTP 500."""
+        is_unavailable = self.traffic.rejection.startswith(("HTTP 502", "HTTP 503", "HTTP 504"))
+        return is_unavailable or bool(self.window.failure) or self.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+
+    @property
     def authorization_url(self) -> str:
         """The first authorization request, or "". With `prompt=none`, a page only checks for an existing session."""
         urls = filter(is_authorization_request, self.window.visited[self._first_visit :])
