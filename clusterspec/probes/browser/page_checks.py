@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING
+from urllib.parse import urlsplit
 
 from clusterspec.probes.browser import forms
 from clusterspec.probes.browser._content import (
@@ -162,6 +163,8 @@ def _explain_no_denial_page(
     if not (problem := _explain_no_denial_text(window, screen)):
         return ""
     if _has_left(requested_url, screen.url):
+        if signed_in and not screen.has_sign_out and forms.asks_for_login(screen, ()):
+            return "the page offers a login, so the session may have ended"
         if page_exists and host_and_port_of(requested_url) == host_and_port_of(screen.url):
             return explain_no_content(window, screen, requested_url, signed_in=signed_in)
         problem = (
@@ -172,10 +175,12 @@ def _explain_no_denial_page(
 
 
 def _has_left(requested_url: str, url: str) -> bool:
-    """Return whether a URL is neither the requested page nor below it."""
-    return bool(requested_url) and not f"{strip_query(url)}/".startswith(
-        f"{strip_query(requested_url).rstrip('/')}/"
-    )
+    """Return whether a URL is neither the requested page, nor below it, nor a variant such as /de/admin.html."""
+    if not requested_url:
+        return False
+    path = re.escape(urlsplit(requested_url).path.rstrip("/"))
+    is_same_page = re.match(rf"(?:/[a-z]{{2}}(?:[-_]\w+)?|/index\.php)?{path}(?:[/.]|$)", urlsplit(url).path)
+    return not (is_same_page and host_and_port_of(url) == host_and_port_of(requested_url))
 
 
 def _explain_no_denial_text(window: Window, screen: Screen) -> str:

@@ -245,3 +245,21 @@ def test_only_a_denial_proves_that_a_user_cannot_sign_in(outcome, holds):
     sessions.require.assert_called_once_with(
         window, INVALID_LOGIN_NOT_REJECTED, login.url, expected, outcome, holds=holds
     )
+
+
+@pytest.mark.parametrize(
+    "screen",
+    [
+        *(
+            Screen(f"https://app.example.org{path}", lines=("Notes",))
+            for path in ("/de/admin", "/pt-BR/admin/users", "/admin.html", "/index.php/admin")
+        ),
+        Screen(
+            HOME.url, lines=("Notes",), controls=(Control(0, "button", "Sign in", url=f"{HOME.url}login"),)
+        ),
+    ],
+)
+def test_a_redirect_to_a_variant_of_the_page_or_after_a_lost_session_is_no_denial(screen):
+    assert page_checks.explain_no_denial(
+        make_window(), screen, signed_in=True, page_exists=True, requested_url=URL
+    )
