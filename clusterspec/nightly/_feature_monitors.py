@@ -59,10 +59,12 @@ def evaluate_feature(
     Scenarios that pass prove nothing about those that were left out, so a partial run can only report a failure.
     """
     expected = list_scenarios(config.inventory, selector, _list_suites(config))
+    files = {f"features/{name.feature}.feature" for name in expected}
     recorded = [
         status
         for status in statuses
-        if suites.matches_selector(selector, status.name) and status.verdict is not Verdict.PLANNED
+        if (suites.matches_selector(selector, status.name) or status.id in files)
+        and status.verdict is not Verdict.PLANNED
     ]
     failed = sorted(
         (status for status in recorded if status.verdict is not Verdict.PASS),

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import re
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from clusterspec import text
@@ -11,13 +12,15 @@ from clusterspec.reports import pins
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.scenario_result import ScenarioResult
 
+_FEATURE_MISTAKE = re.compile(r"(features/(.+?)\.feature):")
+
 
 @dataclass(frozen=True, slots=True)
 class ScenarioStatus:
     """The result of one scenario.
 
     Attributes:
-        id: The scenario's id, with the example row if it has one.
+        id: The scenario's id, with the example row if it has one; for a feature with a mistake, its file.
         feature: The path of its feature below ``features/``, without the extension.
         finished: The Unix time at which its run ended.
         watched: Whether any verdict other than a pass should raise an alert.
@@ -58,7 +61,15 @@ def build_statuses(
                 reason=text.first_line(doubt if is_doubted else result.reason),
             )
         )
-    return tuple(statuses)
+    return (*statuses, *_list_broken_features(run, finished)) if statuses else ()
+
+
+def _list_broken_features(run: Run, finished: float) -> Iterator[ScenarioStatus]:
+    """Yield a status for each feature with a mistake. The run has continued without its scenarios."""
+    mistakes = {match.groups(): match.string for match in map(_FEATURE_MISTAKE.match, run.problems) if match}
+    for (file, feature), mistake in mistakes.items():
+        reason = text.first_line(mistake)
+        yield ScenarioStatus(file, feature, Verdict.NOT_RUN, finished=finished, watched=True, reason=reason)
 
 
 def mark_unknown(

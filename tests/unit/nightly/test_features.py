@@ -66,10 +66,11 @@ def config(order, watchers, tmp_path, monkeypatch):
     return changed(order, features={"apps/wiki": Heartbeat("uptime-kuma", watchers.url, "wiki")})
 
 
-def report(config, verdicts, doubt="", **fields):
+def report(config, verdicts, doubt="", problems=(), **fields):
     """Report a run whose scenarios in the wiki have these verdicts."""
     in_wiki = partial(made.scenario, feature_file="features/apps/wiki.feature", is_custom=True, seconds=1.5)
     run = made.run(*(in_wiki(name, verdict, id=name) for name, verdict in verdicts.items()))
+    run = replace(run, problems=problems)
     base = replace(GREEN if {*verdicts.values()} == {PASS} else RED, schedule=config.schedule, **fields)
     statuses = build_statuses(
         run, evaluate_run(run).results, base.finished, doubt=doubt, is_selection=bool(config.schedule)
@@ -237,3 +238,21 @@ def test_a_push_url_or_a_shared_monitor_in_the_inventory_is_rejected(tmp_path, k
         load(file)
     assert PUSH_TOKEN not in str(raised.value)
     assert CHECK not in str(raised.value)
+
+
+@pytest.mark.parametrize(
+    ("selector", "verdicts", "broken", "is_up"),
+    [
+        ("apps", ALL_PASS, "git", False),
+        ("apps/wiki", ALL_PASS, "git", True),
+        ("login", {"other": PASS}, "wiki", False),
+    ],
+)
+def test_a_mistake_fails_only_the_monitors_of_its_feature(
+    config, watchers, selector, verdicts, broken, is_up
+):
+    config = changed(config, features={selector: config.inventory.nightly.features["apps/wiki"]})
+    file = f"features/apps/{broken}.feature"
+    assert report(config, verdicts, problems=(f"{file}:7: no step matches",)) == []
+    assert [pushed for pushed, _ in watchers.results] == [is_up]
+    assert read_metric(config, "scenario_success")["conformance", file] == 0
