@@ -107,12 +107,19 @@ class StepDefinitions:
                 if definition.context.target_fixture:
                     provided.add(definition.context.target_fixture)
 
-    def uses(
-        self, item: pytest.Item, step: Step, fixture: str, ignored: frozenset[str] = frozenset()
-    ) -> bool:
-        """Whether a definition of this step uses the fixture, directly or through one that is not `ignored`."""
+    def uses(self, item: pytest.Item, step: Step, fixture: str) -> bool:
+        """Whether a definition of this step uses the fixture, directly or through another one."""
+        return any(
+            self._depends_on(item, name, fixture, frozenset())
+            for definition in self.find_matching(item, step)
+            for name in inspect.signature(definition.function).parameters
+        )
+
+    def requires(self, item: pytest.Item, step: Step, fixture: str, ignored: frozenset[str]) -> bool:
+        """Like `uses`, but neither the `ignored` fixtures nor the arguments in the step's text count."""
         return any(
             self._depends_on(item, name, fixture, ignored)
+            and name not in (definition.context.parser.parse_arguments(step.name) or {})
             for definition in self.find_matching(item, step)
             for name in inspect.signature(definition.function).parameters
         )

@@ -200,3 +200,20 @@ def test_a_passing_request_imports_no_heavy_package(suite):
     assert process.returncode == 0, process.stdout + process.stderr
     assert "clusterspec.steps.vocabulary.library.http_responses" in process.stderr.split()
     assert [name for name in process.stderr.split() if HEAVY_MODULES.match(name)] == []
+
+
+def test_a_step_argument_named_target_needs_no_cluster(suite):
+    (suite.folder / "conftest.py").write_text(
+        """
+from pytest_bdd import parsers, then
+
+pytest_plugins = ["clusterspec.plugin"]
+
+@then(parsers.parse('the link leads to "{target}"'))
+def check_link(target):
+    assert target == "/notes"
+"""
+    )
+    suite.write_feature("link", 'Then the link leads to "/notes"')
+    status, output = suite.run("run")
+    assert (status, suite.read_verdicts()) == (0, {"link": "pass"}), output
