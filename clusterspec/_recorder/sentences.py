@@ -114,6 +114,9 @@ class Writer:
         kept = parts._replace(netloc=parts.netloc.rpartition("@")[2], query=query, fragment=fragment).geturl()
         if self.has_secret(unquote(kept)):
             return Step("", note="a page was opened whose URL contains a secret")
+        origin = f"{parts.scheme}://{urlsplit(kept).netloc}"
+        if _RANDOM_WORD.search(self._replace_unique(kept.removeprefix(origin), " ")):
+            return Step("", note="a page was opened whose URL may contain a token, as an invitation does")
         base_url = base_url.rstrip("/")
         path = kept.removeprefix(base_url) if base_url and kept.startswith(f"{base_url}/") else kept
         is_complete = (query, fragment) == (parts.query, parts.fragment)

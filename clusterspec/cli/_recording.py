@@ -85,6 +85,10 @@ def _validate_arguments(args: argparse.Namespace) -> None:
         raise Failure(
             "the URL must not contain a user name or a password\n  to do: use [users] in the inventory"
         )
+    try:
+        _ = urlsplit(re.sub(r"\{[\w.-]+\}", "1", args.url)).port
+    except ValueError:
+        raise Failure("the URL has an invalid host or port") from None
 
 
 def _draft_opening(args: argparse.Namespace) -> list[str]:

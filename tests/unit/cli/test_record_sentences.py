@@ -90,9 +90,19 @@ def test_opened_url_loses_its_secrets(writer, url, expected):
         ([f'{BASE}/"'], "no space, quote or backslash"),
         (["https://alice:pw@notes.example.org"], "must not contain a user name"),
         ([BASE, "--step", "she clicks\n@disruptive"], "--step must be one line"),
+        ([f"{BASE}:port"], "invalid host or port"),
+        (["http://[::1"], "invalid host or port"),
         ([BASE, "--name", " "], "--name must be one line"),
     ],
 )
 def test_invalid_argument_is_refused_before_a_browser_starts(arguments, message, capsys):
     assert main(["record", *arguments]) == 4
     assert message in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("path", ["/invite/{}", "/#/reset/{}"])
+def test_a_url_with_a_token_in_its_path_becomes_a_note(writer, path):
+    token = "k3Jd9x0PqLm2Zt7Vb1Nw5"
+    notes, step = writer.format_step(writer.make_open_step(BASE + path.format(token), BASE))
+    assert (len(notes), step) == (1, "")
+    assert token not in notes[0]
