@@ -115,7 +115,7 @@ class StepDefinitions:
             for name in inspect.signature(definition.function).parameters
         )
 
-    def requires(self, item: pytest.Item, step: Step, fixture: str, ignored: frozenset[str]) -> bool:
+    def _requires(self, item: pytest.Item, step: Step, fixture: str, ignored: frozenset[str]) -> bool:
         """Like `uses`, but neither the `ignored` fixtures nor the arguments in the step's text count."""
         return any(
             self._depends_on(item, name, fixture, ignored)
