@@ -95,7 +95,7 @@ def _draft_opening(args: argparse.Namespace) -> list[str]:
     """Return the steps that sign in and open the URL, followed by those of ``--step``."""
     try:
         inventory = inventories.load(args.inventory)
-    except inventories.InventoryError as error:
+    except inventories.InventoryErrors as error:
         raise Failure(str(error)) from None
     values = {
         key: value.rstrip("/")
@@ -190,7 +190,7 @@ def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_S
             suites.find_feature_files(scenario_id, each) for each in all_suites
         ):
             return _Scenario(
-                title, scenario_id, urlsplit(args.url).netloc or "The application", opening
+                title, scenario_id, urlsplit(str(args.url)).netloc or "The application", opening
             ), file
     raise Failure(f"a scenario or a file for {args.name!r} exists already\n  to do: choose another --name")
 

@@ -106,3 +106,10 @@ def test_a_url_with_a_token_in_its_path_becomes_a_note(writer, path):
     notes, step = writer.format_step(writer.make_open_step(BASE + path.format(token), BASE))
     assert (len(notes), step) == (1, "")
     assert token not in notes[0]
+
+
+def test_an_invalid_inventory_is_reported_by_its_key(tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr("clusterspec.probes.browser._launch.describe_obstacle", lambda **_: "")
+    (tmp_path / "inventory.toml").write_text('[cluster]\nname = "app"\nprovider = "nothing"\n')
+    assert main(["record", BASE, "--list", f"--inventory={tmp_path / 'inventory.toml'}"]) == 4
+    assert "cluster.provider" in capsys.readouterr().err
