@@ -107,9 +107,15 @@ def test_without_a_kubeconfig_only_scenarios_with_a_cluster_step_do_not_run(suit
     suite.write_feature("request", f'Given "tester" uses basic authentication; {REQUEST}')
     suite.write_feature("workload", 'Then the Deployment "wiki/wiki" is available', "@readonly")
     suite.write_feature("source", 'Then port 80 of "wiki" is open from the Pod "wiki/wiki"', "@readonly")
-    status, output = suite.run("run", "request", "workload", "source")
+    suite.write_feature("deferred", f'Given afterwards, the Deployment "wiki/wiki" is available; {REQUEST}')
+    status, output = suite.run("run", "request", "workload", "source", "deferred")
     assert status != 0
-    assert suite.read_verdicts() == {"request": "pass", "workload": "not-run", "source": "not-run"}, output
+    assert suite.read_verdicts() == {
+        "request": "pass",
+        "workload": "not-run",
+        "source": "not-run",
+        "deferred": "not-run",
+    }, output
     assert "needs a cluster" in output
 
 
