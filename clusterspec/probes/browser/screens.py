@@ -187,12 +187,13 @@ class Window:
         self._read_count = 0
         self._request_counts = Counter[str]()
         context = visitor.context
-        self.activity = PageActivity(context)
         context.add_init_script(_WEBAUTHN_DETECTION_SCRIPT)
         context.on("request", self._on_request)
         context.on("response", self._on_response)
         context.on("requestfinished", self._on_request_finished)
         context.on("requestfailed", self._on_request_failed)
+        # Last, because its listeners wait for the browser. Later listeners would get their events out of order.
+        self.activity = PageActivity(context)
 
     @property
     def page(self) -> Page:
