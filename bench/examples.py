@@ -1,4 +1,4 @@
-"""Create one suite with every feature in examples/, and its test accounts, for a running default lab.
+"""Create one suite with the examples that a running default lab can run, and their test accounts.
 
     python -m bench.examples FOLDER             # then, in FOLDER: clusterspec run examples
     python -m bench.examples FOLDER --remove    # removes the accounts and their credentials
@@ -34,10 +34,11 @@ from clusterspec.resources import baseline
 from clusterspec.resources.accounts import EMAIL_DOMAIN, Accounts
 
 EXAMPLES = Path(__file__).parents[1] / "examples"
+LAB_APPLICATIONS = ("gitea", "keycloak", "registry", "synapse", "vault")
 
 
 class ExampleSuite:
-    """A suite folder whose inventory is a lab's inventory plus the settings of all examples."""
+    """A suite folder whose inventory is a lab's inventory plus the settings of its examples."""
 
     def __init__(self, lab_inventory: Path, folder: Path) -> None:
         self.folder = folder.resolve()
@@ -52,8 +53,8 @@ class ExampleSuite:
     def create(self) -> None:
         """Create the accounts, and write the suite. Its features are in the category `examples`."""
         self.remove_accounts()
-        for features in EXAMPLES.glob("*/features"):
-            shutil.copytree(features, self.folder / "features/examples", dirs_exist_ok=True)
+        for application in LAB_APPLICATIONS:
+            shutil.copytree(EXAMPLES / application / "features", self.folder / "features/examples", dirs_exist_ok=True)
         shutil.copy(EXAMPLES / "gitea/conftest.py", self.folder)
         # Synapse never reuses the name of a removed account.
         username = self._user_prefix + secrets.token_hex(3)
@@ -112,7 +113,8 @@ class ExampleSuite:
 
     def _write_inventory(self, username: str, room_id: str) -> None:
         tables = tomllib.loads(self._lab_inventory.read_text())
-        for file in EXAMPLES.glob("*/settings.toml"):
+        for application in LAB_APPLICATIONS:
+            file = EXAMPLES / application / "settings.toml"
             text = file.read_text().replace("example.org", tables["cluster"]["domain"])
             for section, entries in tomllib.loads(text).items():
                 tables.setdefault(section, {}).update(entries)

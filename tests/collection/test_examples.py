@@ -24,7 +24,7 @@ def collect(folder, *options):
 @pytest.mark.parametrize("feature", FEATURES, ids=lambda feature: feature.stem)
 def test_an_example_is_short_and_its_settings_are_complete(feature, tmp_path):
     text, inventory = feature.read_text(), tmp_path / suites.INVENTORY
-    assert len(text.splitlines()) <= 30
+    assert len(text.splitlines()) <= (40 if "@canary" in text else 30)
     inventory.write_text(paths.LAB_INVENTORY.read_text() + (feature.parents[1] / "settings.toml").read_text())
     for key in set(INVENTORY_REFERENCE.findall(text)):
         assert get_inventory_value(
@@ -38,7 +38,8 @@ def test_all_examples_can_be_copied_into_one_suite(tmp_path):
         shutil.copytree(feature.parent, tmp_path / "features", dirs_exist_ok=True)
     files = (paths.LAB_INVENTORY, *EXAMPLES.glob("*/settings.toml"))
     (tmp_path / suites.INVENTORY).write_text("".join(file.read_text() for file in files))
-    assert collect(tmp_path, "--suite=.", "features").count(".feature::") == len(FEATURES) >= 5
+    scenario_count = sum(feature.read_text().count("@id:") for feature in FEATURES)
+    assert collect(tmp_path, "--suite=.", "features").count(".feature::") == scenario_count >= 13
 
 
 def test_the_minimal_lab_supports_the_gitea_example(tmp_path, monkeypatch):

@@ -1,4 +1,4 @@
-"""Each journey in examples/ passes 20 times in a row on the default lab, and fails while every pod is Ready.
+"""Each example of the lab's applications passes 20 times in a row on the default lab, and fails while every pod is Ready.
 
 The reports are in reports/out/proof/examples.
 """
@@ -12,7 +12,7 @@ from dataclasses import dataclass
 import pytest
 import tomli_w
 
-from bench.examples import EXAMPLES, ExampleSuite
+from bench.examples import EXAMPLES, LAB_APPLICATIONS, ExampleSuite
 from clusterspec import suites
 from clusterspec.faults import injection, journal, symptoms, target_access
 from clusterspec.faults.catalogue import discover
@@ -26,7 +26,6 @@ from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
 from tests import shared_lab as labs
 
-APPLICATIONS = sorted(folder.parent.name for folder in EXAMPLES.glob("*/features"))
 REPETITIONS = 20
 
 
@@ -145,7 +144,7 @@ def wait_for_ready_pods(api):
     )
 
 
-@pytest.mark.parametrize("application", APPLICATIONS)
+@pytest.mark.parametrize("application", LAB_APPLICATIONS)
 def test_it_passes_twenty_times_in_a_row(suite, application):
     text = (EXAMPLES / application / f"features/{application}.feature").read_text()
     # Without this, only the first repetition would sign in.
@@ -159,7 +158,7 @@ def test_it_passes_twenty_times_in_a_row(suite, application):
     assert (outcome.code, list(outcome.verdicts.values())) == (0, ["pass"] * REPETITIONS), outcome.said
 
 
-@pytest.mark.parametrize("application", APPLICATIONS)
+@pytest.mark.parametrize("application", LAB_APPLICATIONS)
 def test_it_fails_while_all_pods_are_ready(kept, suite, inject, application):
     api, fault = target_access.connect_api(kept.target()), FAULTS[application]
     with inject(fault):

@@ -25,6 +25,7 @@ from functools import cached_property
 from pathlib import PurePosixPath
 from typing import Literal
 
+from bench.examples import LAB_APPLICATIONS
 from clusterspec.findings.rule import Rule
 from clusterspec.provisioning.lab import variants
 from tests.proof import specification as spec
@@ -89,7 +90,8 @@ class Placing:
         if _DOCUMENTS.fullmatch(path) and not path.startswith("platform/"):
             return
         if path.startswith("examples/"):
-            yield Selected("test", "tests/products/test_examples.py", "it is a part of an example")
+            test = "examples" if path.split("/")[1] in LAB_APPLICATIONS else "applications"
+            yield Selected("test", f"tests/products/test_{test}.py", "it is a part of an example")
         elif path.endswith(".py") and not path.startswith("platform/"):
             yield from self._code(change)
         elif variant := _VARIANT.fullmatch(path):
