@@ -66,6 +66,8 @@ class Engine:
             self._actions.open(self._request.url)
             outcome = self._follow_pages()
         except BrowserError as error:
+            if progress.sent_password and "Download is starting" in error.message:
+                return self._accept_download()
             outcome = self._window.visitor.failure(error)
         except AlreadyRefused:
             is_own = progress.uses_form or progress.traffic.challenge_url
@@ -88,6 +90,12 @@ class Engine:
         """Follow a login that has already begun, until `has_ended` returns an outcome before or after a poll."""
         self._has_ended = has_ended
         return self._follow_pages()
+
+    def _accept_download(self) -> Outcome:
+        """End a login that leads to a file, such as a calendar. Chromium downloads no error response."""
+        self._credentials.record_result(self.progress.password_url, accepted=True)
+        url, text = strip_query(self._request.url), self._request.success_text
+        return Stuck(url, "", f"the URL leads to a file, not to a page with {text!r}") if text else Arrived(url)
 
     def _follow_pages(self) -> Outcome:
         for _ in range(_MAX_ACTIONS):

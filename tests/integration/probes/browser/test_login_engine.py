@@ -257,6 +257,12 @@ def test_an_answered_prompt_also_authenticates_later_requests(sign_in: SignIn, w
     assert later_tokens.get_headers(FRONT) == {"authorization": BASIC}
 
 
+def test_a_download_after_a_prompt_is_a_login(sign_in: SignIn) -> None:
+    file = Said("BEGIN:VCALENDAR", headers=(("Content-Disposition", "attachment"),))
+    answers = {FRONT: lambda asked: file if asked.headers.get("Authorization") == BASIC else PROMPT}
+    assert sign_in(answers, hosts=[APP]) == Arrived(FRONT)
+
+
 def test_a_token_is_redacted_and_known_only_for_its_origin(servers: Sites, window: Window) -> None:
     redacted: list[str] = []
     tokens = PageTokens(window.visitor.context, REQUEST, lambda _name, token: redacted.append(token))
