@@ -192,7 +192,7 @@ class PageActivity:
         self._context = context
         self._events: deque[PageEvent] = deque(maxlen=_MAX_EVENTS)
         self._writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
-        self._traffic_at = 0.0
+        self._traffic_at = self._relevant_since = 0.0
         context.add_init_script(f"({_OBSERVER_SCRIPT})()")
         context.on("console", self._on_console_message)
         context.on("request", self._on_traffic)
@@ -245,8 +245,13 @@ class PageActivity:
                 )
         return sorted(self._events, key=lambda event: event.time)
 
+    def ignore_events_before(self, timestamp: float) -> None:
+        """Stop quoting earlier events, such as the "Please log in" of a login that then succeeded."""
+        self._relevant_since = max(self._relevant_since, timestamp)
+
     def select_relevant(self, events: Sequence[PageEvent]) -> list[PageEvent]:
         """Leave out minor events from before the last action, such as the 401 that precedes a login."""
+        events = [event for event in events if event.time >= self._relevant_since]
         return [event for event in events if event.rank < _MINOR or event.time >= self.action_started_at > 0]
 
     def _add_event(self, event: PageEvent) -> None:

@@ -73,6 +73,8 @@ class Engine:
             is_own = progress.uses_form or progress.traffic.challenge_url
             server = host_and_port_of(self._request.url) if is_own else IDENTITY_PROVIDER_LABEL
             return Refused(server, refusals.NOT_SENT_AGAIN)
+        if isinstance(outcome, Arrived):
+            self._window.activity.ignore_events_before(progress.password_sent_at)
         is_denied = isinstance(outcome, Refused) and outcome.access_denied
         is_accepted = progress.is_accepted or is_denied or isinstance(outcome, Arrived)
         if progress.sent_password and (is_accepted or not isinstance(outcome, NeedsPerson)):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
@@ -33,6 +34,7 @@ class Progress:
     Attributes:
         has_session: Whether the window may still have the session of an earlier login.
         password_url: The page on which the password was last entered, or "".
+        password_sent_at: When that was, from `time.time`, or 0.
         username_host: The host to which the username was sent, or "".
         uses_form: Whether the credentials go to the application's own form.
         last_screen: The page on which the last action was performed.
@@ -47,6 +49,7 @@ class Progress:
         self.window, self.request, self.traffic, self.has_session = window, request, traffic, has_session
         self.prefers_form = request.prefers_form or request.requires_form
         self.password_url = self.username_host = ""
+        self.password_sent_at = 0.0
         self.sent_password = self.sent_code = self.uses_form = self.clicked_sso_button = False
         self.last_screen = self.last_form = Screen("")
         self.login_buttons: list[str] = []
@@ -72,7 +75,7 @@ class Progress:
 
     def note_password(self, url: str) -> None:
         """Record that the password is about to be sent from a URL."""
-        self.sent_password, self.password_url = True, url
+        self.sent_password, self.password_url, self.password_sent_at = True, url, time.time()
         self._visits_before_password = len(self.window.visited)
 
     @property

@@ -263,6 +263,15 @@ def test_a_download_after_a_prompt_is_a_login(sign_in: SignIn) -> None:
     assert sign_in(answers, hosts=[APP]) == Arrived(FRONT)
 
 
+def test_the_messages_of_a_login_page_are_irrelevant_after_the_login(sign_in: SignIn, window: Window) -> None:
+    login_page = page(f'<p role="alert">Please log in</p>{FORM}')
+    start_page = until_signed_in(login_page, '<h1>Notes</h1><p role="alert">Disk is full</p>')
+    assert sign_in({**OWN_CHECK, FRONT: start_page}, hosts=[APP]) == Arrived(FRONT)
+    events = window.activity.collect_events()
+    assert {event.text for event in events} == {"Please log in", "Disk is full"}
+    assert {event.text for event in window.activity.select_relevant(events)} == {"Disk is full"}
+
+
 def test_a_token_is_redacted_and_known_only_for_its_origin(servers: Sites, window: Window) -> None:
     redacted: list[str] = []
     tokens = PageTokens(window.visitor.context, REQUEST, lambda _name, token: redacted.append(token))
