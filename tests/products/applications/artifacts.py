@@ -18,6 +18,7 @@ from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from tests.products.applications.versions import DEBIAN_SERIES
 
 _HERE = Path(__file__).parent
+_PYTHON_FOLDERS = ("bin", "include", "lib")
 _DEBIAN_EXTRAS = (
     *("roundcube-sqlite3", "php-cli", "python3-aiosmtpd"),
     *("busybox-static", "ca-certificates", "fontconfig"),  # the `system` module needs these
@@ -43,23 +44,24 @@ def install_python() -> Path:
     def install(folder: Path) -> None:
         unpacked = folder / "unpacked"
         processes.run([sys.executable, "-P", download.__file__, str(unpacked), *packages], log=layout.log("python"))
-        for file in sorted(unpacked.glob("*/bin")) + sorted(unpacked.glob("*/lib")):
-            shutil.copytree(file, folder / file.name, symlinks=True, dirs_exist_ok=True)
+        for name in _PYTHON_FOLDERS:
+            for source in sorted(unpacked.glob(f"*/{name}")):
+                shutil.copytree(source, folder / name, symlinks=True, dirs_exist_ok=True)
         caches.remove(unpacked)
 
-    key = caches.key({"packages": " ".join(packages).encode()})
+    key = caches.key({"packages": " ".join((*packages, *_PYTHON_FOLDERS)).encode()})
     return layout.store.obtain("python", key, install) / "bin/python3.14"
 
 
 @cache
 def install_application(name: str) -> Path:
-    """Return the folder with the packages of NAME.lock, for `install_python`."""
+    """Return the folder with the packages of NAME.lock, for `install_python`. Some need the host's C++ compiler."""
     layout, lock = CacheLayout(default_root()), _HERE / f"{name}.lock"
     options = ("--quiet", "--no-deps", "--require-hashes", "--link-mode=copy", f"--python={install_python()}")
 
     def install(folder: Path) -> None:
         # Compiled files would change the interpreter's cache entry.
-        command = ["env", "PYTHONDONTWRITEBYTECODE=1", uv.find_uv_bin(), "pip", "install", *options]
+        command = ["env", "PYTHONDONTWRITEBYTECODE=1", "CFLAGS=-O0", "CXXFLAGS=-O0", uv.find_uv_bin(), "pip", "install", *options]
         processes.run([*command, f"--target={folder}/packages", "-r", str(lock)], log=layout.log(name))
 
     return layout.store.obtain(name, caches.key({"lock": lock.read_bytes()}), install) / "packages"

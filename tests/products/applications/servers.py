@@ -56,6 +56,11 @@ def start_changedetection(sandbox: Sandbox) -> None:
     sandbox.start_server("changedetection", PORTS["changes"], argv, **environment)
 
 
+def call_changedetection(sandbox: Sandbox, method: str, path: str) -> Any:
+    url = f"http://127.0.0.1:{PORTS['changes']}/api/v1/{path}"
+    return _send_request(sandbox, urllib.request.Request(url, headers={"x-api-key": API_KEY}, method=method))
+
+
 def start_homeassistant(sandbox: Sandbox) -> str:
     """Start Home Assistant with a shopping list, and return an access token that is valid for 30 minutes."""
     config = sandbox.folder / "config"
@@ -85,13 +90,8 @@ def start_homeassistant(sandbox: Sandbox) -> str:
 def call_homeassistant(sandbox: Sandbox, path: str, token: str = "", body: object = None) -> Any:
     """Return the JSON of a GET, or of a POST if there is a body. A string is sent as a form."""
     data = None if body is None else (body if isinstance(body, str) else json.dumps(body)).encode()
-    request = urllib.request.Request(_HOME_URL + path, data, {"Authorization": f"Bearer {token}"} if token else {})
-
-    def send() -> Any:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=300) as response:
-            return json.load(response)
-
-    return sandbox.call(send)
+    headers = {"Authorization": f"Bearer {token}"} if token else {}
+    return _send_request(sandbox, urllib.request.Request(_HOME_URL + path, data, headers))
 
 
 def _await_homeassistant(sandbox: Sandbox, path: str, token: str = "") -> None:
@@ -129,14 +129,10 @@ def start_roundcube(sandbox: Sandbox) -> None:
     # Debian's Roundcube is partly in /var/lib. Only the sandbox sees this mount.
     sandbox.run(["mount", "--bind", "--read-only", root / "var/lib", "/var/lib"])
     sandbox.start_server("dovecot", 143, system.command(root, ["dovecot", "-F", "-c", f"{folder}/dovecot.conf"]))
-    start_smtp_server(sandbox)
+    script = "umask 0; exec python3 -m aiosmtpd -n -l 127.0.0.1:2525 -c aiosmtpd.handlers.Mailbox mail"
+    sandbox.start_server("smtp", 2525, system.command(root, ["sh", "-c", script]))
     php = ["php", "-S", f"127.0.0.1:{PORTS['mail']}", "-t", "/var/lib/roundcube/public_html"]
     sandbox.start_server("roundcube", PORTS["mail"], system.command(root, php), ROUNDCUBE_CONFIG_DIR=folder)
-
-
-def start_smtp_server(sandbox: Sandbox) -> None:
-    script = "umask 0; exec python3 -m aiosmtpd -n -l 127.0.0.1:2525 -c aiosmtpd.handlers.Mailbox mail"
-    sandbox.start_server("smtp", 2525, system.command(artifacts.install_mail_system(), ["sh", "-c", script]))
 
 
 def _build_python_command(application: str) -> list[object]:
@@ -146,3 +142,13 @@ def _build_python_command(application: str) -> list[object]:
         f"PYTHONPYCACHEPREFIX={default_root() / 'compiled'}",  # a cache entry must not change
         artifacts.install_python(),
     ]
+
+
+def _send_request(sandbox: Sandbox, request: urllib.request.Request) -> Any:
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+    def send() -> Any:
+        with opener.open(request, timeout=300) as response:
+            return json.loads(response.read() or "null")
+
+    return sandbox.call(send)

@@ -37,6 +37,13 @@ class Suite:
             inventory.write(f"\n{settings}")
         shutil.copytree(example / "features", self.folder / "features/examples")
 
+    def run_scenarios(self, verdict: str, *arguments: str) -> dict[str, str]:
+        """Run scenarios that must all have a verdict, and return their reasons by id."""
+        output = self.run_command("run", *arguments)
+        scenarios = output.get("scenarios", ())
+        assert {scenario["verdict"] for scenario in scenarios} == {verdict}, output["log"]
+        return {scenario["id"]: scenario["reason"] for scenario in scenarios}
+
     def run_command(self, *arguments: object) -> dict[str, Any]:
         """Run a subcommand, and return its JSON output with its terminal output under "log"."""
         argv = ["env", f"--chdir={self.folder}", sys.executable, "-m", "clusterspec", "--output=json", *arguments]

@@ -70,7 +70,7 @@ class Sandbox:
     def start_server(self, name: str, port: int, argv: Sequence[object], **environment: object) -> None:
         """Start or restart a server, and wait until it listens."""
         if name in self._servers:
-            self._stop_server(name)
+            self.stop_server(name)
             eventually(
                 lambda: not self._is_listening(port), bool, expected=f"{name} exits", timeouts=_STARTUP
             )
@@ -99,9 +99,9 @@ class Sandbox:
 
     def stop_servers(self) -> None:
         for name in list(self._servers):
-            self._stop_server(name)
+            self.stop_server(name)
 
-    def _stop_server(self, name: str) -> None:
+    def stop_server(self, name: str) -> None:
         process = self._servers.pop(name)
         if process.poll() is None:
             os.killpg(process.pid, signal.SIGKILL)

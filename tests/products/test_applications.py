@@ -1,0 +1,81 @@
+"""The examples with a canary pass against the real applications, and quote their errors under a fault. Needs root.
+
+No cluster is involved. Each application runs in a network namespace that has only loopback.
+"""
+
+from __future__ import annotations
+
+import shutil
+import sqlite3
+import tempfile
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+from tests.products.applications import servers
+from tests.products.applications.suite import Suite
+from tests.products.sso.sandbox import Sandbox, open_sandbox
+
+
+@contextmanager
+def open_passing_suite(application: str, start: Callable[[Sandbox], object]) -> Iterator[Suite]:
+    """Start an application, create its canary, and require that its example passes."""
+    # Dovecot's unprivileged processes could not enter pytest's temporary folders.
+    with tempfile.TemporaryDirectory(prefix="clusterspec-application-") as folder:
+        Path(folder).chmod(0o711)
+        with open_sandbox(Path(folder)) as sandbox:
+            start(sandbox)
+            suite = Suite(sandbox, application)
+            suite.create()
+            assert len(suite.run_scenarios("pass", "examples", "--create-canaries")) == 2
+            yield suite
+
+
+def expect_failures(suite: Suite, texts_by_id: Mapping[str, str]) -> None:
+    reasons = suite.run_scenarios("fail", "examples")
+    assert reasons.keys() == texts_by_id.keys()
+    for scenario_id, text in texts_by_id.items():
+        assert text in reasons[scenario_id], reasons
+
+
+def make_read_only(sandbox: Sandbox, folder: Path) -> None:
+    """Permissions would not stop a server that runs as root."""
+    sandbox.run(["mount", "--bind", "--read-only", folder, folder])
+
+
+def test_changedetection_passes_and_detects_a_missing_page_and_a_lost_watch() -> None:
+    with open_passing_suite("changedetection", servers.start_changedetection) as suite:
+        sandbox = suite.sandbox
+        (watch_id,) = servers.call_changedetection(sandbox, "GET", "watch")  # the journey has removed its own
+        servers.call_changedetection(sandbox, "DELETE", f"watch/{watch_id}")
+        shutil.rmtree(sandbox.folder / "site")
+        expect_failures(
+            suite,
+            {
+                "changedetection-watches-page": "Error - 404 (Page not found) received",
+                "changedetection-canary": "No watch exists with the UUID",
+            },
+        )
+
+
+def test_radicale_passes_and_detects_read_only_storage_and_a_lost_calendar() -> None:
+    with open_passing_suite("radicale", servers.start_radicale) as suite:
+        collections = suite.sandbox.folder / "store/collection-root"
+        (calendar,) = collections.glob("alice/[!.]*")  # the journey has removed its own
+        shutil.rmtree(calendar)
+        make_read_only(suite.sandbox, collections)
+        expect_failures(
+            suite,
+            {
+                "radicale-keeps-event": "A server error occurred",
+                "radicale-canary": "The requested resource could not be found",
+            },
+        )
+
+
+def test_roundcube_passes_and_detects_a_stopped_smtp_server_and_lost_contacts() -> None:
+    with open_passing_suite("roundcube", servers.start_roundcube) as suite:
+        suite.sandbox.stop_server("smtp")
+        with closing(sqlite3.connect(suite.sandbox.folder / "roundcube.db")) as database, database:
+            database.execute("DELETE FROM contacts")
+        expect_failures(suite, {"roundcube-delivers-mail": "SMTP Error", "roundcube-canary": "The list is empty"})
