@@ -8,7 +8,7 @@ from __future__ import annotations
 import shutil
 import sqlite3
 import tempfile
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import closing, contextmanager
 from pathlib import Path
 
@@ -18,17 +18,18 @@ from tests.products.sso.sandbox import Sandbox, open_sandbox
 
 
 @contextmanager
-def open_passing_suite(application: str, start: Callable[[Sandbox], object]) -> Iterator[Suite]:
-    """Start an application, create its canary, and require that its example passes."""
+def open_suite(application: str) -> Iterator[Suite]:
     # Dovecot's unprivileged processes could not enter pytest's temporary folders.
     with tempfile.TemporaryDirectory(prefix="clusterspec-application-") as folder:
         Path(folder).chmod(0o711)
         with open_sandbox(Path(folder)) as sandbox:
-            start(sandbox)
             suite = Suite(sandbox, application)
             suite.create()
-            assert len(suite.run_scenarios("pass", "examples", "--create-canaries")) == 2
             yield suite
+
+
+def expect_example_passes(suite: Suite) -> None:
+    assert len(suite.run_scenarios("pass", "examples", "--create-canaries")) == 2
 
 
 def expect_failures(suite: Suite, texts_by_id: Mapping[str, str]) -> None:
@@ -44,7 +45,9 @@ def make_read_only(sandbox: Sandbox, folder: Path) -> None:
 
 
 def test_changedetection_passes_and_detects_a_missing_page_and_a_lost_watch() -> None:
-    with open_passing_suite("changedetection", servers.start_changedetection) as suite:
+    with open_suite("changedetection") as suite:
+        servers.start_changedetection(suite.sandbox)
+        expect_example_passes(suite)
         sandbox = suite.sandbox
         (watch_id,) = servers.call_changedetection(sandbox, "GET", "watch")  # the journey has removed its own
         servers.call_changedetection(sandbox, "DELETE", f"watch/{watch_id}")
@@ -58,8 +61,33 @@ def test_changedetection_passes_and_detects_a_missing_page_and_a_lost_watch() ->
         )
 
 
+def test_homeassistant_passes_and_detects_a_dialog_read_only_storage_and_a_lost_item() -> None:
+    with open_suite("homeassistant") as suite:
+        token = servers.start_homeassistant(suite.sandbox)
+        shutil.copy(Path(servers.__file__).with_name("dialog.feature"), suite.folder / "features")
+        blocked_reason = suite.run_scenarios("fail", "dialog-ignored")["dialog-ignored"]
+        blocked_steps = suite.read_step_verdicts("dialog-ignored")
+        suite.run_scenarios("pass", "dialog-confirmed")
+        expect_example_passes(suite)
+
+        (item,) = servers.call_homeassistant(suite.sandbox, "/api/shopping_list", token)  # only the canary
+        removal = {"entity_id": "todo.shopping_list", "item": item["name"]}
+        servers.call_homeassistant(suite.sandbox, "/api/services/todo/remove_item", token, removal)
+        make_read_only(suite.sandbox, suite.sandbox.folder / "config")
+        # Home Assistant has no error message for a lost item.
+        expect_failures(
+            suite, {"homeassistant-adds-item": "Read-only file system", "homeassistant-canary": item["name"]}
+        )
+        steps = suite.read_step_verdicts("homeassistant-adds-item")
+    assert [verdict for text, verdict in steps.items() if text.startswith("afterwards")] == ["fail"]
+    assert "Confirm new HTTP server configuration" in blocked_reason
+    assert blocked_steps['she fills in "Add item" with "Milk {unique}" and presses Enter'] == "fail"
+
+
 def test_radicale_passes_and_detects_read_only_storage_and_a_lost_calendar() -> None:
-    with open_passing_suite("radicale", servers.start_radicale) as suite:
+    with open_suite("radicale") as suite:
+        servers.start_radicale(suite.sandbox)
+        expect_example_passes(suite)
         collections = suite.sandbox.folder / "store/collection-root"
         (calendar,) = collections.glob("alice/[!.]*")  # the journey has removed its own
         shutil.rmtree(calendar)
@@ -74,8 +102,10 @@ def test_radicale_passes_and_detects_read_only_storage_and_a_lost_calendar() -> 
 
 
 def test_roundcube_passes_and_detects_a_stopped_smtp_server_and_lost_contacts() -> None:
-    with open_passing_suite("roundcube", servers.start_roundcube) as suite:
+    with open_suite("roundcube") as suite:
+        servers.start_roundcube(suite.sandbox)
+        expect_example_passes(suite)
         suite.sandbox.stop_server("smtp")
         with closing(sqlite3.connect(suite.sandbox.folder / "roundcube.db")) as database, database:
             database.execute("DELETE FROM contacts")
-        expect_failures(suite, {"roundcube-delivers-mail": "SMTP Error", "roundcube-canary": "The list is empty"})
+        expect_failures(suite, {"roundcube-delivers-mail": "SMTP Error", "roundcube-canary": "No contacts found"})

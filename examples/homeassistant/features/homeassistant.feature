@@ -6,7 +6,6 @@ Feature: The household uses Home Assistant
   Scenario: A resident adds an item to the shopping list
     Given "resident" is signed in to "{extra.homeassistant.url}"
     When she opens "/todo?entity_id=todo.shopping_list"
-    And she dismisses the dialog "DIALOG" if it appears
     And she fills in "Add item" with "Milk {unique}" and presses Enter
     # Requests carry the bearer token of the page.
     And afterwards, she sends POST to "/api/services/todo/remove_item" with the JSON:

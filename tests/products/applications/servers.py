@@ -32,6 +32,13 @@ store.data["settings"]["application"]["api_access_token"] = "{API_KEY}"
 store.commit()
 os._exit(0)
 """
+# Unconfirmed HTTP settings would be reverted after 5 minutes, which a slow machine may exceed.
+_RUN_HOMEASSISTANT = """
+import datetime
+import homeassistant.__main__, homeassistant.bootstrap, homeassistant.components.http.config as http
+http.AUTO_REVERT_DELAY = datetime.timedelta(days=1)
+homeassistant.__main__.main()
+"""
 
 
 def start_changedetection(sandbox: Sandbox) -> None:
@@ -62,16 +69,19 @@ def call_changedetection(sandbox: Sandbox, method: str, path: str) -> Any:
 
 
 def start_homeassistant(sandbox: Sandbox) -> str:
-    """Start Home Assistant with a shopping list, and return an access token that is valid for 30 minutes."""
+    """Start Home Assistant with a shopping list, and return an access token that is valid for 30 minutes.
+
+    A modal dialog asks the owner to confirm the HTTP settings.
+    """
     config = sandbox.folder / "config"
     (config / ".storage").mkdir(parents=True)
     (config / "configuration.yaml").write_text(
-        "homeassistant: {name: Home, country: GB, time_zone: UTC}\nfrontend:\napi:\n"
+        "homeassistant: {name: Home, country: GB, time_zone: UTC}\nfrontend:\napi:\nhttp: {server_host: 127.0.0.1}\n"
     )
     # These onboarding steps set up cloud integrations.
     skipped = {"version": 4, "key": "onboarding", "data": {"done": ["core_config", "analytics", "integration"]}}
     (config / ".storage/onboarding").write_text(json.dumps(skipped))
-    argv = [*_build_python_command("homeassistant"), "-m", "homeassistant", "-c", config, "--skip-pip"]
+    argv = [*_build_python_command("homeassistant"), "-c", _RUN_HOMEASSISTANT, "-c", config, "--skip-pip"]
     sandbox.start_server("homeassistant", PORTS["home"], argv)
     _await_homeassistant(sandbox, "/api/onboarding")
     client = {"client_id": f"{_HOME_URL}/"}

@@ -15,6 +15,8 @@ from clusterspec import paths
 from tests.products.applications.servers import API_KEY, PASSWORD, PORTS
 from tests.products.sso.sandbox import Sandbox
 
+_SHORT_TIMEOUTS = '\n[timeouts]\nwebsite_answers = "25s"\n'
+
 
 @dataclass(frozen=True)
 class Suite:
@@ -39,10 +41,21 @@ class Suite:
 
     def run_scenarios(self, verdict: str, *arguments: str) -> dict[str, str]:
         """Run scenarios that must all have a verdict, and return their reasons by id."""
+        inventory = self.folder / "inventory.toml"
+        settings = inventory.read_text()
+        inventory.write_text(settings + (_SHORT_TIMEOUTS if verdict == "fail" else ""))
         output = self.run_command("run", *arguments)
+        inventory.write_text(settings)
+        print(output["log"])  # noqa: T201 - pytest shows it after a failure
         scenarios = output.get("scenarios", ())
         assert {scenario["verdict"] for scenario in scenarios} == {verdict}, output["log"]
         return {scenario["id"]: scenario["reason"] for scenario in scenarios}
+
+    def read_step_verdicts(self, scenario_id: str) -> dict[str, str]:
+        """Return the verdicts of a scenario's steps in the latest run, by their text."""
+        record = json.loads(max(self.folder.glob("reports/out/runs/*/run.json")).read_text())
+        (scenario,) = (scenario for scenario in record["scenarios"] if scenario["id"] == scenario_id)
+        return {step["text"]: step["verdict"] for step in scenario["steps"]}
 
     def run_command(self, *arguments: object) -> dict[str, Any]:
         """Run a subcommand, and return its JSON output with its terminal output under "log"."""
