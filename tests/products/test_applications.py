@@ -23,9 +23,7 @@ def open_suite(application: str) -> Iterator[Suite]:
     with tempfile.TemporaryDirectory(prefix="clusterspec-application-") as folder:
         Path(folder).chmod(0o711)
         with open_sandbox(Path(folder)) as sandbox:
-            suite = Suite(sandbox, application)
-            suite.create()
-            yield suite
+            yield Suite(sandbox, application)
 
 
 def expect_example_passes(suite: Suite) -> None:
@@ -47,6 +45,7 @@ def make_read_only(sandbox: Sandbox, folder: Path) -> None:
 def test_changedetection_passes_and_detects_a_missing_page_and_a_lost_watch() -> None:
     with open_suite("changedetection") as suite:
         servers.start_changedetection(suite.sandbox)
+        suite.create()
         expect_example_passes(suite)
         sandbox = suite.sandbox
         (watch_id,) = servers.call_changedetection(sandbox, "GET", "watch")  # the journey has removed its own
@@ -64,6 +63,7 @@ def test_changedetection_passes_and_detects_a_missing_page_and_a_lost_watch() ->
 def test_homeassistant_passes_and_detects_a_dialog_read_only_storage_and_a_lost_item() -> None:
     with open_suite("homeassistant") as suite:
         token = servers.start_homeassistant(suite.sandbox)
+        suite.create()
         shutil.copy(Path(servers.__file__).with_name("dialog.feature"), suite.folder / "features")
         blocked_reason = suite.run_scenarios("fail", "dialog-ignored")["dialog-ignored"]
         blocked_steps = suite.read_step_verdicts("dialog-ignored")
@@ -87,6 +87,7 @@ def test_homeassistant_passes_and_detects_a_dialog_read_only_storage_and_a_lost_
 def test_radicale_passes_and_detects_read_only_storage_and_a_lost_calendar() -> None:
     with open_suite("radicale") as suite:
         servers.start_radicale(suite.sandbox)
+        suite.create()
         expect_example_passes(suite)
         collections = suite.sandbox.folder / "store/collection-root"
         (calendar,) = collections.glob("alice/[!.]*")  # the journey has removed its own
@@ -104,6 +105,7 @@ def test_radicale_passes_and_detects_read_only_storage_and_a_lost_calendar() -> 
 def test_roundcube_passes_and_detects_a_stopped_smtp_server_and_lost_contacts() -> None:
     with open_suite("roundcube") as suite:
         servers.start_roundcube(suite.sandbox)
+        suite.create()
         expect_example_passes(suite)
         suite.sandbox.stop_server("smtp")
         with closing(sqlite3.connect(suite.sandbox.folder / "roundcube.db")) as database, database:
