@@ -54,7 +54,9 @@ class ExampleSuite:
         """Create the accounts, and write the suite. Its features are in the category `examples`."""
         self.remove_accounts()
         for application in LAB_APPLICATIONS:
-            shutil.copytree(EXAMPLES / application / "features", self.folder / "features/examples", dirs_exist_ok=True)
+            shutil.copytree(
+                EXAMPLES / application / "features", self.folder / "features/examples", dirs_exist_ok=True
+            )
         shutil.copy(EXAMPLES / "gitea/conftest.py", self.folder)
         # Synapse never reuses the name of a removed account.
         username = self._user_prefix + secrets.token_hex(3)

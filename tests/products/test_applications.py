@@ -110,4 +110,6 @@ def test_roundcube_passes_and_detects_a_stopped_smtp_server_and_lost_contacts() 
         suite.sandbox.stop_server("smtp")
         with closing(sqlite3.connect(suite.sandbox.folder / "roundcube.db")) as database, database:
             database.execute("DELETE FROM contacts")
-        expect_failures(suite, {"roundcube-delivers-mail": "SMTP Error", "roundcube-canary": "No contacts found"})
+        expect_failures(
+            suite, {"roundcube-delivers-mail": "SMTP Error", "roundcube-canary": "No contacts found"}
+        )

@@ -1,4 +1,4 @@
-"""Each example of the lab's applications passes 20 times in a row on the default lab, and fails while every pod is Ready.
+"""Each lab example passes 20 times in a row on the default lab, and fails while every pod is Ready.
 
 The reports are in reports/out/proof/examples.
 """

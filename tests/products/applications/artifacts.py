@@ -43,7 +43,9 @@ def install_python() -> Path:
 
     def install(folder: Path) -> None:
         unpacked = folder / "unpacked"
-        processes.run([sys.executable, "-P", download.__file__, str(unpacked), *packages], log=layout.log("python"))
+        processes.run(
+            [sys.executable, "-P", download.__file__, str(unpacked), *packages], log=layout.log("python")
+        )
         for name in _PYTHON_FOLDERS:
             for source in sorted(unpacked.glob(f"*/{name}")):
                 shutil.copytree(source, folder / name, symlinks=True, dirs_exist_ok=True)
@@ -61,7 +63,16 @@ def install_application(name: str) -> Path:
 
     def install(folder: Path) -> None:
         # Compiled files would change the interpreter's cache entry.
-        command = ["env", "PYTHONDONTWRITEBYTECODE=1", "CFLAGS=-O0", "CXXFLAGS=-O0", uv.find_uv_bin(), "pip", "install", *options]
+        command = [
+            "env",
+            "PYTHONDONTWRITEBYTECODE=1",
+            "CFLAGS=-O0",
+            "CXXFLAGS=-O0",
+            uv.find_uv_bin(),
+            "pip",
+            "install",
+            *options,
+        ]
         processes.run([*command, f"--target={folder}/packages", "-r", str(lock)], log=layout.log(name))
 
     return layout.store.obtain(name, caches.key({"lock": lock.read_bytes()}), install) / "packages"

@@ -50,7 +50,9 @@ def start_changedetection(sandbox: Sandbox) -> None:
     sandbox.start_server("website", PORTS["shop"], website)
     salt = b"s" * 32
     environment = {
-        "SALTED_PASS": base64.b64encode(salt + hashlib.pbkdf2_hmac("sha256", PASSWORD.encode(), salt, 100_000)).decode(),
+        "SALTED_PASS": base64.b64encode(
+            salt + hashlib.pbkdf2_hmac("sha256", PASSWORD.encode(), salt, 100_000)
+        ).decode(),
         "ALLOW_IANA_RESTRICTED_ADDRESSES": "true",
         "DISABLE_VERSION_CHECK": "true",
         "LITELLM_LOCAL_MODEL_COST_MAP": "True",
@@ -79,7 +81,11 @@ def start_homeassistant(sandbox: Sandbox) -> str:
         "homeassistant: {name: Home, country: GB, time_zone: UTC}\nfrontend:\napi:\nhttp: {server_host: 127.0.0.1}\n"
     )
     # These onboarding steps set up cloud integrations.
-    skipped = {"version": 4, "key": "onboarding", "data": {"done": ["core_config", "analytics", "integration"]}}
+    skipped = {
+        "version": 4,
+        "key": "onboarding",
+        "data": {"done": ["core_config", "analytics", "integration"]},
+    }
     (config / ".storage/onboarding").write_text(json.dumps(skipped))
     argv = [*_build_python_command("homeassistant"), "-c", _RUN_HOMEASSISTANT, "-c", config, "--skip-pip"]
     sandbox.start_server("homeassistant", PORTS["home"], argv)
@@ -112,7 +118,9 @@ def _await_homeassistant(sandbox: Sandbox, path: str, token: str = "") -> None:
             return str(error)
         return ""
 
-    eventually(read_error, lambda error: not error, expected=f"Home Assistant serves {path}", timeouts=_STARTUP)
+    eventually(
+        read_error, lambda error: not error, expected=f"Home Assistant serves {path}", timeouts=_STARTUP
+    )
 
 
 def start_radicale(sandbox: Sandbox) -> None:
@@ -127,7 +135,11 @@ def start_radicale(sandbox: Sandbox) -> None:
 
 def start_roundcube(sandbox: Sandbox) -> None:
     """Start Roundcube, Dovecot, and an SMTP server that delivers every message to alice."""
-    root, folder, templates = artifacts.install_mail_system(), sandbox.folder, Path(__file__).with_name("config")
+    root, folder, templates = (
+        artifacts.install_mail_system(),
+        sandbox.folder,
+        Path(__file__).with_name("config"),
+    )
     (folder / "users").write_text(f"alice:{{PLAIN}}{PASSWORD}\n")
     for name in ("mail", "mail/cur", "mail/new", "mail/tmp"):
         (folder / name).mkdir()
@@ -138,7 +150,9 @@ def start_roundcube(sandbox: Sandbox) -> None:
         shutil.copy(system.file(root, f"/etc/roundcube/{name}"), folder)
     # Debian's Roundcube is partly in /var/lib. Only the sandbox sees this mount.
     sandbox.run(["mount", "--bind", "--read-only", root / "var/lib", "/var/lib"])
-    sandbox.start_server("dovecot", 143, system.command(root, ["dovecot", "-F", "-c", f"{folder}/dovecot.conf"]))
+    sandbox.start_server(
+        "dovecot", 143, system.command(root, ["dovecot", "-F", "-c", f"{folder}/dovecot.conf"])
+    )
     script = "umask 0; exec python3 -m aiosmtpd -n -l 127.0.0.1:2525 -c aiosmtpd.handlers.Mailbox mail"
     sandbox.start_server("smtp", 2525, system.command(root, ["sh", "-c", script]))
     php = ["php", "-S", f"127.0.0.1:{PORTS['mail']}", "-t", "/var/lib/roundcube/public_html"]

@@ -59,7 +59,15 @@ class Suite:
 
     def run_command(self, *arguments: object) -> dict[str, Any]:
         """Run a subcommand, and return its JSON output with its terminal output under "log"."""
-        argv = ["env", f"--chdir={self.folder}", sys.executable, "-m", "clusterspec", "--output=json", *arguments]
+        argv = [
+            "env",
+            f"--chdir={self.folder}",
+            sys.executable,
+            "-m",
+            "clusterspec",
+            "--output=json",
+            *arguments,
+        ]
         environment = {
             "PYTHONPATH": paths.ROOT,
             f"{self.application.upper()}_PASSWORD": PASSWORD,
@@ -69,5 +77,7 @@ class Suite:
         process = subprocess.run(command, capture_output=True, text=True, check=False)
         assert process.stdout, process.stderr
         for file in filter(Path.is_file, self.folder.rglob("*")):
-            assert not [secret for secret in (PASSWORD, API_KEY) if secret.encode() in file.read_bytes()], file
+            assert not [secret for secret in (PASSWORD, API_KEY) if secret.encode() in file.read_bytes()], (
+                file
+            )
         return json.loads(process.stdout) | {"log": process.stderr}

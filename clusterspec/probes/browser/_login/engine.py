@@ -97,7 +97,9 @@ class Engine:
         """End a login that leads to a file, such as a calendar. Chromium downloads no error response."""
         self._credentials.record_result(self.progress.password_url, accepted=True)
         url, text = strip_query(self._request.url), self._request.success_text
-        return Stuck(url, "", f"the URL leads to a file, not to a page with {text!r}") if text else Arrived(url)
+        return (
+            Stuck(url, "", f"the URL leads to a file, not to a page with {text!r}") if text else Arrived(url)
+        )
 
     def _follow_pages(self) -> Outcome:
         for _ in range(_MAX_ACTIONS):
