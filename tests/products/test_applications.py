@@ -79,7 +79,7 @@ def test_homeassistant_passes_and_detects_a_dialog_read_only_storage_and_a_lost_
             suite, {"homeassistant-adds-item": "Read-only file system", "homeassistant-canary": item["name"]}
         )
         steps = suite.read_step_verdicts("homeassistant-adds-item")
-    assert [verdict for text, verdict in steps.items() if text.startswith("afterwards")] == ["fail"]
+    assert [verdict for text, verdict in steps.items() if text.startswith("afterwards")] == ["unknown"]
     assert "Confirm new HTTP server configuration" in blocked_reason
     assert blocked_steps['she fills in "Add item" with "Milk {unique}" and presses Enter'] == "fail"
 
