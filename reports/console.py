@@ -43,6 +43,8 @@ _NAMES_SHOWN = 3
 _MESSAGE_LENGTH = 280
 _MIN_WIDTH = 40
 _WIDEST_PROSE = 100
+_VERDICT_WIDTH = 100
+_MIN_PLACE_LENGTH = 20
 # time="2026-01-02T03:04:05Z", [2026/01/02 03:04:05], E0102 03:04:05.123456 1 scraper.go:147]
 _LOG_TIMESTAMP = re.compile(
     r"(?:(?<=: )|\b(?:time|ts)=)[\[\"]?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC)?[\]\"]? "
@@ -144,7 +146,7 @@ def format_digest(
     writer = _Writer(style, now or datetime.now(UTC), scenarios=scenarios or style.verbose)
     blocks = [
         [
-            *style.headline(run_digest.place, run_digest.headline, _choose_colour(run_digest)),
+            *_format_headline(run_digest, style),
             *writer.counts(run_digest.problems, "problem", "red"),
             *writer.counts(run_digest.warnings, "warning", "yellow"),
         ],
@@ -157,9 +159,34 @@ def format_digest(
         ],
         *writer.entries(run_digest.warnings, "warning", "yellow"),
         [*writer.remarks(run_digest)],
-        [*style.paragraph(f"{run_digest.colour}: {run_digest.passes}", run_digest.colour, "")],
+        [*_format_passes(run_digest, style)],
     ]
     return join_blocks(blocks)
+
+
+def _format_headline(run_digest: Digest, style: Style) -> Iterator[str]:
+    """Fit the first line into the limit: move the advice below it, omit what the last line repeats, then shorten."""
+    place, shown = run_digest.place, run_digest
+    if not style.verbose:
+        for shorter in (replace(run_digest, to_pin=""), replace(run_digest, to_pin="", unproved="")):
+            shown = shorter if len(f"{place}: {shown.headline}") > _VERDICT_WIDTH else shown
+    words = shown.headline
+    if not style.verbose:
+        words = text.first_line(words, _VERDICT_WIDTH - len(f"{place[:_MIN_PLACE_LENGTH]}: "))
+        if len(place) > (room := _VERDICT_WIDTH - len(f": {words}")):
+            head = (room - 1) // 2
+            place = f"{place[:head]}…{place[head + 1 - room :]}"
+    yield from style.headline(place, words, _choose_colour(run_digest))
+    if run_digest.to_pin and run_digest.to_pin in run_digest.headline and not shown.to_pin:
+        yield from style.paragraph(run_digest.to_pin, "yellow")
+
+
+def _format_passes(run_digest: Digest, style: Style) -> Iterator[str]:
+    line = f"{run_digest.colour}: {run_digest.passes}"
+    if len(line) > _VERDICT_WIDTH and run_digest.unproved and line.endswith(f"; {run_digest.unproved}"):
+        line = line.removesuffix(f"; {run_digest.unproved}")
+        yield from style.paragraph(f"other scenarios: {run_digest.unproved}", "", "")
+    yield from style.paragraph(line, run_digest.colour, "")
 
 
 def join_blocks(blocks: Iterable[Iterable[str]]) -> list[str]:

@@ -181,9 +181,9 @@ class Digest:
         return "; ".join(filter(None, (", ".join(parts), self.to_pin)))
 
 
-def build_digest(run: Run, judged: RunEvaluation) -> Digest:
-    """Build the digest of an evaluated run."""
-    root_causes = group_by_root_cause(run, judged)
+def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> Digest:
+    """Build the digest of an evaluated run. For ``by_fault``, see `group_by_root_cause`."""
+    root_causes = group_by_root_cause(run, judged, by_fault=by_fault)
     compared = judged.changes.findings
     new = {get_finding_key(finding) for finding in compared.new if compared.still_there}
     entries = [
@@ -246,7 +246,9 @@ def _make_entry(root: RootCause) -> DigestEntry:
     cause = replace(
         root.cause,
         remediation=remediation,
-        effects=tuple(dict.fromkeys(effect for cause in occurrences for effect in cause.effects)),
+        effects=tuple(
+            dict.fromkeys(effect for cause in (*occurrences, root.cause) for effect in cause.effects)
+        ),
         latent=all(cause.latent for cause in occurrences or [root.cause]),
     )
     return DigestEntry(cause, scenarios, root)

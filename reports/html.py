@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.redaction.redactor import Redactor
@@ -21,6 +22,7 @@ from clusterspec.reports import (
     trends,
     view,
 )
+from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import CHECK, HEALTH, Run, Verdict
 from clusterspec.reports.past import parse_summary
@@ -38,7 +40,9 @@ SHOWN_ORDER = (
 )
 
 
-def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) -> str:
+def render(
+    run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor, *, change: ChangeReport | None = None
+) -> str:
     """Render the report page. Evidence is read from ``folder`` and redacted again.
 
     ``judged`` is the evaluation of the run: its verdict and the result of each scenario.
@@ -48,7 +52,7 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
     table, and ``mood`` selects the page's colour.
     """
     if run.kind == CHECK and run.selection == HEALTH:
-        return check_page.render(run, judged)
+        return check_page.render(run, judged, change=change)
     runs = (*judged.changes.runs, parse_summary(results.build_document(run, judged)))
     histories = charts.build_scenario_histories(runs)
     categories = view.build_category_views(
@@ -58,12 +62,16 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
     roadmap_lines = roadmap.evaluate_lines(run, judged)
     failures = _failure_rows.build_rows(root_causes, folder)
-    digest = build_digest(run, judged)
+    if change:  # its problems replace the causes to which the rows would link
+        failures = [replace(row, root_number=0) for row in failures]
+    digest = change.digest if change else build_digest(run, judged)
+    is_red = digest.colour != "green" if change else judged.red
     script = pages.load_scripts("place", "script")
     return pages.load_template("index.html").render(
         run=run,
         judged=judged,
-        roots=root_causes,
+        roots=() if change else root_causes,
+        change=change,
         failures=failures,
         unfolded=_failure_rows.count_unfolded(failures),
         failing_features=_failure_rows.describe_failing_features(failures),
@@ -75,7 +83,7 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         roadmap_counts=roadmap.count_by_state(roadmap_lines),
         roadmap_bases=roadmap.count_holding(roadmap_lines),
         pinned=count_pinned(run),
-        mood="red" if judged.red else "attention" if judged.planned_passing else "green",
+        mood="red" if is_red else "attention" if judged.planned_passing else "green",
         chapters=categories,
         empty=view.list_empty_categories(categories),
         runs=runs[-charts.MAX_RUNS :],

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import html as escaping
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 
 from clusterspec import text
@@ -24,6 +25,7 @@ from clusterspec.reports import (
     status,
     store,
 )
+from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.history import History, load_with_objects, query_index
 from clusterspec.reports.model import Run, Scenario
 from clusterspec.reports.past import PastRun
@@ -47,12 +49,19 @@ DOCUMENTS: dict[str, Renderer] = {
 
 
 def write_reports(
-    out: Path, folder: Path, run: Run, redactor: Redactor, *, with_page: bool = True
+    out: Path,
+    folder: Path,
+    run: Run,
+    redactor: Redactor,
+    *,
+    with_page: bool = True,
+    change: ChangeReport | None = None,
 ) -> tuple[tuple[str, ...], RunEvaluation]:
     """Write all report files of a run. For a run in progress, ``reports.live`` writes the page instead.
 
     Returns error messages for files that could not be written, and the run's evaluation. An older version of such a
     file is deleted so that it is not mistaken for this run's. The page is replaced with one that gives the reason.
+    The verdict on a ``change`` replaces the run's own on the page, and in ``brief`` of ``results.json``.
     """
     evaluation = evaluate_run(run, load_past_runs(out, run))
     _, *copies = destinations = list_destinations(out, folder)
@@ -60,7 +69,11 @@ def write_reports(
     if copies:
         with contextlib.suppress(OSError):
             (out / _OBSOLETE_FILE).unlink()
-    for name, render in DOCUMENTS.items():
+    renderers = dict(DOCUMENTS)
+    if change:
+        renderers[PAGE] = partial(html.render, change=change)
+        renderers[store.RESULTS_FILE] = partial(results.render, change=change)
+    for name, render in renderers.items():
         if name == PAGE and not with_page:
             continue
         try:

@@ -15,6 +15,7 @@ from typing import Any
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, codec, findings, roadmap, roots
+from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.pins import count_pinned
@@ -26,9 +27,14 @@ VERSION = 1
 FORMAT = Format("file of results", VERSION)
 
 
-def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
+def render(
+    run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor, *, change: ChangeReport | None = None
+) -> str:
     """The document as text."""
-    return json.dumps(build_document(run, judged), indent=1, ensure_ascii=False) + "\n"
+    document = build_document(run, judged)
+    if change:
+        document["brief"] = brief.build_document(change.digest)
+    return json.dumps(document, indent=1, ensure_ascii=False) + "\n"
 
 
 def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:

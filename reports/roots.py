@@ -15,7 +15,7 @@ from typing import Any, cast
 
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import _working_hosts, same_failure, step_failures
+from clusterspec.reports import _negative_tests, _same_login, _working_hosts, same_failure, step_failures
 from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 
@@ -98,15 +98,20 @@ class RootCause:
         return (self.incident.reproduce if self.incident and not traced else "") or self.again
 
 
-def group_by_root_cause(run: Run, judged: RunEvaluation) -> tuple[RootCause, ...]:
+def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> tuple[RootCause, ...]:
     """Group the failed scenarios under each of their causes.
 
     Causes that affect users come first, then other known causes, each ordered by the number of scenarios explained.
     Causes that describe the same failure are merged at the position of the first.
+
+    With ``by_fault``, a broken login is one cause, and errors from negative tests are not suspects. A comparison with a
+    baseline must turn this off, or an old problem could absorb a new one.
     """
     incidents = {incident.slug: incident for incident in run.incidents}
     since = {result.scenario.id: failure.since for failure in judged.failures for result in failure.results}
     red = [result for result in judged.results if result.red]
+    if by_fault:
+        red = [_negative_tests.drop_provoked_suspects(result, run.scenarios) for result in red]
     groups, causes = _group_by_diagnosis(red)
     key_of_name: dict[_Key, _Key] = {
         (_CAUSE, occurrences[0].name): key for key, occurrences in reversed(causes.items())
@@ -121,6 +126,8 @@ def group_by_root_cause(run: Run, judged: RunEvaluation) -> tuple[RootCause, ...
     )
     merged = _merge_explained(sorted(root_causes, key=_rank), _explains_tls)
     merged = _merge_explained(_merge_node_failures(merged, same_failure.get_node_names(run)), _explains_blame)
+    if by_fault:
+        merged = _merge_login_failures(merged, _same_login.LoginMatcher(run.settings))
     working_hosts = _working_hosts.list_working_hosts(result.scenario for result in judged.results)
     return tuple(_without_working_hosts(root, working_hosts) for root in merged)
 
@@ -176,6 +183,30 @@ def _with_consequences(root: RootCause, other: RootCause) -> RootCause:
             # A related known issue, such as an edited Secret, is shown as the change that led to the failure.
             cause = replace(cause, change=cause.change or other.cause.statement)
     return replace(root, cause=cause, consequences=(*root.consequences, *further))
+
+
+def _merge_login_failures(
+    root_causes: Sequence[RootCause], matcher: _same_login.LoginMatcher
+) -> list[RootCause]:
+    """Merge the failures of one application's login into the one that says most, and list them as its effects."""
+    logins = [
+        (rank, index, root.cause, [result.scenario for result in root.results])
+        for index, root in enumerate(root_causes)
+        if root.cause and (rank := _same_login.rank_login_failure(root.cause)) is not None
+    ]
+    merged = dict(enumerate(root_causes))
+    leads: list[tuple[int, Cause, list[Scenario]]] = []
+    for _, index, cause, scenarios in sorted(logins, key=lambda login: login[:2]):
+        explaining = [lead[0] for lead in leads if matcher.explains(lead[1], lead[2], cause, scenarios)]
+        if len(explaining) != 1:  # with two candidates, there is no telling which one it follows from
+            leads.append((index, cause, scenarios))
+            continue
+        root = _with_consequences(merged[explaining[0]], merged.pop(index))
+        if root.cause:
+            effects = (*root.cause.effects, f"{cause.object} ({format_reason(cause.reason)})")
+            root = replace(root, cause=replace(root.cause, effects=tuple(dict.fromkeys(effects))))
+        merged[explaining[0]] = root
+    return [*merged.values()]
 
 
 def _merge_node_failures(root_causes: Sequence[RootCause], nodes: frozenset[str]) -> list[RootCause]:

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 
 from clusterspec import text
 from clusterspec.findings.rule import Rule
+from clusterspec.reports._observed import introduce_value
 from clusterspec.reports.model import Cause
 from clusterspec.reports.scenario_result import ScenarioResult
 
@@ -29,7 +30,9 @@ def describe_failure(result: ScenarioResult) -> str:
     is added here.
     """
     if result.reason.lower().startswith("expected: ") and result.observed:
-        return text.ensure_full_stop(f"Observed {result.observed}; expected: {result.expected}")
+        return text.ensure_full_stop(
+            f"{introduce_value(result.observed, 'Observed')}; expected: {result.expected}"
+        )
     return result.reason
 
 

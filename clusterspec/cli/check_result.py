@@ -28,7 +28,6 @@ from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 from clusterspec.reports.run_evaluation import RunEvaluation
 
 _STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
-_VERDICT_WIDTH = 100
 _LIMITATIONS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
 _LIMITATIONS_WITH_NETWORK = (
     "Websites were requested without logging in, and from this machine rather than from an internet client.",
@@ -149,17 +148,13 @@ def _add_limitations(run_digest: Digest, run: Run) -> Digest:
 
 
 def _condense(run_digest: Digest) -> Digest:
-    """Fit the verdict into one line, and omit the scenarios for which the cluster simply has no objects."""
-    place, room = run_digest.place, _VERDICT_WIDTH - len(f": {run_digest.headline}")
-    if len(place) > room > 1:
-        head = (room - 1) // 2
-        place = f"{place[:head]}…{place[head + 1 - room :]}"
+    """Omit the scenarios for which the cluster simply has no objects."""
     unsupported = tuple(
         gap
         for gap in run_digest.unsupported
         if run_digest.colour == "unknown" or not gap.why.startswith("there is no ")
     )
-    return replace(run_digest, place=place, unsupported=unsupported)
+    return replace(run_digest, unsupported=unsupported)
 
 
 def format_report_line(page: Path) -> str:

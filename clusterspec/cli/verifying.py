@@ -40,7 +40,7 @@ from clusterspec.reports.publish import PAGE
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state.formats import Newer
 from clusterspec.suites import INVENTORY
-from clusterspec.verify import _relevance, command, delivery, state_file, verdict
+from clusterspec.verify import _relevance, _report, command, delivery, state_file, verdict
 from clusterspec.verify.baseline import Baseline
 from clusterspec.verify.carry_over import CarryOver
 from clusterspec.verify.commit_statuses import Forge, State
@@ -136,7 +136,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
         try:
             acme_ca_bundle = inventory.public_roots if inventory and not args.ca_file else None
             check = ClusterCheck(args, settings, access, redactor, acme_ca_bundle or ca_bundle)
-            verification, page = _verify_change(request, check)
+            verification, page, run_ids = _verify_change(request, check)
         except BaseException as error:
             # The text of an error may name addresses of the cluster, and a repository may be public.
             reason = (
@@ -146,6 +146,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
                 print(note, file=sys.stderr)
             raise
     verification = verification.require_coverage(args.require_coverage)
+    notes += _report.update_reports(verification, check.out, run_ids, check.redactor)
     notes += request.set_status(name, _COMMIT_STATE_BY_VERDICT[verification.colour], verification.summary)
     if args.notify and inventory:
         from clusterspec.verify.notifications import send_result
@@ -191,8 +192,10 @@ def _format_verification(verification: Verification, style: console.Style) -> li
     return [*report_lines, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
-def _verify_change(request: _VerifyRequest, check: ClusterCheck) -> tuple[Verification, Path | None]:
-    """Return the verdict and the HTML report of the last run on which it is based."""
+def _verify_change(
+    request: _VerifyRequest, check: ClusterCheck
+) -> tuple[Verification, Path | None, list[str]]:
+    """Return the verdict, the HTML report of the last run on which it is based, and the ids of the new runs."""
     args = request.given
     try:
         state_file.require_readable(check.out)
@@ -241,7 +244,12 @@ def _verify_change(request: _VerifyRequest, check: ClusterCheck) -> tuple[Verifi
         first_run,
         getattr(args, "accept_changes", False),
     )
-    return carry_over.complete(verification, check.redactor), page
+    run_ids = [
+        *([baseline_run.run.id] if baseline_run else ()),
+        first_run,
+        *([page.parent.name] if page else ()),
+    ]
+    return carry_over.complete(verification, check.redactor), page, run_ids
 
 
 def _preload_network_modules() -> None:
@@ -275,7 +283,7 @@ def _evaluate_change(
     )
     evidence = replace(
         evidence,
-        digests=[build_digest(recorded.run, recorded.judged)],
+        digests=[build_digest(recorded.run, recorded.judged, by_fault=False)],
         scenarios=recorded.run.scenarios,
         scenario_advice=_advise_on_scenarios(request),
     )
@@ -314,7 +322,7 @@ def _evaluate_change(
         page = store.run_folder(check.out, run.id) / PAGE
         evidence = replace(
             evidence,
-            digests=[*evidence.digests, build_digest(run, evaluate_run(run))],
+            digests=[*evidence.digests, build_digest(run, evaluate_run(run), by_fault=False)],
             scenarios=(*evidence.scenarios, *run.scenarios),
             starts=ScenarioDependencies(comparison.now, run.settings, comparison.series.rewind()).starts,
         )

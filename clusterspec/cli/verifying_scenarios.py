@@ -208,7 +208,7 @@ class _ProgressPlugin:
         comparison = self._comparison
         starts = ScenarioDependencies(comparison.now, so_far.settings, comparison.series.rewind()).starts
         attribution = Attribution(comparison, self._checkout, so_far.scenarios, starts)
-        digest = build_digest(so_far, evaluate_run(so_far))
+        digest = build_digest(so_far, evaluate_run(so_far), by_fault=False)
         verification = verdict.compare(
             comparison, [digest], (), is_unrelated=partial(_relevance.is_unrelated, attribution)
         )

@@ -7,7 +7,6 @@ step's polling for a condition.
 
 from __future__ import annotations
 
-import re
 import time
 import traceback
 from collections.abc import Callable
@@ -27,6 +26,7 @@ from clusterspec.health.settings.acceptance import ACCEPTED_LABEL, Sorted
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.outcomes import CannotObserve, CleanupFailed
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
+from clusterspec.reports._observed import introduce_value
 from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.model import Attachment, NotJudged, Observation, Scenario, Step, Verdict, Violation
 from clusterspec.runner import assertion_values, overload, scenarios, verdicts
@@ -230,7 +230,9 @@ class ScenarioLog:
                 for observation in reversed(earlier_step.observations)
             )
             last = next(earlier, None)
-            observed = f"{last.what}: {last.value}" if last else "the opposite"
+            observed = (
+                f"{last.what}: {last.value}" if last else f"the step “{step.text}” failed without a message"
+            )
         observed = message or observed
         if expected in {"", "nothing"}:
             return {"observed": observed}, observed
@@ -317,9 +319,6 @@ def make_initial_record(item: pytest.Item) -> Scenario:
     )
 
 
-_CLAUSE = re.compile(r"\A(?:[\w./-]+ ){1,5}(?:is|are|has|have|does|do|was|were|cannot|returns) ")
-
-
 def _is_failed_wait(step: Step) -> bool:
     return step.error.startswith("expected: ") and bool(step.observed)
 
@@ -328,10 +327,11 @@ def _summarize_step(step: Step) -> str:
     """Summarise the observed and expected values of a failed step in one line."""
     if not _is_failed_wait(step):
         return text.first_line(step.error)
-    # A network failure or a sentence, such as "Matrix does not return …", cannot be the object of a verb.
-    is_clause = str(mapping_or_empty(step.fact).get("type")).startswith("probes.outcomes.")
-    verb = "observed " * (step.verdict is Verdict.FAIL and not (is_clause or _CLAUSE.search(step.observed)))
-    return f"{verb}{text.first_line(step.observed)}; {text.first_line(step.error)}"
+    observed = text.first_line(step.observed)
+    is_network_failure = str(mapping_or_empty(step.fact).get("type")).startswith("probes.outcomes.")
+    if step.verdict is Verdict.FAIL and not is_network_failure:
+        observed = introduce_value(observed)
+    return f"{observed}; {text.first_line(step.error)}"
 
 
 def _format_truncated(observed: object) -> str:

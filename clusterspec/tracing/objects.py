@@ -14,6 +14,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.path import AFFECTED, BROKEN, OK, UNKNOWN, WORKLOAD_KINDS, Link, Symptom
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Ref, Snapshot
+from clusterspec.health.logs.rules import ERROR_LOGGED
 from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.tracing import failed_step
@@ -67,12 +68,15 @@ def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[L
         (finding, *reversed(root_cause.symptoms)), key=lambda link: link.rule in {NOT_FOUND, KEY_NOT_FOUND}
     )
     is_in_progress = finding.rule is not None and finding.reason in finding.rule.under_way
+    is_suspect = root_cause.certainty != "cause" or is_in_progress
     return Finding(
         finding.object,
         finding.reason,
         finding.message,
         finding.remediation,
-        suspect=root_cause.certainty != "cause" or is_in_progress,
+        suspect=is_suspect,
+        # The time tells whether one of our negative tests has provoked the error.
+        since=finding.since if is_suspect and finding.rule is ERROR_LOGGED else "",
         change=str(root_cause.change or ""),
         path=build_cause_path(snapshot, root_cause, hops),
         rule=finding.rule,

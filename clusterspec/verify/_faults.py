@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from datetime import timedelta
 
-from clusterspec import text
 from clusterspec.changes.data_risks import VOLUME_DELETED
 from clusterspec.findings.slugs import format_reason
+from clusterspec.reports._negative_tests import began_during_negative_test
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import CHANGED_REASON
-from clusterspec.reports.model import Cause, Scenario, Verdict
+from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify._records import OriginalValues
-
-_NEGATIVE_TEST = re.compile(r"(?i)\b(?:rejects?|rejected|refuses?|refused|denies|denied|cannot|forged)\b")
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,18 +115,10 @@ def _describe_effects(entry: AttributedEntry) -> list[str]:
 
 def dismiss_provoked_suspect(entry: AttributedEntry, results: Iterable[Scenario]) -> AttributedEntry:
     """Report only the failure if its suspect, such as a logged error, began during one of our negative tests."""
-    cause, began = entry.cause, text.parse_utc_time(entry.cause.since)
-    if not (cause.suspect and began) or cause.reason == CHANGED_REASON or cause.affects:
+    cause = entry.cause
+    may_be_provoked = cause.suspect and cause.reason != CHANGED_REASON and not cause.affects
+    if not (may_be_provoked and began_during_negative_test(cause, results)):
         return entry
-    for result in results:
-        started = text.parse_utc_time(result.started)
-        is_negative = result.verdict is Verdict.PASS and _NEGATIVE_TEST.search(result.name)
-        if (
-            is_negative
-            and started
-            and timedelta() <= began - started <= timedelta(seconds=result.seconds + 1)
-        ):
-            message = "" if entry.observations else "The scenario failed, and no cause was found."
-            failure = Cause("", "", message, change=cause.change, commit=cause.commit, revert=cause.revert)
-            return replace(entry, cause=failure)
-    return entry
+    message = "" if entry.observations else "The scenario failed, and no cause was found."
+    failure = Cause("", "", message, change=cause.change, commit=cause.commit, revert=cause.revert)
+    return replace(entry, cause=failure)

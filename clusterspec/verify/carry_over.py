@@ -152,6 +152,10 @@ class CarryOver:
             ),
             carried=carried,
             warnings=tuple(warnings),
+            # Whether the change has caused these is unknown.
+            unobserved=tuple(
+                replace(entry, cause=replace(entry.cause, revert="")) for entry in verification.unobserved
+            ),
             still_there=drop_reported(verification.still_there),
             unrelated=drop_reported(verification.unrelated),
             mended=drop_reported(verification.mended),

@@ -16,6 +16,7 @@ from typing import Literal
 from clusterspec import changes, text
 from clusterspec.changes import Difference, Fingerprint, admission, origin
 from clusterspec.findings.ref import Ref
+from clusterspec.health.logs.rules import ERROR_LOGGED
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.reports import findings
 from clusterspec.reports.findings import get_finding_key
@@ -230,6 +231,8 @@ class Comparison:
         return self.before is None or unresolved.has_changed_path(self.before, self.now, cause)
 
     def _began_before_the_change(self, cause: Cause) -> bool:
+        if cause.suspect and cause.reason == ERROR_LOGGED.reason:
+            return False  # an old error in a log does not show that the failure is old
         began = text.parse_utc_time(cause.since)
         if began is None or any(difference.object.kind == "Node" for difference in self.differences):
             return False

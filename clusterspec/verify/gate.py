@@ -67,7 +67,7 @@ def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
 def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
     """Compare the runs before (``then``) and after (``now``) an upgrade, and advise whether to keep it."""
     comparison, evaluation = Comparison.of_repetition(then), evaluate_run(now)
-    verification = verdict.compare(comparison, [build_digest(now, evaluation)], now.scenarios)
+    verification = verdict.compare(comparison, [build_digest(now, evaluation, by_fault=False)], now.scenarios)
     if verification.colour == "red":
         return Outcome.RED, f"undo the upgrade: {_describe_regressions(verification, comparison.must_pass)}"
     if not comparison.must_pass:

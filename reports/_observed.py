@@ -1,0 +1,13 @@
+"""Puts what a step observed into a sentence."""
+
+from __future__ import annotations
+
+import re
+
+_VALUE = re.compile(r"""\S+$|\d\S* \w+$|HTTP \d{3}\b|the (?:alert|message) “|["“'\[{]""")
+"""The start of a mere value. Any other observation may be a sentence, which cannot be the object of a verb."""
+
+
+def introduce_value(observed: str, verb: str = "observed") -> str:
+    """Return a value after the verb, and any other observation unchanged."""
+    return f"{verb} {observed}" if _VALUE.match(observed) else observed

@@ -1,0 +1,93 @@
+"""Recognizes the failures that follow from one broken login.
+
+Scenarios name an application by its host, its OIDC client or its name in the inventory, and fail at different
+stages of the login.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from urllib.parse import urlsplit
+
+from clusterspec.findings.ref import Ref
+from clusterspec.reports._working_hosts import LOGIN_FAILURES
+from clusterspec.reports.model import Cause, Scenario
+
+_REFUSED = "LoginRefused"
+_NOT_COMPLETED = "LoginNotCompleted"
+_STAGES = ("LoginNotStarted", "LoginPageNotShown", "CodeNotIssued", _NOT_COMPLETED)
+"""The rules of steps that need a login, in the order in which a login reaches them."""
+
+
+def rank_login_failure(cause: Cause | None) -> int | None:
+    """Return a lower number for a cause that says more about a broken login, and None for other causes."""
+    if cause is None or cause.suspect:
+        return None
+    if cause.blamed:
+        return 2 + _STAGES.index(cause.reason) if cause.reason in _STAGES else None
+    return 0 if cause.reason in LOGIN_FAILURES else 1 if cause.reason == _REFUSED else None
+
+
+class LoginMatcher:
+    """Compares login failures. ``settings`` is the flattened inventory."""
+
+    def __init__(self, settings: Mapping[str, str]) -> None:
+        self._parties: dict[tuple[str, str], set[str]] = {}
+        for key, value in settings.items():
+            if match := re.fullmatch(r"relying_parties\.(.+)\.(client_id|redirect_uri)", key):
+                party = match[1].lower()
+                alias = ("Client", value) if match[2] == "client_id" else ("Host", _parse_host(value))
+                for name in (alias, ("Application", party), ("Client", party)):
+                    self._parties.setdefault(name, set()).add(party)
+
+    def explains(
+        self, cause: Cause, scenarios: Sequence[Scenario], other: Cause, others: Sequence[Scenario]
+    ) -> bool:
+        """Whether ``cause``, which has failed ``scenarios``, also explains why ``other`` has failed ``others``."""
+        applications = self._identify(other, others)
+        if not applications or not applications <= self._identify(cause, scenarios):
+            return False
+        rank, other_rank = rank_login_failure(cause), rank_login_failure(other)
+        if rank is None or other_rank is None or other_rank == 0:
+            return False
+        if rank == 0:
+            return True  # nobody can sign in
+        if cause.reason == _REFUSED and all(_has_quoted(scenario, cause.message) for scenario in others):
+            return True
+        if other.reason == _REFUSED:
+            return other.message == cause.message
+        # A user's own account can fail for reasons of its own, whereas built-in scenarios create valid accounts.
+        is_general = not all(scenario.is_custom for scenario in scenarios)
+        # An error page does not explain why another login never got as far as the provider.
+        return is_general and rank < other_rank and (cause.blamed or other.reason != _STAGES[0])
+
+    def _identify(self, cause: Cause, scenarios: Sequence[Scenario]) -> set[str]:
+        """Return the applications whose login has failed; nothing if one of them is unknown."""
+        subject = Ref.read(cause.object)
+        if subject.kind == "IdentityProvider" and not cause.affects:
+            known = {party for parties in self._parties.values() for party in parties}
+            named = [known.intersection(re.findall(r"[\w-]+", each.name.lower())) for each in scenarios]
+            return set[str]().union(*named) if all(len(parties) == 1 for parties in named) else set()
+        names = [("Host", host) for host in cause.affects] or [(subject.kind, subject.name)]
+        applications = {self._resolve(*name) for name in names}
+        return set() if "" in applications else applications
+
+    def _resolve(self, kind: str, name: str) -> str:
+        # A browser login names the application by its host.
+        parties = self._parties.get((kind, name)) or self._parties.get(("Host", name))
+        if parties:
+            return next(iter(parties)) if len(parties) == 1 else ""
+        return f"Host {name}" if kind in {"Host", "Application"} else f"{kind} {name}"
+
+
+def _parse_host(url: str) -> str:
+    try:
+        return urlsplit(url).hostname or ""
+    except ValueError:  # a redacted value has brackets
+        return ""
+
+
+def _has_quoted(scenario: Scenario, message: str) -> bool:
+    observed = " ".join(f"{step.observed} {step.error}" for step in scenario.steps if step.error)
+    return bool(message) and message in " ".join(observed.split())
