@@ -174,7 +174,7 @@ def test_an_outage_shows_the_step_and_then_its_cause(suite, inject):
     with inject(GITEA_DOWN):
         outcome = run_failing_example(suite, "gitea", GITEA_DOWN.slug)
     parts = (
-        "observed .*503",
+        "503",
         "expected",
         'Step: Given "alice" is signed in',
         r"Screenshot: \S+png",

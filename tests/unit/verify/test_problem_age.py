@@ -52,6 +52,13 @@ AGES = {
     "another reason after a dependency changed": (CHECK, [PULL], [SETTINGS], CRASH, "new"),
     "another reason in a journey": (JOURNEY, [PULL], [], CRASH, "new"),
     "began before an unrelated change": (CHECK, [], [ELSEWHERE], OLD_CRASH, "older"),
+    "only its suspect, a logged error, began before": (
+        JOURNEY,
+        [],
+        [ELSEWHERE],
+        replace(OLD_CRASH, reason="ErrorLogged", suspect=True),
+        "new",
+    ),
     "began within the clock skew": (CHECK, [], [ELSEWHERE], RECENT_CRASH, "new"),
     "began at an unknown time": (CHECK, [], [ELSEWHERE], CRASH, "new"),
     "began before a change of a dependency": (CHECK, [], [SETTINGS], OLD_CRASH, "new"),
