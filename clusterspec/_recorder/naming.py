@@ -108,7 +108,11 @@ class Replica:
 
     def find_selector(self, kind: elements.Kind) -> Reference | None:
         """Return a CSS selector that matches only the chosen element."""
-        for selector in filter(self._writer.can_name, self._proposal["selectors"]):
+        # Without the text, a later run could use the user's own data in the same place, and even delete it.
+        own_texts = filter(self._writer.is_unique, self._rank(self._proposal["names"]))
+        conditions = [f":has-text('{text}')" for text in own_texts if not re.search(r"['\\]", text)][:1]
+        selectors = (selector + end for end in (*conditions, "") for selector in self._proposal["selectors"])
+        for selector in filter(self._writer.can_name, selectors):
             with suppress(ValueError):  # an unusual tag name
                 if self._is_chosen(elements.find_elements(self._page, kind, selector, is_selector=True)):
                     return Reference(selector=selector)

@@ -226,7 +226,8 @@ class Terminal:
 
     def _describe_failed_step(self, feature_file: str, steps: Sequence[Mapping[str, Any]]) -> Iterator[str]:
         """Yield the failed step with its location, and the paths of its screenshots."""
-        for step in (step for step in steps if step["error"]):
+        # A clean-up is written before the step that has failed, but runs after it.
+        for step in (step for step in reversed(steps) if step["error"]):
             yield f"Step: {step['keyword']} {step['text']} ({feature_file}:{step['line']})"
             for attachment in step["attachments"]:
                 if attachment["media_type"] == "image/png" and attachment["path"]:

@@ -7,7 +7,7 @@ Feature: code-server keeps files
     When she hovers over "Explorer Section: project"
     And she clicks "New File..."
     And she fills in "Type file name. Press Enter to confirm or Escape to cancel." with "{unique}.txt" and presses Enter
-    And afterwards, she right-clicks the element "span.monaco-highlighted-label"
+    And afterwards, she right-clicks the element "span.monaco-highlighted-label:has-text('{unique}.txt')"
     And afterwards, she clicks "Delete Permanently Del"
     And afterwards, she clicks "Delete"
     Then she sees "{unique}.txt"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import time
 from collections import deque
@@ -10,9 +11,10 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol
+from urllib.parse import unquote_plus
 
 from clusterspec.probes.browser._dom import build_script
-from clusterspec.probes.browser._page_text import list_loaded_frames
+from clusterspec.probes.browser._page_text import has_words, list_loaded_frames
 from clusterspec.probes.browser._urls import format_url
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.web._error_text import extract_error_text, is_error_document
@@ -183,16 +185,20 @@ class PageActivity:
     Attributes:
         observer: Is told about each action, if set.
         action_started_at: When the last action began, from `time.time`.
+        typed_texts: The texts that steps have entered in fields.
+        sent_at: When a page last sent a WebSocket message, or 0.
 
     """
 
     def __init__(self, context: BrowserContext) -> None:
         self.observer: ActionObserver | None = None
-        self.action_started_at = 0.0
+        self.action_started_at = self.sent_at = 0.0
+        self.typed_texts: set[str] = set()
         self._context = context
         self._events: deque[PageEvent] = deque(maxlen=_MAX_EVENTS)
         self._writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
         self._traffic_at = self._relevant_since = 0.0
+        self._write_responses: deque[Response] = deque(maxlen=_MAX_EVENTS)
         context.add_init_script(f"({_OBSERVER_SCRIPT})()")
         context.on("console", self._on_console_message)
         context.on("request", self._on_traffic)
@@ -226,6 +232,14 @@ class PageActivity:
             return self._traffic_at >= since or has_changed(page, since, ignore_attributes=ignore_attributes)
         except BrowserError:  # the page is navigating
             return True
+
+    def describe_failed_write(self, text: str) -> str:
+        """Describe the last write that contained a text, if all such writes got a server error. Else return ""."""
+        if not any(map(_is_server_error, self._write_responses)):
+            return ""
+        carriers = [response for response in self._write_responses if _has_sent(response.request, text)]
+        has_failed = carriers and all(map(_is_server_error, carriers))
+        return self._describe_response(carriers[-1]) if has_failed else ""
 
     def collect_events(self) -> list[PageEvent]:
         """Return all events, oldest first. Reads the last writes' responses, which passing scenarios never need."""
@@ -285,7 +299,10 @@ class PageActivity:
             if is_candidate and is_error_document(str(payload)):
                 self._add_event(PageEvent(_NOTICE, "the WebSocket error", str(payload), is_body=True))
 
-        websocket.on("framesent", self._on_traffic)
+        def on_sent(_payload: str | bytes) -> None:
+            self._traffic_at = self.sent_at = time.time()
+
+        websocket.on("framesent", on_sent)
         websocket.on("framereceived", on_message)
 
     def _on_console_message(self, message: ConsoleMessage) -> None:
@@ -302,6 +319,8 @@ class PageActivity:
 
     def _on_response(self, response: Response) -> None:
         request, status = response.request, response.status
+        if request.method != "GET" and request.resource_type in {"document", "xhr", "fetch"}:
+            self._write_responses.append(response)
         if status >= HTTPStatus.BAD_REQUEST and request.resource_type in {
             "document",
             "xhr",
@@ -360,6 +379,20 @@ def format_timeline(events: Sequence[PageEvent]) -> str:
     return "\n".join(
         f"{now - event.time:5.1f} s ago: {event.describe(_MAX_LISTED_LENGTH)}" for event in events
     )
+
+
+def _is_server_error(response: Response) -> bool:
+    return response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+
+
+def _has_sent(request: Request, text: str) -> bool:
+    """Return whether a request's body has a text, in plain form, in JSON or in a URL-encoded form."""
+    body = (request.post_data_buffer or b"").decode("utf-8", "replace")
+    with suppress(ValueError, RecursionError):
+        body = json.dumps(json.loads(body), ensure_ascii=False)
+    # Keys do not count, or the text "Error" would match every report of an error.
+    values = re.sub(r'"\w+":|(?:^|&)[\w%.-]+=', " ", body)
+    return has_words(values, text) or has_words(unquote_plus(values), text)
 
 
 def _read_body(response: Response) -> str:

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
 QUIET_SECONDS = 2.0
 """How long a loaded page gets to show something optional, or to react to an action."""
 _MAX_LOADING_SECONDS = 15.0
+_SILENT_SECONDS, _MAX_SENDING_SECONDS = 1.5, 5.0
 _POLL_MILLISECONDS = 50
 _TRIAL_MILLISECONDS = 2000
 _SUGGESTION_SECONDS = 1.0
@@ -54,6 +55,17 @@ _IS_PLAIN_TEXT_SCRIPT = build_script("""element => getComputedStyle(element).cur
         + "[role^=menuitem], [role=option], [role=checkbox], [role=radio], [role=switch], [role=treeitem]"
     ) || depth < 4 && each.matches("[class*=selected i], [class*=active i], [class*=current i]"))""")
 _NAME_DIALOGS_SCRIPT = build_script("() => listDialogs().map(nameDialog)")
+_NAME_DIALOG_BUTTONS_SCRIPT = build_script("""() => listDialogs().slice(0, 1).flatMap(listDescendants)
+    .filter(each => each.matches("button, [role=button]") && isShown(each))
+    .map(each => tidy(readText(each))).filter(Boolean).slice(0, 6)""")
+_NAME_EMPTY_FIELDS_SCRIPT = build_script("""button => {
+    const form = button.form ?? listDialogs().find(dialog => contains(dialog, button));
+    return (form ? listDescendants(form) : [])
+        .filter(each => each.matches(":is(input, textarea, select):is(:required, [aria-required=true]):enabled"))
+        .filter(each => !each.value && isShown(each))
+        .map(each => tidy(each.labels[0]?.innerText || each.ariaLabel || each.placeholder || each.name))
+        .filter(Boolean).slice(0, 6);
+}""")
 _READ_DIALOGS_SCRIPT = build_script(
     r"() => listDialogs().map(dialog => `${nameDialog(dialog)}\n${readText(dialog)}`)"
 )
@@ -114,6 +126,10 @@ class ElementSearch:
         suggestions = (
             "" if self._is_selector else _accessibility.suggest_controls(page, self._kind, self._name)
         )
+        if not suggestions and self._kind == "button or link":
+            # Some libraries hide an open dialog from the accessibility tree.
+            buttons = ", ".join(map(_quote, page.evaluate(_NAME_DIALOG_BUTTONS_SCRIPT)))
+            suggestions = buttons and f"its buttons are {buttons}"
         return f"{describe_open_dialog(page)}{'; ' * bool(suggestions)}{suggestions}"
 
 
@@ -135,7 +151,8 @@ def _explain_obstacle(match: Match, kind: Kind) -> str:
             match.locator, kind
         )
         if is_blocked and is_disabled and not match.is_inert:
-            return "the element is disabled"
+            empty = ", ".join(map(_quote, match.locator.evaluate(_NAME_EMPTY_FIELDS_SCRIPT)))
+            return f"the element is disabled{empty and f'; these required fields are empty: {empty}'}"
     if not is_blocked:
         return ""
     if match.dialog and (match.is_dialog_blocking or kind == "field"):
@@ -196,6 +213,18 @@ def wait_briefly(window: Window, is_met: Callable[[], object], seconds: float = 
             loading_at = time.monotonic()
 
 
+def wait_for_websockets(window: Window) -> None:
+    """Wait until the page has stopped sending over WebSockets. Unlike a request, such a write has no visible end."""
+    activity = window.activity
+    if activity.sent_at:
+        ended_at = time.time()
+        wait_briefly(
+            window,
+            lambda: time.time() - max(ended_at, activity.sent_at) >= _SILENT_SECONDS,
+            _MAX_SENDING_SECONDS,
+        )
+
+
 def click(window: Window, match: Match, button: Literal["left", "right"] = "left", count: int = 1) -> None:
     """Click an element. Raises ActionFailed if it is plain text and the page does not react."""
     page = window.page
@@ -221,6 +250,7 @@ def fill(window: Window, field: ElementHandle, text: str, previous_value: str) -
             )
         return True
 
+    window.activity.typed_texts.add(text)
     field.fill(text)
     if not wait_briefly(window, has_taken_text):
         raise ActionFailed("the field did not take the text")

@@ -22,6 +22,10 @@ Kind = Literal["button or link", "field", "list", "checkbox", "file field", "opt
 """An "element" is a button or link, or else anything with that label, title, alternative text or placeholder."""
 _DECORATION = rf"[\s*:+.\u2026\ue000-\uf8ff{INVISIBLE}]*"
 """Includes the private use area, in which icon fonts have their glyphs."""
+_SHORTCUT = r"\s*[(\[]?(?:(?:Ctrl|Control|Alt|Shift|Cmd|Meta)\s*[+-]\s*)+\S{1,9}\s*"
+_ACCESS_KEY = r"\s*\[\w\]\s*"
+_MENU_KEY = r"\s+(?:F\d\d?|Del|Esc)\s*"
+"""Without a modifier, a key could also be the last word of a name. It therefore counts only in a menu."""
 _OTHER_CLICKABLE_ROLES = ("tab", "menuitem", "option", "checkbox", "radio", "switch")
 _EDITABLE = "input, textarea, [contenteditable]"
 _ROWS = "tr, li, article, section, form, fieldset, dialog, div"
@@ -124,6 +128,7 @@ def _list_locators(frame: Frame, kind: Kind, name: str) -> Iterator[Locator]:
             others = (frame.get_by_role(role, name=pattern) for role in _OTHER_CLICKABLE_ROLES)
             yield reduce(lambda left, right: left.or_(right), others)
             yield titled.and_(frame.locator("a[href], button, [role=button]"))
+            yield _get_by_name_with_shortcut(frame, name)
             yield by_text
         case "element":
             yield from _list_locators(frame, "button or link", name)
@@ -148,13 +153,20 @@ def _list_locators(frame: Frame, kind: Kind, name: str) -> Iterator[Locator]:
             yield from _list_locators(frame, "button or link", name)
 
 
-def _compile_name(name: str) -> re.Pattern[str]:
+def _get_by_name_with_shortcut(frame: Frame, name: str) -> Locator:
+    """Find a control whose name ends with its keyboard shortcut, such as "Save (Ctrl+S)" or "Edit [e]"."""
+    pattern = _compile_name(name, f"(?:{_SHORTCUT}|{_ACCESS_KEY})")
+    in_menu = frame.get_by_role("menuitem", name=_compile_name(name, f"(?:{_SHORTCUT}|{_MENU_KEY})"))
+    return in_menu.or_(frame.get_by_role("button", name=pattern)).or_(frame.get_by_role("link", name=pattern))
+
+
+def _compile_name(name: str, suffix: str = "") -> re.Pattern[str]:
     words = (
         f"[{INVISIBLE}]*".join(map(_list_spellings, re.findall(r"\.\.\.|.", word)))
         for word in simplify_typography(name).split() or [name]
     )
     body = rf"[\s{INVISIBLE}]*\s[{INVISIBLE}]*".join(words)
-    return re.compile(f"^{_DECORATION}{body}{_DECORATION}$", re.IGNORECASE)
+    return re.compile(f"^{_DECORATION}{body}{_DECORATION}{suffix}$", re.IGNORECASE)
 
 
 def _list_spellings(typed: str) -> str:

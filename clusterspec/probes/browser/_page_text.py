@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING, cast
 
 from clusterspec.probes.web._readings import collapse_spaces, fold, list_readings, simplify_typography
@@ -63,6 +63,10 @@ _READ_TEXT_SCRIPT = """([edge, withGenerated]) => {
     if (document.documentElement) read(document.documentElement);
     return pieces.join("");
 }"""
+_UNFINISHED_LINE = re.compile(
+    r"^[^\w\n]*(?:Creating|Saving|Adding|Uploading|Sending|Unable to|Failed to|Could not|Cannot|Error:) .*",
+    re.MULTILINE,
+)
 
 
 def list_loaded_frames(page: Page) -> list[Frame]:
@@ -78,6 +82,15 @@ def read_page_texts(page: Page, *, with_generated: bool = False) -> Iterator[str
     for frame in list_loaded_frames(page):
         for is_included in {False, with_generated}:
             yield cast("str", frame.evaluate(_READ_TEXT_SCRIPT, [ELEMENT_EDGE, is_included]))
+
+
+def shows_result(page: Page, text: str, typed_texts: Collection[str]) -> bool:
+    """Return whether a page shows a text. A typed text does not count in a progress or error message."""
+    sources = [typed for typed in typed_texts if has_words(typed, text)]
+    page_texts = read_page_texts(page)
+    if sources and not any(map(_UNFINISHED_LINE.search, sources)):
+        page_texts = (_UNFINISHED_LINE.sub("", page_text) for page_text in page_texts)
+    return any(has_words(page_text, text) for page_text in page_texts)
 
 
 def has_words(page_text: str, text: str) -> bool:

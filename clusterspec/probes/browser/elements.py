@@ -1,7 +1,7 @@
 """Find the elements of a page by the names that a user sees, with Playwright's role and label locators.
 
 A name must match completely, so that "Delete" never clicks "Delete account". Case, typography, icons and a trailing
-colon or asterisk are ignored.
+colon, asterisk or keyboard shortcut are ignored.
 """
 
 from __future__ import annotations

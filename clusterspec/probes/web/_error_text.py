@@ -12,12 +12,12 @@ from clusterspec.probes.web._readings import extract_text
 _HTML = re.compile(
     r"\s*(?:<\?xml[^>]*>\s*)?<(?:!doctype html|!--|html|head|body|h1|p|div|br)\b", re.IGNORECASE
 )
-_MAIN = re.compile(r"""<main\b|<\w+\s[^<>]*\brole=["']?main\b""", re.IGNORECASE)
+_MAIN = re.compile(r"""<main\b|<\w+\s[^<>]*(?<![\w-])(?:role|id)=["']?main["'\s>]""", re.IGNORECASE)
 _SURROUNDINGS = re.compile(
     r"<(head|title|nav|footer|noscript)\b.*?</\1>|<[!?](?:doctype|xml)[^>]*>", re.IGNORECASE | re.DOTALL
 )
 _MESSAGE_KEY = re.compile(
-    r"message|msg|err(?:ors?)?|error.?(?:message|description)|details?|reason", re.IGNORECASE
+    r"message|msg|err(?:ors?)?|error.?(?:message|msg|description)|details?|reason", re.IGNORECASE
 )
 _SECRET_KEY = re.compile(r"pass|token|secret|jwt|cookie|authorization|key$|session", re.IGNORECASE)
 _MAX_DEPTH = 5

@@ -79,7 +79,8 @@ def type_text(journey: Journey, browser_sessions: BrowserSessions, user: str | N
                 "(field, text) => field.ownerDocument.execCommand('insertText', false, text)", text
             )
         elif has_field:
-            window.page.keyboard.type(journey.expand_text(value))
+            window.activity.typed_texts.add(text := journey.expand_text(value))
+            window.page.keyboard.type(text)
         else:
             _interactions.type_outside_field(window, journey.expand_text(value))
 

@@ -12,7 +12,7 @@ import pytest
 
 from clusterspec import suites
 from clusterspec.probes.browser import _interactions, elements, page_checks
-from clusterspec.probes.browser._page_text import may_have_words, read_page_texts
+from clusterspec.probes.browser._page_text import may_have_words, read_page_texts, shows_result
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.steps.vocabulary.library._browser_elements import (
     ELEMENT,
@@ -207,18 +207,33 @@ def _read_suite_file(request: pytest.FixtureRequest, path: Path) -> bytes:
 def check_text_shown(
     journey: Journey, browser_sessions: BrowserSessions, user: str | None, text: str, within: str | None
 ) -> None:
-    """Wait until the page shows a text as whole words, in any case. Text in input fields does not count."""
+    """Wait until the page shows a text as whole words, in any case. Text in input fields does not count.
+
+    Neither does a text that the page has sent to the server, if every such request got a server error, or a
+    typed text that only a message such as "Saving …" or "Unable to …" repeats.
+    """
     session, text = browser_sessions.get_session(user), _expand_nonblank(journey, text)
 
     def is_shown() -> bool:
         # The status is read last, because Playwright delivers the response event during its calls.
         return (
-            elements.shows_text(session.window.page, text)
+            shows_result(session.window.page, text, session.window.activity.typed_texts)
             and session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR
+            and not session.window.activity.describe_failed_write(text)
         )
 
     def explain_problem(screen: Screen) -> str:
-        return "" if is_shown() else page_checks.describe_text(screen)
+        failed_write = session.window.activity.describe_failed_write(text)
+        if failed_write and elements.shows_text(session.window.page, text):
+            return f"the page shows that text, but saving it failed with {failed_write}"
+        if is_shown():
+            return ""
+        is_echo = session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR and elements.shows_text(
+            session.window.page, text
+        )
+        return "that text is only in a progress or error message; " * is_echo + page_checks.describe_text(
+            screen
+        )
 
     browser_sessions.wait_until(session, f"the page shows {text!r}", explain_problem, within, is_met=is_shown)
 

@@ -22,7 +22,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser import elements, page_checks, user_login
-from clusterspec.probes.browser._interactions import ElementSearch, perform
+from clusterspec.probes.browser._interactions import ElementSearch, perform, wait_for_websockets
 from clusterspec.probes.browser._matches import Match
 from clusterspec.probes.browser._page_tokens import PageTokens
 from clusterspec.probes.browser._urls import format_url
@@ -248,6 +248,12 @@ class BrowserSessions:
                 PageCheck(strip_query(url), window.status) if has_status else window.visitor.failure(error)
             )
         has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
+        base_url = self._journey.current.base_url.rstrip("/")
+        base_path = urlsplit(base_url).path
+        is_repeated = base_path and url.startswith(f"{base_url}{base_path}/")
+        if is_repeated and isinstance(actual, PageCheck) and actual.status == HTTPStatus.NOT_FOUND:
+            problem = f"a path is appended to the base URL, which already ends with {base_path}"
+            actual, has_loaded = replace(actual, problem=problem), False
         self.require(window, UNEXPECTED_PAGE, url, f"{format_url(url)} loads", actual, holds=has_loaded)
         window.activity.end_action(window.page, "")
         if window.status < HTTPStatus.BAD_REQUEST:
@@ -361,6 +367,8 @@ class BrowserSessions:
         )
         with perform(session.window, search.match.tag, fail):
             yield search.match.locator
+            if self._journey.is_cleaning_up:  # the window may close right after this action
+                wait_for_websockets(session.window)
 
 
 def _format_location(session: BrowserSession) -> str:

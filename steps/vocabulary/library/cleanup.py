@@ -137,8 +137,12 @@ class CleanupBlock:
             values = self.get_fixture("journey").sentence.values  # has no secrets
             text = placeholders.expand_text(step.text, lambda name: values.get(name, f"{{{name}}}"))
             failures.append(f"{text}: {error}")
+            is_browser_step = step.parser.declaration.area == "Browser"
             if record:
-                record.record_failure(failures[-1], in_browser=step.parser.declaration.area == "Browser")
+                record.record_failure(failures[-1], in_browser=is_browser_step)
+            if is_browser_step and self.get_fixture("journey").has_failed:
+                # The details stay at the step. In the summary, they would hide why the scenario has failed.
+                failures[-1] = f"{text} did not work after the scenario had failed."
             return False
         if record:
             record.end()

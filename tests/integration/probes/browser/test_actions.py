@@ -57,12 +57,23 @@ PAGES = {
     "/framed": """<iframe srcdoc="<button onclick=&quot;alert('Quota reached');
         fetch('/graphql', {method: 'POST'}).then(r => r.json()).then(() => innerText = 'Idle')&quot;>Go</button>">
         </iframe>""",
+    "/shortcuts": """<b>Create</b> <a href=# aria-label="Create [e]" onclick="show('Created')">+</a>
+        <button onclick="show('Saved')">Save (Ctrl+S)</button><button>Save as Ctrl+Shift+S</button>
+        <p role=menuitem onclick="show('Renamed')">Rename... <span>F2</span></p><button>Model F1</button>
+        <form><label>Path <input required></label><input name=note><button disabled>Add</button></form>""",
+    "/echo": """<input aria-label=Name oninput="show('Creating ' + value)">
+        <input aria-label=Note oninput="show(value)">""",
+    "/hidden": """<div aria-hidden=true><div role=dialog aria-label=Sure><button>Remove</button></div></div>""",
+    "/optimistic": """<input aria-label=Title id=box><script>const save = path => fetch(path,
+        {method: "POST", body: JSON.stringify({title: box.value})}).then(() => show(box.value))</script>
+        <button onclick="save('/api')">Save</button><button onclick="save('/key')">Retry</button><h1>Title</h1>""",
     "/key": f"""<button onclick="show('Key: {KEY}')">Generate</button><input aria-label=Note>""",
 }
 JSON = {"Content-Type": "application/json", "Cache-Control": "no-store"}
 REPLIES: dict[str, Reply] = {
     "/api": (507, JSON, '{"error": {"message": "Disk is full"}, "token": "t0p-value"}'),
     "/graphql": (200, JSON, '{"errors": [{"message": "Database is locked"}]}'),
+    "/admin/admin/pages": (404, {}, "Not found"),
     "/broken": (500, {}, "<!DOCTYPE HTML><html><nav>Home</nav><h1>Storage is read-only</h1>"),
 }
 SCENARIOS = {
@@ -82,6 +93,16 @@ SCENARIOS = {
         she fills in "Add item" with "Milk" and presses Enter; she sees "Added Milk"; she clicks "Save" if it appears;
         she sees "Saved"; she clicks "Absent" if it appears within 0 seconds;
         she dismisses the dialog "What's new" if it appears within 0 seconds""",
+    "shortcuts": """/shortcuts; she clicks "Create"; she sees "Created"; she clicks "Save"; she sees "Saved";
+        she clicks "Rename"; she sees "Renamed" """,
+    "retried-write": """/optimistic; she fills in "Title" with "Café"; she clicks "Save"; she sees "Title";
+        she clicks "Retry"; she sees "Café" """,
+    "failed-write": '/optimistic; she fills in "Title" with "Café"; she clicks "Save"; she sees "Café"',
+    "echo": """/echo; she fills in "Note" with "Saving money"; she sees "money"; she fills in "Name" with "a.txt";
+        she sees "Creating a.txt"; she sees "a.txt" """,
+    "no-shortcut": '/shortcuts; she clicks "Model"',
+    "empty-field": '/shortcuts; she clicks "Add"',
+    "hidden-dialog": '/hidden; she clicks "Delete"',
     "modal-field": '/modal; she fills in "Add item" with "Milk" and presses Enter',
     "trapped-field": '/trap; she fills in "Add item" with "Milk"',
     "covered-button": '/trap; she clicks "Save"',
@@ -102,6 +123,11 @@ SCENARIOS = {
         she opens "/key"; she clicks the element "input"; she types "{key}"; she sees "Generate" """,
 }
 FAILURES = {
+    "failed-write": "the page shows that text, but saving it failed with HTTP 507 for POST /api",
+    "echo": "that text is only in a progress or error message",
+    "no-shortcut": "the most similar are 'Model F1', ",
+    "empty-field": "the element is disabled; these required fields are empty: 'Path'",
+    "hidden-dialog": "the dialog 'Sure' is open; its buttons are 'Remove'",
     "modal-field": """the dialog "What's new" blocks it""",
     "trapped-field": "the dialog 'Tour' blocks it",
     "covered-button": "the dialog 'Tour' blocks it",
@@ -141,6 +167,8 @@ def build_feature(url: str) -> str:
         # A passing wait may be slow, but a failing one takes its whole limit.
         limit = "" if name in {*FAILURES, "leftover"} else " within 60 seconds"
         lines += [f"Then {step}{limit * step.startswith('she sees')}" for step in others]
+    lines += ["@id:repeated-path", "Scenario: repeated-path", f'Given the base URL is "{url}/admin/"']
+    lines += ['When a visitor opens "/admin/pages"']
     return "\n".join(lines).replace('"Idle"', '"Idle" within 60 seconds')
 
 
@@ -169,7 +197,9 @@ def run(tmp_path_factory: pytest.TempPathFactory) -> FinishedRun:
     return FinishedRun(url, records[0].parent, " ".join(output.split()), scenarios)
 
 
-@pytest.mark.parametrize("name", ["gestures", "unusual-fields", "dismissed", "secret"])
+@pytest.mark.parametrize(
+    "name", ["gestures", "unusual-fields", "dismissed", "secret", "shortcuts", "retried-write"]
+)
 def test_a_working_journey_passes(run: FinishedRun, name: str) -> None:
     assert run.scenarios[name]["verdict"] == "pass", run.scenarios[name].get("reason")
 
@@ -177,6 +207,16 @@ def test_a_working_journey_passes(run: FinishedRun, name: str) -> None:
 @pytest.mark.parametrize("name", FAILURES)
 def test_a_failure_names_its_cause_at_its_step(run: FinishedRun, name: str) -> None:
     assert FAILURES[name] in run.get_last_step(name).get("error", ""), run.scenarios[name].get("reason")
+
+
+def test_a_path_that_repeats_the_base_path_fails_at_once(run: FinishedRun) -> None:
+    assert "the base URL, which already ends with /admin" in run.get_last_step("repeated-path")["error"]
+
+
+def test_the_failed_step_is_printed_before_the_failed_cleanup(run: FinishedRun) -> None:
+    assert run.output.index('Step: Then she sees "Nothing"') < run.output.index(
+        "Step: Then afterwards, she clicks"
+    )
 
 
 def test_an_earlier_toast_and_response_are_quoted_first(run: FinishedRun) -> None:
@@ -205,6 +245,7 @@ def test_a_failed_cleanup_is_red_at_its_step_and_names_the_leftover(run: Finishe
     assert "window 1 (anonymous).png" in json.dumps(scenario["steps"][1])
     unique = scenario["clean_up"].rpartition(" was ")[2].rstrip(".")
     assert scenario["steps"][1]["error"].startswith(f'The clean-up failed: she clicks "Delete {unique}"')
+    assert len(scenario["clean_up"]) < 300
     for text in (run.output, (run.folder / "index.html").read_text(encoding="utf-8")):
         assert f"Data may be left behind; {{unique}} was {unique}" in text
 

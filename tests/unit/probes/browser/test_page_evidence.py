@@ -35,6 +35,8 @@ def test_a_url_keeps_only_plain_words(rest, expected):
             "Disk & quota",
         ),
         ("<html><div>Menu</div><main>Read-only</main>", "Read-only"),
+        ('<html><div id="mainnav">Menu</div><div id="main">Read-only</div>', "Read-only"),
+        ('{"success": 0, "errormsg": "Exists", "info": "x"}', "Exists"),
         ("<!doctype html><title>Bad Gateway</title>", "Bad Gateway"),
         ("expected <name>", "expected <name>"),
     ],
