@@ -19,7 +19,7 @@ from clusterspec.redaction.redactor import Redactor
 
 @pytest.fixture
 def page(browser: Browser) -> Iterator[Page]:
-    with browser.visitor(LocalVantage()) as visitor:
+    with browser.visitor(LocalVantage("here")) as visitor:
         yield visitor.page
 
 
