@@ -168,7 +168,7 @@ def build_feature(url: str) -> str:
         limit = "" if name in {*FAILURES, "leftover"} else " within 60 seconds"
         lines += [f"Then {step}{limit * step.startswith('she sees')}" for step in others]
     lines += ["@id:repeated-path", "Scenario: repeated-path", f'Given the base URL is "{url}/admin/"']
-    lines += ['When a visitor opens "/admin/pages"']
+    lines += ['Then a visitor opens "/admin/pages"']
     return "\n".join(lines).replace('"Idle"', '"Idle" within 60 seconds')
 
 
