@@ -328,7 +328,9 @@ class PageActivity:
             "script",
         }:
             is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
-            rank = _ERROR if is_refused_write or status >= HTTPStatus.INTERNAL_SERVER_ERROR else _MINOR
+            # HTTP 501 answers a page that asks whether an optional feature exists.
+            is_broken = _is_server_error(response) and status != HTTPStatus.NOT_IMPLEMENTED
+            rank = _ERROR if is_refused_write or is_broken else _MINOR
             self._add_event(event := PageEvent(rank, self._describe_response(response), is_body=True))
             event.text = _read_body(response)  # the browser discards it at the next navigation
 

@@ -50,7 +50,7 @@ PAGES = {
     "/mail": """<nav>Compose Contacts</nav><main>Draft <button onclick="send()">Send</button></main><div id=host></div>
         <p class=error hidden>Template</p><header class="aria-invalid:ring">Badge</header>
         <script>host.attachShadow({mode: "open"});
-        const send = () => fetch("/api", {method: "POST"}).then(() => {
+        const send = () => fetch("/optional").then(() => fetch("/api", {method: "POST"})).then(() => {
             host.shadowRoot.innerHTML = "<div role=alert>SMTP said <b>451</b></div>";
             show("Idle");
         })</script>""",
@@ -74,6 +74,7 @@ REPLIES: dict[str, Reply] = {
     "/api": (507, JSON, '{"error": {"message": "Disk is full"}, "token": "t0p-value"}'),
     "/graphql": (200, JSON, '{"errors": [{"message": "Database is locked"}]}'),
     "/admin/admin/pages": (404, {}, "Not found"),
+    "/optional": (501, {}, "Unsupported"),
     "/broken": (500, {}, "<!DOCTYPE HTML><html><nav>Home</nav><h1>Storage is read-only</h1>"),
 }
 SCENARIOS = {
