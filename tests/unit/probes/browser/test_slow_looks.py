@@ -31,6 +31,7 @@ class Scripted:
             goto=lambda *_, **__: self.visited.extend([REQUEST, REDEEMING.url]), url=FRONT
         )
         self.visitor = SimpleNamespace(context=Mock(pages=[]))
+        self.activity = Mock()
 
     def read_screen(self) -> Screen:
         self.now += 0.1 if self.now else any_login.PATIENCE_SECONDS + 1
