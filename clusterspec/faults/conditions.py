@@ -1,12 +1,10 @@
 """Adverse network conditions that a scenario sets up, and that a healthy platform tolerates.
 
-Both conditions break path MTU discovery between the cluster's DNS server and the VPS (the public server outside
-the cluster) by dropping ICMP "fragmentation needed" messages.
+Both conditions break path MTU discovery between the cluster's DNS server and the VPS by dropping ICMP
+"fragmentation needed" messages.
 
-The conditions are `Fault` objects, so they are recorded on disk before injection, and the next run reverts them
-if this run is killed. They are not in the fault catalogue, because no scenario fails under them. `says` is the
-description, and `Together` applies several changes. `FullSegmentsInvited` makes a host advertise the Ethernet
-MSS.
+The conditions are `Fault` objects, so they are recorded on disk before injection, and the next run reverts them if
+this run is killed. They are not in the fault catalogue, because no scenario fails under them.
 """
 
 from __future__ import annotations

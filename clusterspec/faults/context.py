@@ -1,7 +1,6 @@
-"""Build the `Context` through which diagnostic checks query the cluster under test (the target).
+"""Build the `Context` through which diagnostic checks query the target.
 
-A vantage is a host or pod from which commands and network requests are run. A lab is a disposable cluster on
-the local machine; the state of node services is available only for a lab.
+The state of node services is available only for a lab.
 """
 
 from __future__ import annotations

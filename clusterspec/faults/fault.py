@@ -1,8 +1,5 @@
 """The definition of a fault: its effect, the scenarios that must fail, and how it is injected and reverted.
 
-A fault is a deliberate defect in the cluster under test (the target). Fault-injection tests use faults to
-verify that the scenarios fail when they should, and report the correct root cause.
-
 Each fault is a constant in `faults.catalogue`, and uses one of the injection mechanisms ("kinds") in
 `faults.kinds`. `faults.injection` injects and reverts faults, and records each one before it is injected.
 """
@@ -105,8 +102,7 @@ class Fault:
             {services.gitea.namespace}/*". Optional only if the cause is a known issue.
         watched: Whether monitoring may detect the fault like any outage. If true, the monitoring scenarios may
             fail without being listed.
-        variant: The configuration of the local test cluster (the lab) that contains the affected object; "" for
-            the default configuration.
+        variant: The lab variant that contains the affected object; "" for the default lab.
 
     """
 

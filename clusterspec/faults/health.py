@@ -1,8 +1,4 @@
-"""Check that a target is healthy, so that a failure can be attributed to the injected fault.
-
-The target is the cluster under test; a lab is a disposable cluster that clusterspec runs on the local machine.
-The inventory is the file that describes the expected cluster.
-"""
+"""Check that a target is healthy, so that a failure can be attributed to the injected fault."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Resolve host selectors such as "first worker", "every control-plane node" or "vps".
 
-Fault definitions use selectors instead of hostnames, so that they work with any cluster under test (the
-target).
+Fault definitions use selectors instead of hostnames, so that they work with any target.
 """
 
 from __future__ import annotations
@@ -11,9 +10,9 @@ from clusterspec.provisioning.target import Target
 
 _ORDINALS = ("first", "second", "third")
 NON_CLUSTER_HOSTS = ("gateway", "vps", "internet", "parent", "workstation")
-"""The hosts of the local test environment that are not cluster nodes.
+"""The lab's hosts that are not cluster nodes.
 
-"vps" is the public server in front of the cluster, and "parent" is the name server of the parent DNS zone.
+"parent" is the name server of the parent DNS zone.
 """
 
 

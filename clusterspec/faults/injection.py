@@ -1,12 +1,4 @@
-"""Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash.
-
-A fault is a deliberate defect in the cluster under test (the target), and its slug is its unique name. The
-journal is a directory with one file per active fault. `memo` is the original state that is needed to revert a
-fault, and `Fault.shows` is the symptom that proves that the fault took effect. A lab is a disposable cluster on
-the local machine.
-
-`method(kind, name, former_name)` looks up a method that a user's class may still define under its former name.
-"""
+"""Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash."""
 
 from __future__ import annotations
 

@@ -1,9 +1,7 @@
 """Migrate the fault names and saved state in journals written by earlier releases.
 
-A journal records each fault that a test injects, with the state needed to revert it (`memo`), so that a later
-run can clean up after a killed run. In the current format, "was" maps each changed object to its original
-state, "held" lists the objects whose reconciliation is suspended, and "parts" holds the states of a composite
-fault. A fault kind is the object that performs the revert.
+`faults.kinds.base` describes the current format of the saved state. A composite fault keeps the states of its parts
+under "parts".
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Expand placeholders such as "{cluster.domain}" with values from the inventory and the cluster.
 
-Fault definitions use placeholders, so that they work with any cluster under test (the target). The inventory is
-the file that describes that cluster; `Strict` is its parsed form.
+Fault definitions use placeholders, so that they work with any target.
 """
 
 from __future__ import annotations

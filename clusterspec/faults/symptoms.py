@@ -1,11 +1,7 @@
 """Symptoms that a fault-injection test waits for, to know that an injected fault has taken effect.
 
-Each public function returns a `Gate`: a condition on the cluster under test (the target) that is polled until
-it is true. A vantage is a host or pod from which commands and network requests are run. The VPS is the public
-server in front of the cluster.
-
-Namespaces, names, hosts and paths may contain placeholders such as "{cluster.domain}" (see
-`faults.placeholders`). The `on` arguments are host selectors such as "first worker" (see `faults.hosts`).
+Namespaces, names, hosts and paths may contain placeholders (see `faults.placeholders`). The `on` arguments are host
+selectors (see `faults.hosts`).
 """
 
 from __future__ import annotations
@@ -259,7 +255,7 @@ def detect_missing_proxy_exemption() -> Gate[Target]:
 def detect_dns_server_down(which: str) -> Gate[Target]:
     """Detect that a DNS server does not answer SOA queries.
 
-    `which` selects the server by its field name in `diagnosis.chapters.dns.Snapshot`.
+    `which` is the name of the query, as for `diagnosis.chapters.dns.query_soa`.
     """
     return _make_gate(
         f"the {which} does not respond to DNS queries",

@@ -1,8 +1,7 @@
-"""Give fault-injection code access to the Kubernetes API and the machines of the cluster under test.
+"""Give fault-injection code access to the Kubernetes API and the machines of the target.
 
-The target is the cluster under test; a lab is a disposable cluster that clusterspec runs on the local machine.
-A lab that another process started is recognised by its unique cluster ID (`Target.identity`). Before any
-injection, `provisioning.consent` checks that the user allows the target to be broken.
+A lab that another process started is recognised by its unique cluster ID (`Target.identity`). Before any injection,
+`provisioning.consent` checks that the user allows the target to be broken.
 """
 
 from __future__ import annotations

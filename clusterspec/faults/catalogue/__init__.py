@@ -1,11 +1,10 @@
 """The fault catalogue, grouped by category. Run `clusterspec faults list` to see all faults.
 
-A fault is a deliberate defect that a fault-injection test introduces to verify that the scenarios detect it.
-Every `Fault` constant in a module of this package is discovered automatically. A fault's slug is its unique
-name.
+Every `Fault` constant in a module of this package is discovered automatically. `faults.fault.Fault` describes the
+fields, and each class in `faults.kinds` describes its own arguments. Names in braces are placeholders (see
+`faults.placeholders`).
 
-No fault skews a node's clock, because the nodes of the local test cluster share the host's clock. Clock checks
-are covered in other ways:
+No fault skews a node's clock, because the lab's nodes share the host's clock. Clock checks are covered in other ways:
 
 * Every fault that makes a node unreachable fails the scenario that compares the clocks.
 * One fault shifts the clock in the identity provider's pod with libfaketime.

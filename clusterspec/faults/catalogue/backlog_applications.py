@@ -1,15 +1,6 @@
 """Faults in the applications of the `backlog` lab variant, including applications that are only simulated.
 
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `shows` is the symptom to wait for before the scenarios run.
-* `rolls` is the workload that must restart or reload after the change.
-* `settles` waits for the changed workload to roll out.
-* `Also` appends elements to a list in a patch.
-
-The lab is the disposable test cluster on the local machine. Its `backlog` variant also runs features that are
-only planned for the real platform. Names in braces are placeholders (see `faults.placeholders`).
+The variant runs features that are only planned for the reference platform.
 """
 
 from __future__ import annotations

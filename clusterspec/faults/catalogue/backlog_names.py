@@ -1,15 +1,4 @@
-"""DNS, website and tracing faults in the `backlog` lab variant.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* "{of metrics}" and "{of logs}" are the namespaces of Prometheus and of the log store.
-
-The lab is the disposable test cluster on the local machine. Its `backlog` variant also runs features that are
-only planned for the real platform. The VPS is the public server in front of the cluster. Names in braces are
-placeholders (see `faults.placeholders`).
-"""
+"""DNS, website and tracing faults in the `backlog` lab variant."""
 
 from __future__ import annotations
 

@@ -1,15 +1,4 @@
-"""Faults in the `backlog` lab variant: secret rotation, caches, volumes, sandboxing and repository automation.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `anew` recreates an immutable object instead of patching it.
-
-The lab is the disposable test cluster on the local machine. Its `backlog` variant also runs features that are
-only planned for the real platform. Layer 00 is the persistent state of the platform, such as the sealed-secrets
-key pair, which is kept when the cluster is rebuilt.
-"""
+"""Faults in the `backlog` lab variant: secret rotation, caches, volumes, sandboxing and repository automation."""
 
 from __future__ import annotations
 

@@ -1,13 +1,4 @@
-"""Data and backup faults. The lab runs neither VolSync nor Longhorn, so their resources are simulated.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-
-The lab is the disposable test cluster on the local machine.
-"""
+"""Data and backup faults. The lab runs neither VolSync nor Longhorn, so their resources are simulated."""
 
 from __future__ import annotations
 

@@ -1,15 +1,4 @@
-"""Faults in which certificates are expired, never issued, or from the wrong ACME environment.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `harmless` marks a fault that is safe to inject into a live cluster.
-
-The VPS is the public server in front of the cluster. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Faults in which certificates are expired, never issued, or from the wrong ACME environment."""
 
 from __future__ import annotations
 

@@ -1,16 +1,4 @@
-"""Cilium faults, for the `cilium` lab variant.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-* `settles` waits for the changed workload to roll out.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Cilium faults, for the `cilium` lab variant."""
 
 from __future__ import annotations
 

@@ -1,13 +1,4 @@
-"""Faults that do not affect a running platform but prevent it from starting after a power outage.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `settles` waits for the changed workload to roll out.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults that do not affect a running platform but prevent it from starting after a power outage."""
 
 from __future__ import annotations
 

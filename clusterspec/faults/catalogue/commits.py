@@ -1,14 +1,4 @@
-"""Faults in the Git repository. Each fault uses its own branch.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-
-A `Gate` is a condition that is polled until it is true. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Faults in the Git repository. Each fault uses its own branch."""
 
 from __future__ import annotations
 

@@ -1,14 +1,4 @@
-"""Control plane faults: etcd, API servers, the API VIP, leader election, authentication and authorization.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Control plane faults: etcd, API servers, the API VIP, leader election, authentication and authorization."""
 
 from __future__ import annotations
 

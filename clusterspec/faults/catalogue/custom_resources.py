@@ -1,11 +1,4 @@
-"""Custom resource faults. The lab does not run the controllers, so each fault writes the status itself.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Custom resource faults. The lab does not run the controllers, so each fault writes the status itself."""
 
 from __future__ import annotations
 

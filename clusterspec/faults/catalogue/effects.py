@@ -1,16 +1,4 @@
-"""Silent monitoring faults: every component reports healthy, but metrics, alerts or logs no longer work.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `watched=False` requires all unlisted monitoring scenarios to pass.
-* `rolls` is the workload that must restart or reload after the change.
-* "{of metrics}" and "{of logs}" are the namespaces of Prometheus and of the log store.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Silent monitoring faults: every component reports healthy, but metrics, alerts or logs no longer work."""
 
 from __future__ import annotations
 

@@ -1,15 +1,4 @@
-"""Faults that break an everyday user action while logins and small requests still work.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `settles` waits for the changed workload to roll out.
-* `Also` appends elements to a list in a patch.
-
-The VPS is the public server in front of the cluster. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Faults that break an everyday user action while logins and small requests still work."""
 
 from __future__ import annotations
 

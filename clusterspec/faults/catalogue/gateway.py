@@ -1,18 +1,6 @@
 """Route, Gateway, oauth2-proxy and monitoring faults, for the `gateway` lab variant.
 
 The variant's inventory is only a draft, so these faults use literal object names instead of placeholders.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `rolls` is the workload that must restart or reload after the change.
-* `settles` waits for the changed workload to roll out.
-* `Also` appends elements to a list in a patch.
-
-The lab is the disposable test cluster on the local machine. A `Gate` is a condition that is polled until it is
-true.
 """
 
 from __future__ import annotations

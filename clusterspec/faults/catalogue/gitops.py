@@ -1,15 +1,4 @@
-"""Faults in Flux resources and controllers, and cluster changes made outside Git.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `harmless` marks a fault that is safe to inject into a live cluster.
-* `then` is a patch to apply once the new workload is running.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults in Flux resources and controllers, and cluster changes made outside Git."""
 
 from __future__ import annotations
 

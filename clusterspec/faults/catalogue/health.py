@@ -1,14 +1,4 @@
-"""Faults in objects that are not in the inventory, which only the generic health scenarios detect.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `then` is a patch to apply once the new workload is running.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults in objects that are not in the inventory, which only the generic health scenarios detect."""
 
 from __future__ import annotations
 

@@ -1,17 +1,4 @@
-"""SSO faults in the identity provider, its relying parties, and their shared settings.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-* `rolls` is the workload that must restart or reload after the change.
-* `made` is the object that a controller generates from the deleted object.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""SSO faults in the identity provider, its relying parties, and their shared settings."""
 
 from __future__ import annotations
 

@@ -1,15 +1,4 @@
-"""Faults in the lab's real backups: a restic backup of Gitea's volume and a PowerDNS database dump.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `settles` waits for the changed workload to roll out.
-* `Also` appends elements to a list in a patch.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Faults in the lab's real backups: a restic backup of Gitea's volume and a PowerDNS database dump."""
 
 from __future__ import annotations
 

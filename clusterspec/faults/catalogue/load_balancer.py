@@ -1,15 +1,4 @@
-"""Faults in MetalLB address pools and announcements.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `Also` appends elements to a list in a patch.
-
-The VPS is the public server in front of the cluster. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Faults in MetalLB address pools and announcements."""
 
 from __future__ import annotations
 

@@ -1,17 +1,4 @@
-"""DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-* `rolls` is the workload that must restart or reload after the change.
-* `returns` leaves it to another program to restore the DNS record.
-
-The VPS is the public server in front of the cluster. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation."""
 
 from __future__ import annotations
 

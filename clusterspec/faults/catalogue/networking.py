@@ -1,16 +1,4 @@
-"""Network faults: pod routes, cluster DNS and the tailnet.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-* `rolls` is the workload that must restart or reload after the change.
-
-The VPS is the public server in front of the cluster. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Network faults: pod routes, cluster DNS and the tailnet."""
 
 from __future__ import annotations
 

@@ -1,15 +1,6 @@
 """Faults that make it unsafe to take down the next node during maintenance.
 
 The lab runs neither Longhorn nor Velero and has only one Kubernetes version, so those objects are simulated.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `then` is a patch to apply once the new workload is running.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
 """
 
 from __future__ import annotations

@@ -1,16 +1,4 @@
-"""Node faults: power, the kubelet, IP addresses and Node objects.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-* `anew` recreates an immutable object instead of patching it.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Node faults: power, the kubelet, IP addresses and Node objects."""
 
 from __future__ import annotations
 

@@ -1,19 +1,4 @@
-"""Faults in metrics, alerts, logs and traces. Each alerting rule in the lab has a fault that triggers it.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `watched=False` requires all unlisted monitoring scenarios to pass.
-* `rolls` is the workload that must restart or reload after the change.
-* `settles` waits for the changed workload to roll out.
-* `Also` appends elements to a list in a patch.
-* "{of metrics}" and "{of logs}" are the namespaces of Prometheus and of the log store.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Faults in metrics, alerts, logs and traces. Each alerting rule in the lab has a fault that triggers it."""
 
 from __future__ import annotations
 

@@ -1,12 +1,4 @@
-"""Faults in path MTU discovery between PowerDNS and the VPS.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `shows` is the symptom to wait for before the scenarios run.
-
-The VPS is the public server in front of the cluster.
-"""
+"""Faults in path MTU discovery between PowerDNS and the VPS."""
 
 from __future__ import annotations
 

@@ -1,13 +1,4 @@
-"""Faults in the sealing key pair, which is stored in layer 00 and survives rebuilds.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-
-Layer 00 is the persistent state of the platform, such as the sealed-secrets key pair, which is kept when the
-cluster is rebuilt. Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults in the sealing key pair, which is stored in layer 00 and survives rebuilds."""
 
 from __future__ import annotations
 

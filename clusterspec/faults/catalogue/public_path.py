@@ -1,14 +1,4 @@
-"""Faults on the path from the internet: the VPS proxy and the ingress controller behind it.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-
-The lab is the disposable test cluster on the local machine. The VPS is the public server in front of the
-cluster. Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults on the path from the internet: the VPS proxy and the ingress controller behind it."""
 
 from __future__ import annotations
 

@@ -1,13 +1,4 @@
-"""Latent faults that take effect at the next restart, certificate renewal or node failure.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Latent faults that take effect at the next restart, certificate renewal or node failure."""
 
 from __future__ import annotations
 

@@ -1,14 +1,4 @@
-"""Faults that exhaust capacity, let credentials expire, allow anonymous access, or make changes outside Git.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults that exhaust capacity, let credentials expire, allow anonymous access, or make changes outside Git."""
 
 from __future__ import annotations
 

@@ -1,15 +1,4 @@
-"""Faults in Vault, External Secrets, Reloader and sealed-secrets.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `harmless` marks a fault that is safe to inject into a live cluster.
-
-Layer 00 is the persistent state of the platform, such as the sealed-secrets key pair, which is kept when the
-cluster is rebuilt. Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults in Vault, External Secrets, Reloader and sealed-secrets."""
 
 from __future__ import annotations
 

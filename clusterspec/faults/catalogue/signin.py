@@ -1,14 +1,4 @@
-"""Login faults that are not visible in the identity provider's settings.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `rolls` is the workload that must restart or reload after the change.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Login faults that are not visible in the identity provider's settings."""
 
 from __future__ import annotations
 

@@ -1,16 +1,4 @@
-"""Faults in StorageClasses, PersistentVolumeClaims and the Deployments that mount them.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `rolls` is the workload that must restart or reload after the change.
-* `then` is a patch to apply once the new workload is running.
-
-The lab is the disposable test cluster on the local machine. Names in braces are placeholders (see
-`faults.placeholders`).
-"""
+"""Faults in StorageClasses, PersistentVolumeClaims and the Deployments that mount them."""
 
 from __future__ import annotations
 

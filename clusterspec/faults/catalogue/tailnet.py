@@ -1,15 +1,4 @@
-"""Tailscale and Headscale faults, for the `tailnet` lab variant. Comments cite upstream issue numbers.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-
-The lab is the disposable test cluster on the local machine. The VPS is the public server in front of the
-cluster. Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Tailscale and Headscale faults, for the `tailnet` lab variant. Comments cite upstream issue numbers."""
 
 from __future__ import annotations
 

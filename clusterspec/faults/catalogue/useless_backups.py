@@ -1,13 +1,4 @@
-"""Backups that succeed and can be restored but are incomplete, modelled on reports of failed restores.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `Also` appends elements to a list in a patch.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Backups that succeed and can be restored but are incomplete, modelled on reports of failed restores."""
 
 from __future__ import annotations
 

@@ -1,16 +1,4 @@
-"""Faults that affect only the next pod, rollout or drain: quotas, webhooks, PDBs, paused and idle workloads.
-
-A fault-injection test applies the change in `kind`, which `says` describes. The scenarios in `must_fail` must
-then fail, and report `cause` on `object`.
-
-* `may_fail` lists other scenarios that are allowed to fail.
-* `shows` is the symptom to wait for before the scenarios run.
-* `alone` prevents other faults from being injected at the same time.
-* `harmless` marks a fault that is safe to inject into a live cluster.
-* `then` is a patch to apply once the new workload is running.
-
-Names in braces are placeholders (see `faults.placeholders`).
-"""
+"""Faults that affect only the next pod, rollout or drain: quotas, webhooks, PDBs, paused and idle workloads."""
 
 from __future__ import annotations
 

@@ -1,9 +1,6 @@
 """Fault kinds that cause bad backup runs, stopped backup schedules and damaged backup repositories.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`). Here, the item is the API path of the backup CronJob.
-The backup store is the machine that holds the restic repositories in the local test environment (the lab).
+`place` is the API path of the backup CronJob. The backup store is the lab machine that holds the restic repositories.
 """
 
 from __future__ import annotations
@@ -46,8 +43,7 @@ class OfBackup(FaultKind):
     """Base class for faults that affect one backup CronJob.
 
     Attributes:
-        path: The CronJob's API path, which may contain placeholders such as "{cluster.domain}" (see
-            `faults.placeholders`).
+        path: The CronJob's API path, which may contain placeholders.
 
     """
 

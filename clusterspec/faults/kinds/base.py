@@ -1,10 +1,8 @@
 """Base classes for fault kinds: save the original state, order the steps, and suspend reconciling controllers.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. A lab is
-a disposable cluster on the local machine.
-
-A subclass lists the items that it changes in `_where`. Each item is called a "place", and is an object's API
-path, a hostname, or "" if the kind changes only one thing. Most other protected methods handle one place.
+A subclass lists the items that it changes in `_where`. Each item is called a "place", and is an object's API path, a
+hostname, or "" if the kind changes only one thing. Most other protected methods handle one `place`, and receive the
+state that `_save` recorded for it as `saved`.
 
 The `memo` is the state needed to revert the fault. It must be JSON, because it is written to disk before the
 injection. `memo["was"]` maps each place to its original state. `memo["held"]` lists the objects whose
@@ -106,7 +104,10 @@ class FaultKind(ABC):
 
 
 class Change(FaultKind):
-    """Base class for a fault that replaces a value and writes the original back on revert."""
+    """Base class for a fault that replaces a value and writes the original back on revert.
+
+    It saves the result of `_read`, and injects the result of `_alter`.
+    """
 
     __slots__ = ()
 

@@ -1,9 +1,4 @@
-"""Fault kinds that give a website an expired certificate or a certificate from the wrong CA.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`).
-"""
+"""Fault kinds that give a website an expired certificate or a certificate from the wrong CA."""
 
 from __future__ import annotations
 
@@ -191,7 +186,7 @@ def delete_secret(target: Target, path: str) -> None:
 def make_expiring_signer(authority: str) -> Callable[[Target, Path], None]:
     """Return a function that reissues a certificate file so that it expires in three days.
 
-    `authority` is the path of the signing CA, relative to the PKI directory of the local test cluster.
+    `authority` is the path of the signing CA, relative to the lab's PKI directory.
     """
 
     def sign(target: Target, file: Path) -> None:

@@ -1,10 +1,4 @@
-"""Fault kinds that change individual Cilium agents and endpoints.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`). Names in braces are placeholders for inventory values
-(see `faults.placeholders`).
-"""
+"""Fault kinds that change individual Cilium agents and endpoints."""
 
 from __future__ import annotations
 
@@ -49,7 +43,7 @@ class AgentConfigured(Change):
     """Override a Cilium setting on one node with a CiliumNodeConfig, and restart the node's agent.
 
     Attributes:
-        on: A host selector such as "first worker" (see `faults.hosts`).
+        on: A host selector.
         key: The name of the Cilium setting.
         value: The value to set.
 

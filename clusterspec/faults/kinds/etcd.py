@@ -1,8 +1,6 @@
 """Fault kinds that change etcd members and alarms with etcdctl.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. These
-kinds need a lab, which is a disposable cluster on the local machine. They save no state, so they ignore the
-`_place` and `_saved` arguments that the base class passes.
+These kinds need a lab, and save no state.
 """
 
 from __future__ import annotations

@@ -1,6 +1,4 @@
-"""Fault kinds that change files in the lab, the disposable test cluster on the local machine.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test.
+"""Fault kinds that change files in the lab.
 
 A backup of each changed file stays next to the file until everything is restored. The on-disk record of active
 faults therefore holds no file content, and a revert can safely be interrupted at any point.
@@ -25,8 +23,7 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.target import Target
 
-# The file locations other than a lab machine. Layer 00 is the persistent state of the platform, such as the
-# sealed-secrets key pair, which is kept when the cluster is rebuilt.
+# The file locations other than a lab machine. Layer 00 holds the state that survives a rebuild.
 LAYER_00, OPERATOR, HYPERVISOR = "layer 00", "the operator's files", "the hypervisor's disks"
 _BACKUP_SUFFIX = ".before-fault"
 _LEADER_ELECTED_COMPONENTS = ("kube-controller-manager", "kube-scheduler")
@@ -38,10 +35,10 @@ Replacements = tuple[tuple[str, str], ...]
 class FileChanged(FaultKind):
     """Edit files on a machine and optionally restart the service that reads them.
 
-    Paths and changes may contain placeholders such as "{cluster.domain}" (see `faults.placeholders`).
+    Paths and changes may contain placeholders.
 
     Attributes:
-        on: A host selector such as "first worker" (see `faults.hosts`).
+        on: A host selector.
         paths: Absolute paths on the machine. Paths after the first are ignored if their directory is missing.
         changes: Pairs of a regular expression and its replacement.
         restarts: The name of the service to restart; "" for none.
@@ -110,8 +107,7 @@ class FileMade(FaultKind):
     """Replace a file, or create a file that should not exist.
 
     Attributes:
-        on: The location of the file: a host selector (see `faults.hosts`), `LAYER_00`, `OPERATOR` or
-            `HYPERVISOR`.
+        on: The location of the file: a host selector, `LAYER_00`, `OPERATOR` or `HYPERVISOR`.
         path: The file's path, relative to the root directory of that location.
         make: A function that writes the file. The content may differ on each call.
         restarts: The name of the service to restart on the host; "" for none.

@@ -1,9 +1,4 @@
-"""Fault kinds that push a branch of Flux manifests, or a commit, to the platform's Git repository.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`).
-"""
+"""Fault kinds that push a branch of Flux manifests, or a commit, to the platform's Git repository."""
 
 from __future__ import annotations
 
@@ -31,8 +26,7 @@ class BranchPushed(FaultKind):
 
     Attributes:
         branch: The name of the branch.
-        files: The content of each file by path. The content may contain placeholders such as "{cluster.domain}"
-            (see `faults.placeholders`).
+        files: The content of each file by path. The content may contain placeholders.
         after: A condition to wait for before pushing. Use it when this push overwrites a commit from an earlier
             step of the same fault.
 

@@ -1,9 +1,4 @@
-"""A fault kind that changes a record at the external DNS provider of the local test environment.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The
-provider exists only in the environment's `gateway` variant. The base class `Change` saves the result of
-`_read`, writes the result of `_alter`, and writes the saved value back on revert.
-"""
+"""A fault kind that changes a record at the lab's external DNS provider, which only the `gateway` variant has."""
 
 from __future__ import annotations
 

@@ -2,9 +2,7 @@
 
 Changes go through the Keycloak admin API at its public hostname. Other providers are not supported.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class `Change` saves the result of `_read`, writes the result of `_alter`, and writes the saved value back on
-revert. A `party` is the inventory name of an OIDC relying party, which is an application that uses SSO.
+A `party` is a relying party's name in the inventory.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """A fault kind that truncates zone transfers with a proxy in front of the primary DNS server.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The proxy
-runs on the gateway host of the lab, the disposable test environment on the local machine.
+The proxy runs on the lab's gateway host.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
 """Fault kinds that change, add or delete Kubernetes objects.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`). Here, `place` is the API path of an object.
-
-Each change is a JSON merge patch. Both the patch and its inverse are saved to disk before the change. Paths,
-patches and manifests may contain placeholders such as "{cluster.domain}" (see `faults.placeholders`).
+`place` is the API path of an object. Each change is a JSON merge patch. Both the patch and its inverse are saved to
+disk before the change. Paths, patches and manifests may contain placeholders.
 """
 
 from __future__ import annotations
@@ -83,7 +79,7 @@ class ObjectChanged(OfCluster):
         path: The object's API path, or a collection path followed by "/*" for all objects that the patch would
             change.
         patch: A JSON merge patch (None removes a key) with the extensions in `faults.kinds.patches`.
-        on: The host selector (see `faults.hosts`) that gives the "{node}" placeholder its value.
+        on: The host selector that gives the "{node}" placeholder its value.
         rolls: The API path of a Deployment to restart after the change; "" for none.
         anew: Whether to delete and recreate the object, because it is immutable.
         settles: Whether to wait until the changed workload has rolled out.

@@ -1,9 +1,4 @@
-"""Fault kinds for Prometheus and Alertmanager, and symptoms that are detected through monitoring.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. After
-injecting a fault, the test waits for its symptom. Each `detect_*` function returns such a symptom as a `Gate`,
-a condition that is polled until it is true.
-"""
+"""Fault kinds for Prometheus and Alertmanager, and symptoms (`detect_*`) that are observed through monitoring."""
 
 from __future__ import annotations
 

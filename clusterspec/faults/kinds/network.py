@@ -1,10 +1,6 @@
 """A fault kind that changes addresses, routes, firewall rules and sysctls in a lab host's network namespace.
 
 Powering off the host removes the namespace and the fault, which leaves nothing to revert.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The lab
-is the disposable test environment on the local machine. The base class `Change` saves the result of `_read`,
-writes the result of `_alter`, and writes the saved value back on revert.
 """
 
 from __future__ import annotations
@@ -28,9 +24,7 @@ _PRIORITY = "99"
 class NetworkChanged(Change):
     """Change one network setting on a host.
 
-    `on` is a host selector such as "first worker" (see `faults.hosts`). `what` names the setting, and may
-    contain placeholders such as "{cluster.domain}" (see `faults.placeholders`). The meaning of `value` depends
-    on the form of `what`:
+    `what` names the setting, and may contain placeholders. The meaning of `value` depends on the form of `what`:
 
     * "address ADDRESS/PREFIX dev INTERFACE": True adds the address to the interface.
     * "unreachable NETWORK": True makes the network unreachable from the host. This uses a routing rule, because

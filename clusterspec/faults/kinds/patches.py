@@ -1,7 +1,7 @@
 """JSON merge patches (RFC 7396): apply and reverse them, with an extension for elements of lists.
 
-Fault-injection tests use these patches to change objects in the cluster under test (the target). A plain merge
-patch can only replace a list or a string as a whole; `EACH_ELEMENT`, `Also` and `TextReplaced` edit the existing value.
+A plain merge patch can only replace a list or a string as a whole; `EACH_ELEMENT`, `Also` and `TextReplaced` edit the
+existing value.
 """
 
 from __future__ import annotations

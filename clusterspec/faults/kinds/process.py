@@ -1,9 +1,6 @@
 """Fault kinds that stop, pause or add services on a node, or power off machines.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. A lab is
-a disposable cluster on the local machine, whose services run under the s6 supervisor.
-
-The base class calls the protected methods once per selected host, and passes the hostname as `place`.
+A lab's services run under the s6 supervisor. `place` is the name of a selected host.
 """
 
 from __future__ import annotations
@@ -26,8 +23,7 @@ from clusterspec.provisioning.target import PowerControl, ProcessControl, Target
 class ProgramInterrupted(FaultKind):
     """Stop, pause or crash a service on a machine.
 
-    `program` is the service name, which may contain placeholders (see `faults.placeholders`). `on` is a host
-    selector such as "first worker" (see `faults.hosts`). `by` is the type of interruption:
+    `program` is the service name, which may contain placeholders. `by` is the type of interruption:
 
     * "stop": terminate the service and keep it down.
     * "kill": like "stop", but skip the graceful shutdown, which takes an API server a minute.
@@ -88,7 +84,7 @@ class ProgramAdded(FaultKind):
 
     Attributes:
         program: The name of the new service.
-        on: A host selector such as "first worker" (see `faults.hosts`).
+        on: A host selector.
         script: The /bin/sh script that the service runs.
 
     """
@@ -128,12 +124,7 @@ class ProgramAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class PoweredOff(Change):
-    """Power off machines. Machines that were already off stay off after the revert.
-
-    Attributes:
-        on: A host selector such as "first worker" (see `faults.hosts`).
-
-    """
+    """Power off machines. Machines that were already off stay off after the revert."""
 
     on: str
 

@@ -1,9 +1,4 @@
-"""Fault kinds that add resources to Vault, the identity provider or Gitea through their APIs.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`).
-"""
+"""Fault kinds that add resources to Vault, the identity provider or Gitea through their APIs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A fault for fault-injection tests that makes a kubelet reject pods with a forbidden sysctl.
+"""A fault that makes a kubelet reject pods with a forbidden sysctl.
 
 Reverting the fault also deletes the rejected pods, because health checks would otherwise report them for an
 hour.

@@ -1,8 +1,6 @@
-"""Helpers that define sample Kubernetes objects for fault-injection tests.
+"""Helpers that return fault kinds which create sample Kubernetes objects, and delete them on revert.
 
-Each helper returns a fault kind: an action that creates the object when the fault is injected, and deletes it
-on revert. The objects go into the external-dns namespace, because no scenario counts the pods there. Names in
-braces are placeholders (see `faults.placeholders`); "{image}" is the image of clusterspec's probe pods.
+The objects go into the external-dns namespace, because no scenario counts the pods there.
 """
 
 from __future__ import annotations
@@ -39,7 +37,7 @@ def add_object(
 def add_custom_resource(
     version: str, kind: str, name: str, **more: Any
 ) -> tuple[kubernetes.ObjectAdded, ...]:
-    """Return fault kinds that add a CRD and a custom resource whose controller the test cluster does not run."""
+    """Return fault kinds that add a CRD and a custom resource whose controller the lab does not run."""
     group, _, version_name = version.partition("/")
     plural = f"{kind.lower()}s"
     open_schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}

@@ -1,9 +1,6 @@
 """Fault kinds that seal Vault, overwrite a Secret value, or add a sealed-secrets key pair.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`). The saved state is written to disk, so it contains only
-API paths, never secret values.
+The saved state is written to disk, so it contains only API paths, never secret values.
 """
 
 from __future__ import annotations
@@ -90,8 +87,7 @@ class SecretOverwritten(ExistingObject):
     Any controller that would restore the value must be suspended.
 
     Attributes:
-        path: The Secret's API path, which may contain placeholders such as "{cluster.domain}" (see
-            `faults.placeholders`).
+        path: The Secret's API path, which may contain placeholders.
         key: The data key to change; "" for the first key in alphabetical order.
         by: A function that returns the new value. If `by` is None, the key is removed.
 

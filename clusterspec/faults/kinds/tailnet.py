@@ -1,15 +1,11 @@
-"""Fault kinds that change a tailnet (a Tailscale network) and its Headscale control server.
+"""Fault kinds that change a tailnet and its Headscale control server.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`).
+The VPS reaches the cluster through Tailscale subnet routers. In addition to the selectors in `faults.hosts`, the `on`
+field accepts `ACTIVE_ROUTER` (the router that the VPS currently uses), `ALL_STANDBY_ROUTERS` (all other routers) and
+`STANDBY_ROUTER` (the last of the other routers).
 
-The VPS is the public server that reaches the cluster through Tailscale subnet routers. In addition to the
-selectors in `faults.hosts`, the `on` field accepts `ACTIVE_ROUTER` (the router that the VPS currently uses),
-`ALL_STANDBY_ROUTERS` (all other routers) and `STANDBY_ROUTER` (the last of the other routers).
-
-Most kinds need a lab, which is a disposable cluster on the local machine. Kinds that use only the VPS's
-Tailscale client, or the control server's API or service, also work on other clusters.
+Most kinds need a lab. Kinds that use only the VPS's Tailscale client, or the control server's API or service, also
+work on other clusters.
 """
 
 from __future__ import annotations

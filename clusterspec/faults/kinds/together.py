@@ -1,9 +1,4 @@
-"""Combine several fault kinds into a single fault.
-
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The
-`memo` argument is the original state, as returned by `before`. `method(part, name, former_name)` looks up a
-method that a user's class may still define under its former name.
-"""
+"""Combine several fault kinds into a single fault."""
 
 from __future__ import annotations
 

@@ -1,12 +1,7 @@
 """Fault kinds that change a zone's records, metadata or kind with the PowerDNS command-line tools.
 
-A fault kind is a reusable way to break the cluster under test (the target) in a fault-injection test. The base
-class in `faults.kinds.base` calls the protected methods once for each item to change (`place`), and passes the
-state that `_save` recorded before the change (`saved`).
-
-The primary DNS server runs in the cluster, and the secondary runs on the VPS, a public server outside the
-cluster. The `at` argument selects one of the two: `CLUSTER` or `VPS`. A vantage is a host or pod from which
-commands and network requests are run.
+The primary DNS server runs in the cluster, and the secondary runs on the VPS. The `at` argument selects one of the
+two: `CLUSTER` or `VPS`.
 """
 
 from __future__ import annotations
@@ -42,8 +37,7 @@ _SOA_LOCK = threading.Lock()
 class ZoneChanged(Change):
     """Change a property of the cluster's DNS zone. Record changes also increase the serial.
 
-    The property, values and changes may contain placeholders such as "{cluster.domain}" (see
-    `faults.placeholders`). The property is one of:
+    The property, values and changes may contain placeholders. The property is one of:
 
     * "NAME TYPE": an RRset on the primary. NAME is relative to the zone, or "@" for the apex.
     * `ZONE_KIND`: the zone kind, which is "primary", "secondary" or "native" (never transferred).
