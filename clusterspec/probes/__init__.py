@@ -1,7 +1,8 @@
 """Probes are functions that observe one part of the platform and return the observation as a value.
 
-A probe works from a vantage point: the machine, network namespace or pod where its connections and commands start.
-A probe never asserts, waits for a condition or modifies its target. Network failures (refused, timed out, reset ...)
-are returned as values from `probes.outcomes`. If no observation is possible, a probe raises
-`probes.outcomes.CannotObserve`.
+A probe works from a vantage point (`probes.vantage`), and never asserts, waits for a condition or modifies its
+target. Network failures (refused, timed out, reset ...) are returned as values from `probes.outcomes`. If no
+observation is possible, a probe raises `probes.outcomes.CannotObserve`.
+
+A `roots` argument is a PEM file of trusted CAs, or None for the default CAs (see `probes.pki.authorities`).
 """

@@ -1,10 +1,9 @@
 """Timeouts that do not count the time lost to CPU starvation, up to a cap.
 
-A lab is the disposable test cluster that clusterspec builds on this host. It shares its CPUs with the test runner and
-all other processes, so a slow response may say nothing about the application. Timeouts are therefore extended by the
-time spent waiting for a CPU; this is called compensation. If a fully compensated timeout expires, that is an ordinary
-failure. If the extension reaches the cap first, an `Overload` is recorded, and a failed scenario is reported as
-*unknown*.
+A lab shares its CPUs with the test runner and all other processes, so a slow response may say nothing about the
+application. Timeouts are therefore extended by the time spent waiting for a CPU; this is called compensation. If a
+fully compensated timeout expires, that is an ordinary failure. If the extension reaches the cap first, an `Overload`
+is recorded, and a failed scenario is reported as *unknown*.
 
 Compensation is off unless the target is a lab on this host. While it is off, every timeout is plain wall-clock time.
 """

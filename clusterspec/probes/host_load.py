@@ -3,8 +3,7 @@
 The measure is the length of the run queue. Pressure stall information cannot serve: it is near 100 % whenever a lab
 uses every CPU, however long the queue is. The load average lags by a minute, and counts tasks that wait for a disk.
 
-A lab is the disposable test cluster that clusterspec builds on this host. `probes.deadlines` extends timeouts by the
-lost time.
+`probes.deadlines` extends timeouts by the lost time.
 """
 
 from __future__ import annotations

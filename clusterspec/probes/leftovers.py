@@ -1,8 +1,4 @@
-"""Find the processes, namespaces, mounts and files that a lab left on this machine. Needs root to see them all.
-
-A lab is the disposable test cluster that clusterspec builds on this host. Nothing should remain after it is
-destroyed.
-"""
+"""Find the processes, namespaces, mounts and files that a lab left on this machine. Needs root to see them all."""
 
 from __future__ import annotations
 

@@ -1,10 +1,7 @@
-"""The ways in which a probe, a function that observes the cluster, can fail.
+"""The ways in which a probe can fail.
 
 A network failure says something about the target, so probes return it as a `NetworkFailure` value. They raise
 `CannotObserve` if they could not make the observation at all.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Probe the applications that the specification plans for the platform but that are not deployed yet.
 
-Most probes request a page that needs no login and look for a marker text that identifies the product. A vantage
-point (`Vantage`) is the machine or pod from which a probe connects or runs commands.
+Most probes request a page that needs no login and look for a marker text that identifies the product.
 """
 
 from __future__ import annotations

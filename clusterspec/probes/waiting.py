@@ -4,8 +4,8 @@
 from the first poll on. A report lists only the observations that changed, with their times; changes between two
 polls are not seen.
 
-A wait stops immediately if a server rejects a credential (see `refusals`). In the lab, the local test cluster, time
-lost to CPU starvation does not count against the timeout (see `deadlines`).
+A wait stops immediately if a server rejects a credential (see `refusals`). In the lab, time lost to CPU starvation
+does not count against the timeout (see `deadlines`).
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Sign in to an application through its identity provider in a browser, and sign out again.
 
-`visitor` is an isolated browser session. `application` and `provider` drive the pages of the two products, and `site`
-is the application's address. A login results in `Landed` (success), `Refused` (an explicit rejection), `Stuck` (an
-unexpected page) or a network failure.
+`application` and `provider` drive the pages of the two products. The results are defined in
+`probes.browser.outcomes`.
 """
 
 from __future__ import annotations

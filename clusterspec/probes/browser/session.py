@@ -1,8 +1,7 @@
 """Manage a Chromium process and the isolated browser sessions (visitors) in it.
 
 Each visitor has its own cookies and storage. Its traffic goes through a local SOCKS proxy (a `SocksRelay`) and leaves
-from a vantage point: the machine or network namespace from which the website is tested. The browser keeps all its
-files in one directory.
+from a vantage point. The browser keeps all its files in one directory.
 """
 
 from __future__ import annotations

@@ -78,7 +78,10 @@ class Site:
 
 @dataclass(frozen=True, slots=True)
 class Held:
-    """A browser's session credentials for an application: cookies or a stored token. Both are hidden from repr."""
+    """A browser's session credentials for an application: cookies or a stored token. Both are hidden from repr.
+
+    They are saved so that they can be tried again after a logout.
+    """
 
     cookies: tuple[Cookie, ...] = field(default=(), repr=False)
     token: str = field(default="", repr=False)

@@ -1,8 +1,7 @@
-"""A local SOCKS5 proxy that lets a browser connect from another machine or network namespace.
+"""A local SOCKS5 proxy that lets a browser connect from a vantage point.
 
-That origin is called a vantage point, and `Vantage.dial` opens a TCP connection from it. Hostnames are resolved there
-too (RFC 1928, CONNECT with a domain name). The proxy is meant only for this process's browser, so it listens on
-loopback. `close` stops the proxy and its threads.
+Hostnames are resolved at the vantage point too (RFC 1928, CONNECT with a domain name). The proxy is meant only for
+this process's browser, so it listens on loopback. `close` stops the proxy and its threads.
 """
 
 from __future__ import annotations

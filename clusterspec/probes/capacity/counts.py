@@ -1,8 +1,4 @@
-"""Measures usage against limits: quotas, pods per node, IP addresses, node ports, ConfigMaps and etcd.
-
-Each measurement is a `Level`: the object, the resource, the amount used, the limit, and the rule and advice to report
-if the resource is nearly exhausted.
-"""
+"""Measures usage against limits: quotas, pods per node, IP addresses, node ports, ConfigMaps and etcd."""
 
 from __future__ import annotations
 

@@ -1,6 +1,5 @@
 """Measures disk space, inode, process and memory usage of nodes, volumes and pods.
 
-Each measurement is a `Level`: the amount used, the limit, and the rule and advice to report near that limit.
 Most figures come from the kubelet's stats summary. The summary omits hostPath volumes, so those are measured on the
 node: both the file system's usage and the directory size against the volume's capacity.
 """

@@ -1,7 +1,6 @@
 """Inspects the backups of etcd and Vault: their CronJobs, their snapshot files, and a restored etcd.
 
-A `Vantage` argument is a handle for running commands in a pod or on a node. Functions raise CannotObserve if the data
-cannot be read.
+Functions raise CannotObserve if the data cannot be read.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Read etcd member status through the HTTP/JSON gateway of the v3 API.
-
-The `vantage` argument is the machine or network namespace from which the request is sent.
-"""
+"""Read etcd member status through the HTTP/JSON gateway of the v3 API."""
 
 from __future__ import annotations
 

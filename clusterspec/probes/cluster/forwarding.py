@@ -35,7 +35,7 @@ _CHUNK_BYTES = 65536
 
 @dataclass(frozen=True, slots=True)
 class Forwarded:
-    """Opens TCP connections to one pod. Implements `Vantage`, the interface through which probes connect.
+    """A `Vantage` that opens TCP connections to one pod.
 
     Attributes:
         errors: The connection errors that the container runtime has reported so far.

@@ -1,10 +1,9 @@
 """A Kubernetes API client that uses the credentials of a kubeconfig and returns plain JSON.
 
-Connections start at a vantage point: this machine, a network namespace or a remote host. A failed read raises
-CannotObserve, and the `what` argument of each method describes the requested data for that error, as in "the nodes".
-The official client makes the connections. Its models are not used, because they reject invalid objects, which the
-checks must be able to see. Its dynamic client is not used either, because it would add discovery requests to every
-connection.
+A failed read raises CannotObserve, and the `what` argument of each method describes the requested data for that
+error, as in "the nodes". The official client makes the connections. Its models are not used, because they reject
+invalid objects, which the checks must be able to see. Its dynamic client is not used either, because it would add
+discovery requests to every connection.
 """
 # ruff: noqa: PLC0415 - slow imports wait until they are needed
 
@@ -98,7 +97,7 @@ class Api:
 
         Raises:
             CannotObserve: the kubeconfig does not exist, is invalid, or yields no credential.
-            OutsideTheLab: the kubeconfig belongs to a lab (a local test cluster), but `vantage` is outside its network.
+            OutsideTheLab: the kubeconfig belongs to a lab, but `vantage` is outside its network.
 
         """
         from clusterspec.probes.cluster import kubeauth, kubeclient

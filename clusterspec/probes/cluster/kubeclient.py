@@ -53,9 +53,9 @@ def create_client(
 ) -> Any:
     """Return an `ApiClient` that has no credentials yet. Raises Unusable or NoCredential for a bad kubeconfig.
 
-    `access` is the kubeconfig context, and `vantage` is the machine or network namespace to connect from. `address`
-    ("HOST" or "HOST:PORT") overrides the kubeconfig's server. `reuse` controls whether connections are kept for later
-    requests. The client's `proxy_description` names its proxy for error messages, and is empty without one.
+    `access` is the kubeconfig context. `address` ("HOST" or "HOST:PORT") overrides the kubeconfig's server. `reuse`
+    controls whether connections are kept for later requests. The client's `proxy_description` names its proxy for
+    error messages, and is empty without one.
     """
     configuration = _client.Configuration()
     _configure(configuration, access, address)

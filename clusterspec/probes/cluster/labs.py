@@ -1,10 +1,8 @@
 """Prevents the use of a lab's kubeconfig outside the lab's network.
 
-A lab is a local test cluster in network namespaces. It uses the same IP addresses and hostnames as the real platform,
-so a request from outside those namespaces could reach the real cluster. A `Vantage` (vantage point) is the machine,
-namespace or pod from which a request is sent.
-A lab is therefore recognized by its cluster CA. The CA is in every copy of the kubeconfig, for any user, and in every
-file that the kubeconfig is merged into.
+A lab runs in network namespaces and uses the same IP addresses and hostnames as the real platform, so a request from
+outside those namespaces could reach the real cluster. A lab is recognized by its cluster CA, which is in every copy
+of the kubeconfig, for any user, and in every file that the kubeconfig is merged into.
 """
 # ruff: noqa: PLC0415 - slow imports wait until they are needed
 

@@ -1,9 +1,6 @@
 """Query a Git server with the `git` command, without checking out any files.
 
 Private keys and tokens are passed to `git` as files, never on its command line.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
 """
 
 from __future__ import annotations

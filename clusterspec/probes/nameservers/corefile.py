@@ -1,8 +1,4 @@
-"""Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Send DNS queries to a specific name server and parse its responses.
 
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened. Network failures are returned as values. CannotObserve is raised only if the vantage point itself is unusable.
+Network failures are returned as values. CannotObserve is raised only if the vantage point itself is unusable.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Resolve a hostname the way a program at a vantage point would.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""Resolve a hostname the way a program at a vantage point would."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""NOTIFY messages (RFC 1996) among the DNS packets of a host, captured with tcpdump and decoded by dnspython.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""NOTIFY messages (RFC 1996) among the DNS packets of a host, captured with tcpdump and decoded by dnspython."""
 
 from __future__ import annotations
 

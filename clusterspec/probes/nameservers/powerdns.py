@@ -2,8 +2,7 @@
 
 No setting with a secret is returned.
 
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened. The parameter `powerdns_pod` is the vantage point inside the PowerDNS pod.
+The parameter `powerdns_pod` is the vantage point inside the PowerDNS pod.
 """
 
 from __future__ import annotations

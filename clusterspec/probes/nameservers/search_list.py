@@ -1,8 +1,4 @@
-"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups."""
 
 from __future__ import annotations
 

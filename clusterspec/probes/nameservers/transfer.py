@@ -2,9 +2,6 @@
 
 Refusal, timeout, and interruption after the opening SOA or later are separate outcomes, as their causes differ.
 A complete transfer of an old zone is recognised by its serial (`probes.nameservers.serials`).
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Test the delegation of a domain with zonemaster-cli.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""Test the delegation of a domain with zonemaster-cli."""
 
 from __future__ import annotations
 

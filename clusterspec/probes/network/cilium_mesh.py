@@ -2,9 +2,6 @@
 
 Each node has one responder in the host network and one in the pod network. The agents poll them only every few
 minutes, so this probe queries them directly.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Query test pods, each of which returns its own name over HTTP.
 
-That response is called a greeting. It shows which pod a request reached. A vantage point (`Vantage`) is the machine,
-network namespace or pod from which a command runs or a connection is opened.
+That response, the greeting, shows which pod a request reached.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Connections to one address for any host name, to test one particular server.
-
-This works like `curl --resolve`. A vantage point (`Vantage`) is the machine, network namespace or pod from which a
-command runs or a connection is opened.
-"""
+"""Connections to one address for any host name, like `curl --resolve`, to test one particular server."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Make urllib3 connect from a vantage point, for the `requests` library and the Kubernetes client.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""Make urllib3 connect from a vantage point, for the `requests` library and the Kubernetes client."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Open connections from a remote machine or pod by relaying a local socket through `ssh -W` or `nc`.
 
-The remote machine or pod is called the vantage point; `vantage` is its name for error messages. `prefix` is the start
-of a command line that runs a program there, such as `ssh HOST` or `kubectl exec POD --`. The peer is the server to
-connect to.
+`vantage` is the name of that machine or pod, for error messages. `prefix` is the start of a command line that runs a
+program there, such as `ssh HOST` or `kubectl exec POD --`. The peer is the server to connect to.
 """
 
 from __future__ import annotations

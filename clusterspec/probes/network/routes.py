@@ -1,8 +1,4 @@
-"""Routes of a vantage point, from `ip route get` of iproute2 or BusyBox.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""Routes of a vantage point, from `ip route get` of iproute2 or BusyBox."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Open connections through a SOCKS5 proxy, such as `ssh -D` (RFC 1928, RFC 1929).
 
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened. Existing SOCKS libraries open the connection to the proxy themselves, so they cannot connect from another
-vantage point.
+Existing SOCKS libraries open the connection to the proxy themselves, so they cannot connect from another vantage
+point.
 """
 
 from __future__ import annotations

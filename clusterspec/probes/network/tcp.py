@@ -1,8 +1,4 @@
-"""Test whether a TCP port accepts connections.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""Test whether a TCP port accepts connections."""
 
 from __future__ import annotations
 

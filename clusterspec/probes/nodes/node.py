@@ -3,9 +3,6 @@
 Commands run through testinfra, usually in a pod of clusterspec's probe DaemonSet. That BusyBox pod is privileged and
 shares its node's network and PID namespaces: PID 1 is the node's init process, and /proc/1/root is the node's file
 system. All testinfra modules work on these hosts.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Compare the log store with the kubelets' logs to check that container output is collected.
 
-A `Pipeline` is the log store (Loki or VictoriaLogs) together with the collector that ships logs to it.
-`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
-are deliberate.
+The temporary namespaces of scenarios are ignored.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """List firing alerts without an inventory, by discovering the Alertmanager or Prometheus pods.
 
-`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
-are deliberate.
+The temporary namespaces of scenarios are ignored.
 """
 
 from __future__ import annotations

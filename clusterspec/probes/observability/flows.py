@@ -1,8 +1,6 @@
 """Detect series, log lines and notifications whose volume has collapsed or surged.
 
-A flow is one such volume over time, for example the log lines per second of one namespace. A reading holds the values
-of all flows at one time, and `HistoryCache` supplies the earlier readings. `TEST_NAMESPACE_PATTERN` matches the
-temporary namespaces of test scenarios, which are ignored because failures there are deliberate.
+`history` defines flows and readings. The temporary namespaces of scenarios are ignored.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Check that Grafana's data sources work and that node dashboards show data for every node.
 
-The code follows Grafana's HTTP API documentation; the project's test cluster has no Grafana.
+The code follows Grafana's HTTP API documentation; the lab has no Grafana.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Prometheus' targets, samples and configuration, by its HTTP API.
 
-A monitor is a Prometheus Operator resource that declares scrape targets, such as a ServiceMonitor.
-`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
-are deliberate.
+A monitor is a Prometheus Operator resource that declares scrape targets, such as a ServiceMonitor. The temporary
+namespaces of scenarios are ignored.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Prometheus' rules, and the alerts that fire.
 
-`TEST_NAMESPACE_PATTERN` matches the temporary namespaces of test scenarios, which are ignored because failures there
-are deliberate.
+Critical alerts in the temporary namespaces of scenarios are ignored.
 """
 
 from __future__ import annotations

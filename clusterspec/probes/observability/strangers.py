@@ -1,7 +1,6 @@
 """Check whether metrics, log and trace stores serve data to unauthenticated clients.
 
-Every address that a store's namespace exposes through an Ingress, HTTPRoute or Service is tried. Such an address is
-called an entrance.
+Every address that a store's namespace exposes through an Ingress, HTTPRoute or Service is tried.
 """
 
 from __future__ import annotations

@@ -3,8 +3,7 @@
 Written from its documentation ("Flow executor (backend)") and API schema. The type of a challenge is its `component`;
 the state of a flow is in the cookies of the session.
 
-This module implements the `signin.Pages` protocol. A `LoginSession` is an HTTP client that keeps cookies, like a
-browser session.
+This module implements the `signin.Pages` protocol.
 """
 
 from __future__ import annotations

@@ -2,8 +2,7 @@
 
 The provider's pages are unknown, so only the status, OAuth's `error` parameter and the redirect target are evaluated.
 
-A foreign redirect URI points to a host that does not belong to the client, so the provider must reject it. A
-`Stranger` is an anonymous HTTP visitor. A portal is the login page of an authenticating proxy.
+A foreign redirect URI points to a host that does not belong to the client, so the provider must reject it.
 """
 
 from __future__ import annotations

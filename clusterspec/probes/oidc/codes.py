@@ -1,7 +1,6 @@
 """Obtain an OAuth authorization code by signing a user in at the identity provider (RFC 6749 4.1.1, 4.1.2).
 
-A `LoginSession` is an HTTP client that keeps cookies, like a browser session. `kind` selects the provider's product in
-`PROVIDERS`.
+`kind` selects the provider's product in `PROVIDERS`.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Fetch and read an OIDC provider's discovery document (OpenID Connect Discovery 1.0).
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened. `roots` is a PEM file of trusted CAs, or None for the default CAs.
-"""
+"""Fetch and read an OIDC provider's discovery document (OpenID Connect Discovery 1.0)."""
 
 from __future__ import annotations
 

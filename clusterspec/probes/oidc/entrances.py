@@ -2,9 +2,7 @@
 
 No knowledge of the website, proxy or provider is assumed. Only GET requests are sent.
 
-The result for one website is called its entrance. A login leads either to an OIDC authorization request or to a
-portal, which is the login page of an authenticating proxy. A `LoginSession` is an HTTP client that keeps cookies,
-like a browser session. An `Offer` is a link or button on a page.
+A login leads either to an OIDC authorization request or to a portal, the login page of an authenticating proxy.
 """
 
 from __future__ import annotations

@@ -2,8 +2,6 @@
 
 A forgery opens a page only if the same request without it does not get that page. Only GET is sent, and only to the
 website's own host.
-
-A `Stranger` is an anonymous HTTP visitor. An `Entrance` describes the login that such a visitor found on a website.
 """
 
 from __future__ import annotations

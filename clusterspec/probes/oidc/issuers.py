@@ -1,8 +1,4 @@
-"""Find an OIDC provider's discovery document from a website's login, and check the document and its signing keys.
-
-A `Stranger` is an anonymous HTTP visitor. An `Entrance` describes the login that such a visitor found on a website:
-either an authorization request or a portal, which is the login page of an authenticating proxy.
-"""
+"""Find an OIDC provider's discovery document from a website's login, and check the document and its signing keys."""
 
 from __future__ import annotations
 

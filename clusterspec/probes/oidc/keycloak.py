@@ -1,7 +1,6 @@
 """Log in through the English pages of Keycloak 26, with the login theme `keycloak` or `keycloak.v2`.
 
-This module implements the `signin.Pages` protocol. A `LoginSession` is an HTTP client that keeps cookies, like a
-browser session.
+This module implements the `signin.Pages` protocol.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""A provider's signing keys (RFC 7517), and the verification of a token's signature.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened. `roots` is a PEM file of trusted CAs, or None for the default CAs.
-"""
+"""A provider's signing keys (RFC 7517), and the verification of a token's signature."""
 
 from __future__ import annotations
 

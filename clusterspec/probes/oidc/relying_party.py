@@ -1,9 +1,6 @@
 """Shared types and response parsers for testing SSO logins at relying parties.
 
 A relying party is an application, such as Gitea or Vault, that signs users in through an OIDC provider.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""The results of a login at an identity provider, and the interface to its login pages.
-
-A `LoginSession` is an HTTP client that keeps cookies, like a browser session.
-"""
+"""The results of a login at an identity provider, and the interface to its login pages."""
 
 from __future__ import annotations
 

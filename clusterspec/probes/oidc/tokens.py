@@ -1,8 +1,4 @@
-"""The token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server uses them.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened. `roots` is a PEM file of trusted CAs, or None for the default CAs.
-"""
+"""The token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server uses them."""
 
 from __future__ import annotations
 

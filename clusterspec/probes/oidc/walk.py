@@ -1,8 +1,4 @@
-"""An HTTP client that steps through a login like a browser: it keeps cookies, submits forms and follows redirects.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""An HTTP client that steps through a login like a browser: it keeps cookies, submits forms and follows redirects."""
 
 from __future__ import annotations
 
@@ -74,10 +70,7 @@ def host_of(url: str) -> str:
 
 
 class LoginSession:
-    """An HTTP session with its own cookies. Each request may take `timeout` seconds.
-
-    `roots` is a PEM file of trusted CAs, or None for the default CAs.
-    """
+    """An HTTP session with its own cookies. Each request may take `timeout` seconds."""
 
     def __init__(self, vantage: Vantage, roots: Path | None, *, timeout: float = 15.0) -> None:
         """Start without cookies."""

@@ -1,8 +1,4 @@
-"""A scan of a website's TLS by testssl.sh (3.0, https://testssl.sh), run at the vantage point.
-
-A vantage point (`Vantage`) is the machine, network namespace or pod from which a command runs or a connection is
-opened.
-"""
+"""A scan of a website's TLS by testssl.sh (3.0, https://testssl.sh), run at the vantage point."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Check the prerequisites for renewing each cert-manager Certificate: issuer, ACME account, solver and CAA.
 
-An issuer stays Ready long after one of these prerequisites breaks. The checks order no certificate and change no
-DNS zone. A vantage point (`Vantage`) is the machine or pod from which a probe connects or runs commands.
+An issuer stays Ready long after one of these prerequisites breaks. The checks order no certificate and change no DNS
+zone.
 """
 
 from __future__ import annotations

@@ -201,7 +201,7 @@ def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
 class _Index:
     """Searches a text for many values in time independent of their number.
 
-    Short pieces of the text are sampled at a stride that guarantees that one piece lies within the last ``SHORTEST``
+    Short pieces of the text are sampled at a stride that puts one piece within the last `MIN_SECRET_LENGTH`
     characters of any value that occurs.
     """
 

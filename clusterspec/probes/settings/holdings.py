@@ -1,8 +1,7 @@
 """Detect deleted objects and lost settings that no other object's status would reveal.
 
-This is part of drift detection. `clusterspec drift --accept` records a few fields of each object as the "accepted"
-state, and later runs report what has disappeared since then. A "route" is a published HOST/PATH. A "guard" is an
-access restriction on a route, such as a required login or a source IP allowlist.
+`clusterspec drift --accept` records a few fields of each object, and later runs report what has disappeared since
+then. A route is recorded as HOST/PATH, with its guards, such as a required login or a source IP allowlist.
 """
 
 from __future__ import annotations

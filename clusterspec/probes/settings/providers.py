@@ -1,7 +1,7 @@
 """Read settings and credential expiry dates from the Keycloak and authentik admin APIs.
 
 The settings are used for drift detection, so fields that change on their own, such as IDs and timestamps, are
-omitted. Users whose names match `SCRATCH_NAME_PATTERN` are temporary test users.
+omitted.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Flatten and compare settings, omitting secrets and values that change with every rebuild.
 
-Drift detection compares the current settings with the "accepted" settings, which the operator recorded with
-`clusterspec drift --accept`. Names that match `SCRATCH_NAME_PATTERN` belong to temporary test objects and are ignored.
+The temporary objects of scenarios are ignored.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Check identity providers for open registration, open setup and default passwords. May raise CannotObserve.
-
-A `Visitor` is an anonymous HTTP client for one website. `visitor.ask` sends a request, and `visitor.may` builds a
-finding which says that an anonymous user may perform an action.
-"""
+"""Check identity providers for open registration, open setup and default passwords. May raise CannotObserve."""
 
 from __future__ import annotations
 

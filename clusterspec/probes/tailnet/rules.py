@@ -1,9 +1,4 @@
-"""Evaluate tailnet observations and report findings. This module makes no network requests.
-
-The tailnet is the Tailscale network through which a public-facing VPS reaches the cluster. Its control server is
-Headscale. The "routers" are the control-plane machines that advertise "the route", the subnet route to the cluster;
-one router serves it at a time. A "node" or `Member` is a machine's registration in Headscale.
-"""
+"""Evaluate tailnet observations and report findings. This module makes no network requests."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Check the Tailscale network (tailnet) through which the public-facing VPS reaches the cluster.
-
-This module collects the observations, and `rules` turns them into findings. "The route" is the subnet route to the
-cluster, and the "routers" are the machines that advertise it. A `TcpEndpoint` is a TCP endpoint behind that route.
-"""
+"""Collect observations of the tailnet, which `rules` turns into findings."""
 
 from __future__ import annotations
 

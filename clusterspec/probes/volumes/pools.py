@@ -1,8 +1,4 @@
-"""Usage of thin-provisioned pools. A volume can report free space even when its pool is full.
-
-This module measures LVM thin pools and Longhorn disks. Each measurement is a `Level`: the used and total capacity,
-with the rule to report if the capacity is nearly exhausted.
-"""
+"""Usage of LVM thin pools and Longhorn disks. A volume can report free space even when its pool is full."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Send HTTP requests that carry no credentials and therefore skip TLS certificate verification.
-
-A vantage point (`Vantage`) is the machine or pod from which a probe connects or runs commands.
-"""
+"""Send HTTP requests that carry no credentials and therefore skip TLS certificate verification."""
 
 from __future__ import annotations
 

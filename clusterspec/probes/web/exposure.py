@@ -48,7 +48,7 @@ class Visit:
 
 
 def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
-    """Request a path without cookies from `vantage`, a machine or pod. Takes at most 25 s.
+    """Request a path without cookies from `vantage`. Takes at most 25 s.
 
     A redirect to another host is not followed. It counts as a login only if its target looks like a login URL.
     """

@@ -1,4 +1,4 @@
-"""Send HTTP requests from a vantage point: the machine, pod or network namespace that opens the connection."""
+"""Send HTTP requests from a vantage point."""
 
 from __future__ import annotations
 

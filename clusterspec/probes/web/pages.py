@@ -1,8 +1,4 @@
-"""Fetch a page as an anonymous user, following redirects within its host.
-
-A "barrier" is a login page, SSO redirect or rejection that is returned instead of the content. A `Hop` is one
-request and its response in a redirect chain.
-"""
+"""Fetch a page as an anonymous user, following redirects within its host."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Follow a chain of HTTP redirects. A `Hop` is one request of the chain together with its response.
+"""Follow a chain of HTTP redirects.
 
 The caller supplies the function that sends each request, with its own cookies, and decides which redirects to
 follow.

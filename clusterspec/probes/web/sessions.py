@@ -104,10 +104,7 @@ class Session:
 def open_session(
     vantage: Vantage, host: str, roots: Path | None
 ) -> Generator[Session | NetworkFailure, None, None]:
-    """Open a TLS connection to a website from `vantage`, a machine or pod.
-
-    `roots` is a file of trusted CAs, or None for the default CAs. Raises CannotObserve if `vantage` is unusable.
-    """
+    """Open a TLS connection to a website. Raises CannotObserve if `vantage` is unusable."""
     context = trusting(roots)
     with ExitStack() as stack:
         try:
