@@ -122,7 +122,7 @@ class Objects:
 def without_test_objects(objects: Objects) -> Objects:
     """Return the index without the temporary objects that test scenarios create.
 
-    Call `snapshot.derived(without_ours)` to cache the result.
+    Call `snapshot.derived(without_test_objects)` to cache the result.
     """
     remaining_items = [item for item in objects.objects.values() if not is_ours(item)]
     if len(remaining_items) == len(objects.objects):
