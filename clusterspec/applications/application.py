@@ -1,7 +1,7 @@
 """The interface that each application adapter implements.
 
-An adapter lets the SSO scenarios sign in to one product, such as Gitea, and inspect its accounts. The inventory, the
-TOML file that describes a cluster, lists these applications under `[relying_parties]`.
+An adapter lets the SSO scenarios sign in to one product, such as Gitea, and inspect its accounts. The inventory lists
+these applications under `[relying_parties]`.
 """
 
 from __future__ import annotations
@@ -136,7 +136,7 @@ class SsoDefaults:
 
 @dataclass(frozen=True, slots=True)
 class Application:
-    """An application that users sign in to.
+    """An application that users sign in to. Each adapter defines one as `APPLICATION`.
 
     Attributes:
         name: The product name. In lowercase, it is the subpackage name and the key in `[relying_parties]`.

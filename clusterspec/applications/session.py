@@ -58,8 +58,8 @@ class Login:
 class Session:
     """An API session with one application.
 
-    Requests time out after 30 s. A failed request raises `Found`, an exception that carries findings. The `act`
-    argument of each method describes the action, completing the sentence "a user cannot …".
+    Requests time out after 30 s. A failed request raises `Found`. The `act` argument of each method describes the
+    action, completing the sentence "a user cannot …".
 
     Attributes:
         application: The application's key in the inventory, such as "gitea".

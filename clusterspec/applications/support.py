@@ -18,7 +18,7 @@ class _Party(Protocol):
 
 
 class _Inventory(Protocol):
-    """The required parts of the inventory, the file that describes a cluster."""
+    """The parts of the inventory that this module reads."""
 
     @property
     def relying_parties(self) -> Mapping[str, _Party]: ...

@@ -18,8 +18,7 @@ from clusterspec.resources.run import RunIdentity
 class Buckets(NamedResourceFactory[tuple[str, Page | NetworkFailure]]):
     """Creates buckets as a signed-in user, and deletes them through ActivityWatch's localhost port.
 
-    The `place` callback returns where ActivityWatch currently listens: a `Vantage` (the pod or machine from which
-    to send requests) and a port on its localhost.
+    The `place` callback returns where ActivityWatch currently listens: a vantage point and a port on its localhost.
     """
 
     gone = "ActivityWatch has deleted the scenario's bucket"

@@ -12,10 +12,7 @@ from clusterspec.resources.run import RunIdentity
 
 
 class BackupRuns(SnapshotRestoreTest):
-    """Creates Jobs from one backup CronJob. The backups that they write are not removed.
-
-    The base class, `SnapshotRestoreTest`, provides the Job handling that is shared with restore tests.
-    """
+    """Creates Jobs from one backup CronJob. The backups that they write are not removed."""
 
     def __init__(self, target: Target, api: Api, namespace: str, cron_job: str, run: RunIdentity) -> None:
         super().__init__(target, api, namespace, run)

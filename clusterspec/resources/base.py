@@ -1,8 +1,4 @@
-"""Base classes for the temporary resources that scenarios create and clean up.
-
-A "run" is one execution of the test suite. `CannotObserve` is the error for an operation that the tests could not
-carry out, as opposed to a failed check.
-"""
+"""Base classes for the temporary resources that scenarios create and clean up."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Reads and writes the baseline: the accepted settings against which configuration drift is detected.
 
-The baseline is a JSON file next to the inventory file that describes the cluster. It contains no secrets and
-belongs in Git. Settings are grouped by "source", the system that they are read from, such as Vault, the DNS zone or
-RBAC.
+The baseline is a JSON file next to the inventory. It contains no secrets and belongs in Git. Settings are grouped by
+"source", the system that they are read from, such as Vault, the DNS zone or RBAC.
 """
 
 from __future__ import annotations

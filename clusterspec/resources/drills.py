@@ -3,8 +3,7 @@
 Everything runs in the namespace of the backup CronJob, which has the snapshot volume. The pods run as Jobs, so
 Kubernetes removes them even if the run is killed.
 
-Class names call a restore test a "drill". A `Vantage`, usually passed as `place`, runs commands and opens
-connections from inside a pod or machine.
+Class names call a restore test a "drill".
 """
 
 from __future__ import annotations

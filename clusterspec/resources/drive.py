@@ -59,7 +59,6 @@ class DriveBackup(SnapshotRestoreTest):
     """Uploads a test file to Google Drive, runs the backup, and reads the backed-up file.
 
     The file is named after the idle pod's Job. Cleanup deletes the file from the Drive and from the backup volume.
-    The base class, `SnapshotRestoreTest`, provides the Job handling that is shared with restore tests.
     """
 
     def __init__(self, target: Target, api: Api, cron_job: JsonObject, run: RunIdentity) -> None:

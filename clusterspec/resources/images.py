@@ -112,8 +112,7 @@ class Images(NamedResourceFactory[str]):
     def make(self, megabytes: int, architecture: str, name: str = "") -> str:
         """Push an image, register it for cleanup, and return its reference by digest.
 
-        Raises `Found` (a failed check) if the registry rejects the image, or `CannotObserve` if the push cannot be
-        tested.
+        Raises `Found` if the registry rejects the image, or `CannotObserve` if the push cannot be tested.
         """
         harbor, name = self._is_harbor, name or self.run.new_name()
         repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _build_layer(megabytes)

@@ -1,7 +1,6 @@
 """Each process of a run renews a Kubernetes Lease, so that runs on other machines can tell that it is active.
 
-A "run" is one execution of the test suite, identified by a unique string (its nonce). The Lease keeps other runs
-from deleting an active run's temporary resources as leftovers.
+The Lease keeps other runs from deleting an active run's temporary resources as leftovers.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Creates and deletes Kubernetes objects, with labels that identify the run that owns them.
 
-The `what` parameter describes the request in error messages. `CannotObserve` is the error for an operation that the
-tests could not carry out, as opposed to a failed check.
+The `what` parameter describes the request in error messages.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Kills platform pods, and creates idle pods from which scenarios test the pod network.
-
-A vantage point (`Vantage`) runs commands and opens connections from inside such a pod.
-"""
+"""Kills platform pods, and creates idle pods from which scenarios test the pod network."""
 
 from __future__ import annotations
 

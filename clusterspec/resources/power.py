@@ -72,7 +72,7 @@ class RestoringPower(NamedResourceFactory[None]):
 
 @dataclass(frozen=True, slots=True)
 class Router:
-    """The router of the local test lab. Without it, the cluster reaches neither the internet nor the VPS."""
+    """The lab's router. Without it, the cluster reaches neither the internet nor the VPS."""
 
     power: PowerControl
 

@@ -1,7 +1,6 @@
 """Reads the settings and credential expiry dates of a cluster's products, using administrator credentials.
 
-The "products" are the systems listed in `SOURCES`. Their settings are compared with a baseline to detect drift. The
-inventory is the file that describes the cluster and its credentials.
+The "products" are the systems listed in `SOURCES`. Their settings are compared with a baseline to detect drift.
 """
 
 from __future__ import annotations

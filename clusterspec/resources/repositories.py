@@ -2,8 +2,7 @@
 
 Repositories left by a killed run are removed together with the user's account (`resources.people`).
 
-A `visitor` is the signed-in user's HTTP session. The `Found` exception reports a failed check, and `CannotObserve`
-means that the check could not be carried out.
+A `visitor` is the signed-in user's HTTP session.
 """
 
 from __future__ import annotations

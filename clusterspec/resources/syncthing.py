@@ -43,7 +43,7 @@ class Client:
     """A Syncthing API client.
 
     Attributes:
-        place: Returns where the API currently listens: a pod or machine (`Vantage`), and a port on its localhost.
+        place: Returns where the API currently listens: a vantage point, and a port on its localhost.
         key: The API key.
     """
 

@@ -1,7 +1,6 @@
 """Serves a private test torrent from a machine on the internet, using opentracker and a seeding qBittorrent.
 
-The cluster's qBittorrent downloads the torrent, which reveals the source address of its traffic. A vantage point
-(`Vantage`) is a pod or machine from which requests are sent.
+The cluster's qBittorrent downloads the torrent, which reveals the source address of its traffic.
 """
 
 from __future__ import annotations

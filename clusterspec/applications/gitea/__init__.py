@@ -1,9 +1,4 @@
-"""Gitea, the Git server.
-
-`APPLICATION` tells the SSO scenarios how to sign in to this product and inspect its accounts. `start` and `back` are
-the login path and the OIDC callback path. `open_to` lists the actions that anonymous users can perform. The regular
-expressions locate the OIDC settings in the configuration of the product when an inventory is generated.
-"""
+"""Gitea, the Git server."""
 
 from clusterspec.applications.application import Application, SsoDefaults
 from clusterspec.applications.gitea import api, audit, pages

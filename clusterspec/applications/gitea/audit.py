@@ -1,11 +1,4 @@
-"""Audits anonymous access to Gitea, and reads the settings that are not in app.ini.
-
-A `Visitor` is an unauthenticated HTTP client. `visitor.data` fetches JSON, and `visitor.may` builds a finding that
-says "a visitor without an account may ...". `visitor.defaults` tests whether a default password still works.
-
-The settings are read with the credential of an administrator, so that `clusterspec drift` can report changes made
-outside Git. A `shape` is the structure that a JSON response must have.
-"""
+"""Audits anonymous access to Gitea, and reads the settings that are not in app.ini."""
 
 from __future__ import annotations
 

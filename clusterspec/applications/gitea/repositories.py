@@ -1,8 +1,4 @@
-"""Checks everyday repository operations through Gitea's web API.
-
-A failed request raises `Found`, an exception that carries findings. In each `Rule`, `failing` is an example that the
-rule reports, and `harmless` is a similar example that it does not report.
-"""
+"""Checks everyday repository operations through Gitea's web API. A failed request raises `Found`."""
 
 from __future__ import annotations
 

@@ -1,10 +1,4 @@
-"""The adapter for Grafana. Grafana does not check the audience of an ID token.
-
-`APPLICATION` tells the SSO scenarios how to sign in to this product and inspect its accounts. `start` and `back` are
-the login path and the OIDC callback path. `open_to` lists the actions that anonymous users can perform. The regular
-expressions locate the OIDC settings in the configuration of the product when an inventory is generated. `ends` lists
-the expiry dates of API tokens.
-"""
+"""The adapter for Grafana. Grafana does not check the audience of an ID token."""
 
 from clusterspec.applications.application import Application, SsoDefaults
 from clusterspec.applications.grafana import api, audit, pages

@@ -2,10 +2,7 @@
 
 Grafana rejects a callback by redirecting to its login page, which embeds the error in its frontend settings.
 
-This module implements `application.LoginApi`, which the SSO scenarios use to test logins without a browser. In its
-functions, `walker` is an HTTP client with a cookie jar, `party` holds the OIDC client settings from the inventory,
-and `vantage` is the machine from which requests are sent. `access` is the credential of an administrator, and `roots`
-is a PEM file of trusted CAs (None for the system trust store).
+This module implements `application.LoginApi`.
 """
 
 from __future__ import annotations

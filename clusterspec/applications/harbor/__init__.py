@@ -1,10 +1,4 @@
-"""The adapter for Harbor. Harbor rejects an ID token for another audience with a generic internal error.
-
-`APPLICATION` tells the SSO scenarios how to sign in to this product and inspect its accounts. `start` and `back` are
-the login path and the OIDC callback path. `open_to` lists the actions that anonymous users can perform. The regular
-expressions locate the OIDC settings in the configuration of the product when an inventory is generated. `records`
-names the fields that an account has, and `ends` lists the expiry dates of robot accounts.
-"""
+"""The adapter for Harbor. Harbor rejects an ID token for another audience with a generic internal error."""
 
 from clusterspec.applications.application import EMAIL, SOURCE, Application, SsoDefaults
 from clusterspec.applications.harbor import api, audit, pages

@@ -1,12 +1,6 @@
 """Audits anonymous access to Harbor, and reads its settings and robot account expiry dates.
 
 Based on Harbor's api/v2.0/swagger.yaml.
-
-A `Visitor` is an unauthenticated HTTP client. `visitor.data` fetches JSON, and `visitor.may` builds a finding that
-says "a visitor without an account may ...". `visitor.defaults` tests whether a default password still works.
-
-The settings are read with the credential of an administrator, so that `clusterspec drift` can report changes made
-outside Git. A `shape` is the structure that a JSON response must have.
 """
 
 from __future__ import annotations

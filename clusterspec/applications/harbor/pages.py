@@ -2,11 +2,6 @@
 
 Based on src/portal (sign-in.component.html, auth-user-activate.service.ts) and API v2.0 (swagger.yaml, users/current).
 The lab does not run Harbor.
-
-The SSO scenarios call these functions with a Playwright page and a `Site`, which holds the URLs of the application.
-`site.shows(page)` tests whether the browser is on one of its pages. A login results in `Greeted` (the user is signed
-in) or `Refused` (the application rejected the login). `Stuck` means that the browser reached an unexpected page or
-response. `Held` contains the session cookies or token, saved so that they can be tried again after a logout.
 """
 
 from __future__ import annotations

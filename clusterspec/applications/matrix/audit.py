@@ -1,8 +1,4 @@
-"""Audits anonymous access to Synapse. Its configuration comes from Git, so only its login methods are recorded.
-
-A `Visitor` is an unauthenticated HTTP client. `visitor.data` fetches JSON, and `visitor.may` builds a finding that
-says "a visitor without an account may ...". The recorded login methods let `clusterspec drift` report changes.
-"""
+"""Audits anonymous access to Synapse. Its configuration comes from Git, so only its login methods are recorded."""
 
 from __future__ import annotations
 

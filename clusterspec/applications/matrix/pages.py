@@ -4,11 +4,6 @@ The client opens the server's `login/sso/redirect`. After the identity provider,
 client (templates/sso_redirect_confirm.html, omitted for listed clients) and redirects to it with a login token, which
 the client exchanges for an access token (Client-Server API, "SSO client login"). The server's `/versions` endpoint acts
 as the client page, so everything shares one origin. The access token stays in that origin's local storage.
-
-The SSO scenarios call these functions with a Playwright page and a `Site`, which holds the URLs of the application.
-`site.shows(page)` tests whether the browser is on one of its pages. A login results in `Greeted` (the user is signed
-in) or `Refused` (the application rejected the login). `Stuck` means that the browser reached an unexpected page or
-response. `Held` contains the session cookies or token, saved so that they can be tried again after a logout.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Everyday Matrix operations through the client-server API: creating rooms, inviting users and sharing files.
 
-A failed request raises `Found`, an exception that carries findings. Each request is given a description of the
-action, such as "create a room", for the message of that finding.
+A failed request raises `Found`.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""Vault (or OpenBao), the secret store.
-
-`APPLICATION` tells the SSO scenarios how to sign in to this product and inspect its accounts. `start` and `back` are
-the login path and the OIDC callback path. `open_to` lists the actions that anonymous users can perform. `records`
-names the optional account fields that can be read.
-"""
+"""Vault (or OpenBao), the secret store."""
 
 from clusterspec.applications.application import ROLE, SOURCE, Application, SsoDefaults
 from clusterspec.applications.vault import api, audit, pages

@@ -2,10 +2,7 @@
 
 An account is an identity entity; its username is the entity's alias at the mount: the claim that the role names.
 
-This module implements `application.LoginApi`, which the SSO scenarios use to test logins without a browser. In its
-functions, `walker` is an HTTP client with a cookie jar, `party` holds the OIDC client settings from the inventory,
-and `vantage` is the machine from which requests are sent. `access` is the credential of an administrator, and `roots`
-is a PEM file of trusted CAs (None for the system trust store).
+This module implements `application.LoginApi`.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Audits anonymous access to Vault's public hostname. Its settings are read by `probes.settings.platform`.
-
-A `Visitor` is an unauthenticated HTTP client. `visitor.data` fetches JSON, and `visitor.may` builds a finding that
-says "a visitor without an account may ...".
-"""
+"""Audits anonymous access to Vault's public hostname. Its settings are read by `probes.settings.platform`."""
 
 from __future__ import annotations
 
