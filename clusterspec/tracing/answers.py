@@ -1,8 +1,7 @@
 """Determine whether the pod or the route causes a website's error when all objects look healthy.
 
 The failed request is sent again, directly to a backend pod. If the pod returns the same error, the pod is at fault.
-If it responds normally, the route (the Ingress or Gateway API route) is at fault. A finding with ``suspect`` set is a
-possible but unconfirmed cause.
+If it responds normally, the route is at fault.
 """
 
 from __future__ import annotations

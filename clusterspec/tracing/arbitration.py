@@ -1,8 +1,8 @@
 """Chooses which root causes to report for a failed scenario when several sources offer one.
 
 There are three sources. A health rule reports a finding about a Kubernetes object. A network trace reports the hop
-(such as the DNS server or the VIP) at which a request fails; this is only a symptom, and is marked ``shallow``. A known
-issue is a catalogued failure pattern, identified by a slug. An unconfirmed cause is called a suspect.
+(such as the DNS server or the VIP) at which a request fails; this is only a symptom, and is marked ``shallow``. A
+known issue is a catalogued failure pattern, identified by a slug.
 
 1. A confirmed known issue is listed first, and absorbs the symptoms that it explains.
 2. A finding about an object is kept. If a known issue concerns the same object, the finding takes over that issue's
@@ -12,8 +12,8 @@ issue is a catalogued failure pattern, identified by a slug. An unconfirmed caus
 5. The cause that the failed step itself declares (``blamed``) is listed after the suspects. It is omitted if a cause
    is confirmed, or if the failure is only a consequence of a known issue.
 
-If the machine that runs the local test cluster was overloaded, only the overload is reported, because the resulting
-timeouts resemble many known issues. An error on the machine that runs the scenario gets no cause at all.
+If the lab's host was overloaded, only the overload is reported, because the resulting timeouts resemble many known
+issues. An error on the machine that runs the scenario gets no cause at all.
 """
 
 from __future__ import annotations

@@ -1,9 +1,6 @@
-"""Extract the hosts, DNS names, logins and objects that a failed step was checking.
+"""Extract the hosts, DNS names, logins and objects that a failed step was checking. Tracing starts from them.
 
 They are inferred from the step's text and observed values, so custom steps need not declare anything.
-
-Root cause tracing starts from the results. A "fact" is a value that a step observed, stored as structured data with
-the name of its type. A "wait" is a step's polling for a condition.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Finds the network component (the hop) at which a request to one of the cluster's websites fails.
 
-A request from the internet passes these hops: the DNS resolver, the VPS (a public server that acts as proxy and
-secondary DNS server), the tunnel from the VPS to the cluster's network, the ingress VIP and the ingress controller. A
-`Vantage` is a machine from which test requests are sent.
+A request from the internet passes these hops: the DNS resolver, the VPS, the tunnel from the VPS to the cluster's
+network, the ingress VIP and the ingress controller.
 """
 
 from __future__ import annotations

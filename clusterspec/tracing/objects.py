@@ -1,7 +1,6 @@
 """Convert the results of root-cause analysis in `health` into findings with dependency paths.
 
-A path lists the network hops (DNS, VIP and so on) and the Kubernetes objects that lead from a symptom to its cause. A
-suspect is a possible but unconfirmed cause. A latent finding is a problem that has no effect yet.
+A path lists the network hops (DNS, VIP and so on) and the Kubernetes objects that lead from a symptom to its cause.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Finds the root causes of a failed step. This is the entry point of the tracing package.
 
 A cause is the first network hop at which a request fails, or the deepest finding among the Kubernetes objects that
-the step depends on. A finding can be a ``suspect`` (unconfirmed), ``shallow`` (it shows only where a request fails,
-not why), ``latent`` (without effect so far) or ``young`` (recent enough to resolve by itself).
+the step depends on.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Explain a failing website from its network hops, the objects behind it, or its pods' responses.
 
 The failed request is repeated to find the network hop (DNS, proxy, VIP or ingress controller) at which it fails. If
-the cause may be inside the cluster (`Trace.inside`), the route, Service and pods are examined next. A suspect is a
-possible but unconfirmed cause.
+the cause may be inside the cluster (`Trace.inside`), the route, Service and pods are examined next.
 """
 
 from __future__ import annotations

@@ -1,12 +1,6 @@
 """Check that the application itself responds for every published host at every IP address.
 
-A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
-passed), `HostNotChecked` (it could not be performed) or a `Finding`. A `Visit` is the result of contacting one IP
-address. A `Path` is one rule of an Ingress or route: its ``sample`` is a URL path that matches it, and its ``guards``
-are the access controls that the proxy enforces.
-
-After a failure, the request is repeated directly at a pod to tell application errors from proxy errors. A suspect is
-a possible but unconfirmed cause.
+After a failure, the request is repeated directly at a pod to tell application errors from proxy errors.
 """
 
 from __future__ import annotations

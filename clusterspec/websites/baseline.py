@@ -1,7 +1,7 @@
 """Adds routes, their access controls and backup schedules to the cluster's baseline.
 
 The baseline lists the objects and settings that a cluster has, so that a later run can report what has disappeared.
-`holdings` provides the general part. A guard is an access control that the proxy enforces on a path.
+`probes.settings.holdings` provides the general part.
 """
 
 from __future__ import annotations

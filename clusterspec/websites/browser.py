@@ -1,7 +1,4 @@
-"""Fetch a page like a browser without a session, following redirects among the published hosts.
-
-A published host is a hostname of one of the cluster's Ingresses or routes.
-"""
+"""Fetch a page like a browser without a session, following redirects among the published hosts."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Check that a host presents a valid certificate that is not about to expire, at every IP address.
-
-A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
-passed), `HostNotChecked` (it could not be performed) or a `Finding`.
-"""
+"""Check that a host presents a valid certificate that is not about to expire, at every IP address."""
 
 from __future__ import annotations
 

@@ -1,8 +1,6 @@
 """Evaluate the host and alert scenarios of ``clusterspec check --network`` without pytest.
 
-The results are returned as scenario records, so that reports treat them like those of a pytest run. `promises` holds
-the scenario ids, and `checks.REQUIREMENTS` the website requirements. An `Outcome` lists the hosts that meet a
-requirement (``kept``), the findings, and the hosts that were not checked (``gaps``).
+The results are returned as scenario records, so that reports treat them like those of a pytest run.
 """
 
 from __future__ import annotations

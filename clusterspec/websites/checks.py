@@ -1,9 +1,4 @@
-"""Lists the requirements that every website of the cluster must meet, and evaluates them.
-
-A published host is a hostname of an Ingress or route. A `WebsiteSurvey` caches the DNS and HTTP results of these
-hosts. Its `WebsiteClient` defines the machines (vantage points) that send the requests: the user's workstation and,
-optionally, a machine on the internet.
-"""
+"""Lists the requirements that every website of the cluster must meet, and evaluates them."""
 
 from __future__ import annotations
 

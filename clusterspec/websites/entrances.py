@@ -1,9 +1,4 @@
-"""Finds the URLs of the cluster's websites at which an SSO login may start.
-
-An `Entrance` is such a URL together with the login that an anonymous client found there. A route rule's ``sample`` is
-a URL path that matches the rule. `offers.rank_login_control` is non-zero for URLs that look like login endpoints
-rather than ordinary pages.
-"""
+"""Finds the URLs of the cluster's websites at which an SSO login may start."""
 
 from __future__ import annotations
 

@@ -2,10 +2,6 @@
 
 A proxy selects the route by the hostname in the request, regardless of DNS. Each internal host is therefore requested
 at the addresses of the public hosts.
-
-A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
-passed), `HostNotChecked` (it could not be performed) or a `Finding`. A vantage point is the machine that sends a
-request.
 """
 
 from __future__ import annotations

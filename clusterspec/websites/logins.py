@@ -1,11 +1,4 @@
-"""Check that every path protected by a policy, middleware or annotation requires a login.
-
-A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
-passed), `HostNotChecked` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its
-``sample`` is a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces. A
-`Barrier` says whether a response withheld the content: ``evidence`` is set if it certainly did, and ``doubt`` if the
-response could be either a login page or the content.
-"""
+"""Check that every path protected by a policy, middleware or annotation requires a login."""
 
 from __future__ import annotations
 

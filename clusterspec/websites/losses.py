@@ -1,11 +1,6 @@
 """Check that everything that was served in the previous run is still served.
 
 A host or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
-
-A `Served` entry records the state of one aspect of a URL: the page, its scripts and style sheets ("files"), its login
-or its OIDC callback. The main states are "open" (served without a login), "login", "refused" (HTTP 403), "answers"
-(an application error), "missing" (HTTP 404) and "fails". ``seen`` describes the response, and ``lost`` is the time at
-which a regression was first noticed.
 """
 
 from __future__ import annotations

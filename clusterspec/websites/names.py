@@ -1,8 +1,4 @@
-"""Checks that every hostname of the cluster's Ingresses and routes resolves in DNS.
-
-A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
-passed), `HostNotChecked` (it could not be performed) or a `Finding`.
-"""
+"""Checks that every hostname of the cluster's Ingresses and routes resolves in DNS."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Result types for checking one website requirement, such as a valid certificate, on all hosts of a cluster."""
+"""Result types for checking one website requirement, such as a valid certificate, on all hosts of a cluster.
+
+A check yields `HostPassed`, `HostNotChecked` or, if it fails, a `Finding`.
+"""
 
 from __future__ import annotations
 

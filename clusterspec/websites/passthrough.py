@@ -2,10 +2,6 @@
 
 Each request is compared with a plain request through the proxy, and with the same request sent directly to a pod.
 Requests use a path that no application has, so that nothing is changed.
-
-A `WebsiteSurvey` caches the DNS and HTTP results of the cluster's hosts. Each result is `HostPassed` (the check
-passed), `HostNotChecked` (it could not be performed) or a `Finding`. A `Path` is one rule of an Ingress or route: its
-``sample`` is a URL path that matches it, and its ``guards`` are the access controls that the proxy enforces.
 """
 
 from __future__ import annotations

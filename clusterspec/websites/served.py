@@ -17,9 +17,13 @@ from clusterspec.reports.model import Observation, Scenario
 from clusterspec.websites.browser import PageResult, has_internal_redirect
 
 State = Literal["open", "login", "refused", "answers", "missing", "fails", "unclear"]
-"""The state of a URL. "answers" means an application error, such as for a missing parameter."""
+"""The state of a URL.
+
+"open" means served without a login, "refused" HTTP 403, "missing" HTTP 404, and "answers" an application error, such
+as for a missing parameter.
+"""
 UrlAspect = Literal["page", "files", "login", "callback"]
-"""The checked aspect of a URL. "files" means the page's scripts and style sheets."""
+"""The checked aspect of a URL. "files" means the page's scripts and style sheets, "callback" its OIDC callback."""
 _TITLE = re.compile(rb"(?is)<title[^>]*>(.{1,300}?)</title>")
 _STATES: Mapping[int, State] = {
     HTTPStatus.UNAUTHORIZED: "login",

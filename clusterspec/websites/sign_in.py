@@ -1,8 +1,4 @@
-"""Follow each SSO login from the website to the identity provider and back to the callback.
-
-No credentials are sent: the client (`Stranger`) is anonymous. An `Entrance` records where a website's URL sends
-that client to log in. Each check yields a `Finding` (failed), `HostPassed` (passed) or `HostNotChecked` (not checked).
-"""
+"""Follow each SSO login from the website to the identity provider and back to the callback, without credentials."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Send requests to the websites that a cluster publishes, and cache the responses for all website checks.
-
-A published host is a hostname in an Ingress or route of the cluster snapshot. A vantage point is a machine or
-network from which requests are sent, such as the operator's workstation.
-"""
+"""Send requests to the websites that a cluster publishes, and cache the responses for all website checks."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The anonymous client that checks websites: its vantage points, trusted CAs and permissions.
-
-A vantage point is a machine or network from which requests are sent, such as the operator's workstation.
-"""
+"""The anonymous client that checks websites: its vantage points, trusted CAs and permissions."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address.
-
-The website checks evaluate these results. A visit is the attempt to load a page from one IP address. A vantage
-point is a machine or network from which requests are sent, such as the operator's workstation.
-"""
+"""The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address."""
 
 from __future__ import annotations
 
